@@ -121,7 +121,7 @@ public final class AsyncKv {
 
   /** Writes a key that never expires. */
   public CompletableFuture<Written> put(ByteSequence key, ByteSequence value) {
-    return put(putting(key, value, null), Function.identity(), fault -> null);
+    return put(putting(key, value, null), Function.identity(), failure -> null);
   }
 
   /**
@@ -130,7 +130,7 @@ public final class AsyncKv {
    * @throws IllegalArgumentException if the time to live is not positive
    */
   public CompletableFuture<Written> put(ByteSequence key, ByteSequence value, Duration timeToLive) {
-    return put(putting(key, value, timeToLive), Function.identity(), fault -> null);
+    return put(putting(key, value, timeToLive), Function.identity(), failure -> null);
   }
 
   /**
@@ -138,7 +138,7 @@ public final class AsyncKv {
    * if the lease is gone.
    */
   public CompletableFuture<Written> put(ByteSequence key, ByteSequence value, long lease) {
-    return put(putting(key, value, null).setLease(lease), Function.identity(), fault -> null);
+    return put(putting(key, value, null).setLease(lease), Function.identity(), failure -> null);
   }
 
   /** Writes a key that never expires, if the precondition holds. */
@@ -200,10 +200,10 @@ public final class AsyncKv {
     return RetriedCall.start(core, spec.expecting(expected), deadline);
   }
 
-  private static <T> @Nullable Conditional<T> notMet(AttemptFailure fault) {
-    return fault.fromServer() && fault.code().equals("precondition_failed")
+  private static <T> @Nullable Conditional<T> notMet(AttemptFailure failure) {
+    return failure.fromServer() && failure.code().equals("precondition_failed")
         ? new Conditional.NotMet<>(
-            fault.detail("current_version"), fault.detail("current_revision"))
+            failure.detail("current_version"), failure.detail("current_revision"))
         : null;
   }
 
@@ -214,7 +214,7 @@ public final class AsyncKv {
 
   /** Deletes a key. Succeeds even if the key does not exist. */
   public CompletableFuture<Deleted> delete(ByteSequence key) {
-    return delete(deleting(key), Function.identity(), fault -> null);
+    return delete(deleting(key), Function.identity(), failure -> null);
   }
 
   /** Deletes a key if the precondition holds. */
@@ -328,8 +328,8 @@ public final class AsyncKv {
     return RetriedCall.start(
         core,
         spec.expecting(
-            fault ->
-                fault.fromServer() && fault.code().equals("key_not_found")
+            failure ->
+                failure.fromServer() && failure.code().equals("key_not_found")
                     ? OptionalLong.empty()
                     : null),
         deadline);
@@ -384,9 +384,9 @@ public final class AsyncKv {
     return RetriedCall.start(
         core,
         spec.expecting(
-            fault ->
-                fault.fromServer() && fault.code().equals("compacted")
-                    ? fault.detail("oldest_revision")
+            failure ->
+                failure.fromServer() && failure.code().equals("compacted")
+                    ? failure.detail("oldest_revision")
                     : null),
         deadline);
   }

@@ -78,8 +78,9 @@ public final class AsyncLeases {
                 GrantLeaseRequest.newBuilder().setTtlMillis(millis).setId(id).build(),
                 response -> result.apply(state(response.getLease())))
             .expecting(
-                fault ->
-                    isServers(fault, "lease_exists") // an earlier attempt of this call created it
+                failure ->
+                    isServerError(
+                            failure, "lease_exists") // an earlier attempt of this call created it
                         ? result.apply(granted(id, millis))
                         : null),
         deadline);
@@ -90,8 +91,8 @@ public final class AsyncLeases {
     return new LeaseState(id, timeToLive, timeToLive);
   }
 
-  private static boolean isServers(AttemptFailure fault, String code) {
-    return fault.fromServer() && fault.code().equals(code);
+  private static boolean isServerError(AttemptFailure failure, String code) {
+    return failure.fromServer() && failure.code().equals(code);
   }
 
   static LeaseState state(LeaseStatus status) {
@@ -145,7 +146,8 @@ public final class AsyncLeases {
       CallSpec<Q, R, Optional<T>> spec) {
     return RetriedCall.start(
         core,
-        spec.expecting(fault -> isServers(fault, "lease_not_found") ? Optional.empty() : null),
+        spec.expecting(
+            failure -> isServerError(failure, "lease_not_found") ? Optional.empty() : null),
         deadline);
   }
 

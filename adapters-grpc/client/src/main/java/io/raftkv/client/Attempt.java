@@ -18,19 +18,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class Attempt<Q, R> extends ClientCall.Listener<R> {
   private final Endpoint endpoint;
-  private final Consumer<R> answered;
-  private final Consumer<AttemptFailure> failed;
+  private final Consumer<R> onResponse;
+  private final Consumer<AttemptFailure> onFailure;
   private final ReentrantLock lock = new ReentrantLock(); // guards the call and its cancellation
   private @Nullable ClientCall<Q, R> call;
   private boolean cancelled;
   private volatile boolean sent;
-  private boolean answering; // used, like the response, only by the thread of the call's events
-  private @Nullable R answer;
+  private boolean responding; // used, like the response, only by the thread of the call's events
+  private @Nullable R response;
 
-  Attempt(Endpoint endpoint, Consumer<R> answered, Consumer<AttemptFailure> failed) {
+  Attempt(Endpoint endpoint, Consumer<R> onResponse, Consumer<AttemptFailure> onFailure) {
     this.endpoint = endpoint;
-    this.answered = answered;
-    this.failed = failed;
+    this.onResponse = onResponse;
+    this.onFailure = onFailure;
   }
 
   /**
@@ -105,23 +105,23 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
 
   @Override
   public void onHeaders(Metadata headers) {
-    answering = true;
-    endpoint.heard(headers);
+    responding = true;
+    endpoint.recordTag(headers);
   }
 
   @Override
   public void onMessage(R message) {
-    answer = message;
+    response = message;
   }
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    R message = answer;
+    R message = response;
     if (status.isOk() && message != null) {
-      answered.accept(message);
+      onResponse.accept(message);
     } else {
       Status why = status.isOk() ? Status.INTERNAL.withDescription("no answer came") : status;
-      failed.accept(AttemptFailure.of(endpoint.name(), why, trailers, sent, answering));
+      onFailure.accept(AttemptFailure.of(endpoint.name(), why, trailers, sent, responding));
     }
   }
 }

@@ -47,20 +47,20 @@ record AttemptFailure(
    * Creates the failure of an attempt from its status and trailers.
    *
    * @param sent whether a connection took the request
-   * @param answering whether the response had begun
+   * @param responding whether the response had begun
    */
   static AttemptFailure of(
-      String endpoint, Status status, Metadata trailers, boolean sent, boolean answering) {
+      String endpoint, Status status, Metadata trailers, boolean sent, boolean responding) {
     ErrorInfo info = info(trailers);
     Long millis = millis(trailers);
     return new AttemptFailure(
         endpoint,
         status.getCode(),
-        info == null ? code(status, sent, answering) : info.getReason(),
+        info == null ? code(status, sent, responding) : info.getReason(),
         message(status),
         info == null ? Map.of() : info.getMetadataMap(),
         info != null,
-        sent && maybeDone(status, info != null, answering),
+        sent && maybeDone(status, info != null, responding),
         millis == null || millis < 0 ? null : Duration.ofMillis(millis),
         millis != null && millis < 0,
         status.getCause());
@@ -113,7 +113,7 @@ record AttemptFailure(
     }
   }
 
-  private static String code(Status status, boolean sent, boolean answering) {
+  private static String code(Status status, boolean sent, boolean responding) {
     if (status.getCause() instanceof InterceptedCall.Failure) {
       return RaftKvException.INTERCEPTOR_FAILED;
     }
@@ -125,7 +125,7 @@ record AttemptFailure(
               : RaftKvException.UNREACHABLE;
       case RESOURCE_EXHAUSTED ->
           isSize(status)
-              ? answering ? RaftKvException.RESPONSE_TOO_LARGE : RaftKvException.REQUEST_TOO_LARGE
+              ? responding ? RaftKvException.RESPONSE_TOO_LARGE : RaftKvException.REQUEST_TOO_LARGE
               : "resource_exhausted";
       default -> status.getCode().name().toLowerCase(Locale.ROOT);
     };
@@ -136,10 +136,10 @@ record AttemptFailure(
     return description != null && description.contains("exceeds maximum size");
   }
 
-  private static boolean maybeDone(Status status, boolean fromServer, boolean answering) {
+  private static boolean maybeDone(Status status, boolean fromServer, boolean responding) {
     return switch (status.getCode()) {
       case UNAVAILABLE -> !fromServer; // the server reports it only if nothing was done
-      case RESOURCE_EXHAUSTED -> !fromServer && (answering || !isSize(status));
+      case RESOURCE_EXHAUSTED -> !fromServer && (responding || !isSize(status));
       case INVALID_ARGUMENT,
           UNAUTHENTICATED,
           PERMISSION_DENIED,

@@ -39,8 +39,8 @@ final class Blocking {
   }
 
   private static RuntimeException unwrapped(ExecutionException failed) {
-    return failed.getCause() instanceof RaftKvException fault
-        ? fault.withCallerStack()
+    return failed.getCause() instanceof RaftKvException failure
+        ? failure.withCallerStack()
         : new IllegalStateException("a call failed with an unexpected exception", failed);
   }
 }

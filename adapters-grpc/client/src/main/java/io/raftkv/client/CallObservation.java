@@ -21,33 +21,35 @@ final class CallObservation {
       return NONE;
     }
     CallObservation started = new CallObservation();
-    tell(observer, given -> started.call = given.started(method.getFullMethodName()));
+    report(observer, given -> started.call = given.started(method.getFullMethodName()));
     return started;
   }
 
   /** Passes an event to a receiver, if there is one. */
-  static <T> void tell(@Nullable T receiver, Consumer<T> event) {
+  static <T> void report(@Nullable T receiver, Consumer<T> event) {
     if (receiver == null) {
       return;
     }
     try {
       event.accept(receiver);
-    } catch (RuntimeException fault) {
+    } catch (RuntimeException failure) {
       System.getLogger(ClientObserver.class.getName())
-          .log(System.Logger.Level.WARNING, "the observer of a RaftKV client failed", fault);
+          .log(System.Logger.Level.WARNING, "the observer of a RaftKV client failed", failure);
     }
   }
 
   void retried(String code) {
-    tell(call, observed -> observed.retried(code));
+    report(call, observed -> observed.retried(code));
   }
 
   /** Reports the end of the call, which succeeded if there is no error. */
-  void ended(@Nullable RaftKvException fault) {
-    tell(call, fault == null ? ClientObserver.Call::succeeded : observed -> observed.failed(fault));
+  void ended(@Nullable RaftKvException failure) {
+    report(
+        call,
+        failure == null ? ClientObserver.Call::succeeded : observed -> observed.failed(failure));
   }
 
   void cancelled() {
-    tell(call, ClientObserver.Call::cancelled);
+    report(call, ClientObserver.Call::cancelled);
   }
 }

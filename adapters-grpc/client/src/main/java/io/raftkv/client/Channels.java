@@ -110,12 +110,12 @@ final class Channels {
       return InsecureChannelCredentials.create();
     }
     TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
-    Path authorities = tls.authorities().orElse(null);
-    if (authorities != null) {
+    Path caFile = tls.authorities().orElse(null);
+    if (caFile != null) {
       try {
-        builder.trustManager(authorities.toFile());
+        builder.trustManager(caFile.toFile());
       } catch (IOException e) {
-        throw unreadable(authorities, e);
+        throw unreadable(caFile, e);
       }
     }
     Path certificate = tls.certificate().orElse(null);

@@ -17,7 +17,7 @@ public interface ClientObserver {
     void succeeded();
 
     /** Reports that the call failed. */
-    void failed(RaftKvException fault);
+    void failed(RaftKvException failure);
 
     /** Reports that the program cancelled the call's future. */
     void cancelled();

@@ -108,9 +108,11 @@ final class CredentialSource {
   }
 
   /** Returns the reason why a call has no credentials, for people. */
-  static String failureText(Throwable fault) {
+  static String failureText(Throwable failure) {
     Throwable cause =
-        fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
     return cause instanceof RaftKvException refused
         ? "the login failed: " + refused.getMessage()
         : String.valueOf(cause.getMessage());
@@ -120,8 +122,8 @@ final class CredentialSource {
     try {
       String text = secret.get();
       return text == null ? "" : text;
-    } catch (RuntimeException fault) {
-      throw new IllegalStateException("the token supplier failed: " + fault, fault);
+    } catch (RuntimeException failure) {
+      throw new IllegalStateException("the token supplier failed: " + failure, failure);
     }
   }
 

@@ -53,7 +53,7 @@ final class DirectNode {
     if (System.nanoTime() - checkAt >= 0 && checking.compareAndSet(false, true)) {
       Attempt<Empty, Empty> check =
           new Attempt<>(
-              endpoint, answer -> checked(tag.equals(endpoint.tag())), fault -> checked(false));
+              endpoint, response -> checked(tag.equals(endpoint.tag())), failure -> checked(false));
       background.execute(
           () -> check.begin(CHECK, Empty.getDefaultInstance(), new Metadata(), CHECK_NANOS));
     }
@@ -69,18 +69,18 @@ final class DirectNode {
             ConnectivityState.READY,
             () -> {
               observing.set(false);
-              shun();
+              backOff();
             });
       }
     } else {
       failures.incrementAndGet();
-      shun();
+      backOff();
     }
     checking.set(false);
   }
 
   /** Sends no calls to the node until it has passed another check. */
-  void shun() {
+  void backOff() {
     checkAt = System.nanoTime() + (PAUSE_NANOS << Math.min(failures.get(), DOUBLINGS_MAX));
     usable = false;
   }

@@ -35,7 +35,7 @@ final class Endpoint {
   }
 
   /** Records the node's tag from the headers of a response. */
-  void heard(Metadata headers) {
+  void recordTag(Metadata headers) {
     tag = headers.get(NODE);
   }
 

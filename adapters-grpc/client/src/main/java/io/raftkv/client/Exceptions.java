@@ -21,9 +21,9 @@ final class Exceptions {
    * The attempts of a failed call.
    *
    * @param attempts the number of all attempts
-   * @param faults the failures of the last attempts
+   * @param failures the failures of the last attempts
    */
-  record Report(int attempts, List<AttemptFailure> faults, @Nullable String requestId) {
+  record Report(int attempts, List<AttemptFailure> failures, @Nullable String requestId) {
     static final Report NONE = new Report(0, List.of(), null);
   }
 
@@ -52,8 +52,10 @@ final class Exceptions {
         text.toString(),
         new RaftKvException.Facts(
             last == null ? Map.of() : last.details(),
-            report.faults().stream()
-                .map(fault -> new FailedAttempt(fault.endpoint(), fault.code(), fault.message()))
+            report.failures().stream()
+                .map(
+                    failure ->
+                        new FailedAttempt(failure.endpoint(), failure.code(), failure.message()))
                 .toList(),
             report.requestId()),
         last == null ? null : last.cause());
@@ -65,8 +67,8 @@ final class Exceptions {
     if (report.attempts() > 0) {
       text.append("attempts: ").append(report.attempts());
       Map<String, String> last = new LinkedHashMap<>();
-      for (AttemptFailure fault : report.faults()) {
-        last.put(fault.endpoint(), fault.message().equals(why) ? "" : " " + fault.message());
+      for (AttemptFailure failure : report.failures()) {
+        last.put(failure.endpoint(), failure.message().equals(why) ? "" : " " + failure.message());
       }
       last.forEach((endpoint, said) -> text.append("; ").append(endpoint).append(said));
     }
@@ -80,22 +82,22 @@ final class Exceptions {
    * Returns what happened to a call of a method. If the server does not know the method, the text
    * names the version that does.
    */
-  static String explanation(AttemptFailure fault, MethodDescriptor<?, ?> method) {
-    return fault.status() == Status.Code.UNIMPLEMENTED
+  static String explanation(AttemptFailure failure, MethodDescriptor<?, ?> method) {
+    return failure.status() == Status.Code.UNIMPLEMENTED
         ? "the server does not know "
             + method.getFullMethodName()
             + ", which needs RaftKV "
             + COMPLETE_SINCE
             + " or newer"
-        : explanation(fault);
+        : explanation(failure);
   }
 
   /** Returns what happened. Messages of the server are written for people, and stay as they are. */
-  static String explanation(AttemptFailure fault) {
-    if (fault.fromServer()) {
-      return fault.message();
+  static String explanation(AttemptFailure failure) {
+    if (failure.fromServer()) {
+      return failure.message();
     }
-    return switch (fault.code()) {
+    return switch (failure.code()) {
       case RaftKvException.UNREACHABLE ->
           "no endpoint could be reached; check the addresses, that servers run there, and that both"
               + " sides speak TLS or neither does";
@@ -104,7 +106,7 @@ final class Exceptions {
           "the answer is larger than this client takes; raise maxMessageBytes, or ask for less";
       case RaftKvException.REQUEST_TOO_LARGE ->
           "the request is larger than the server takes; split it";
-      default -> fault.message();
+      default -> failure.message();
     };
   }
 }

@@ -9,31 +9,31 @@ import java.util.List;
 final class FailureHistory {
   private static final int KEPT = 16;
 
-  private final Deque<AttemptFailure> faults = new ArrayDeque<>();
+  private final Deque<AttemptFailure> failures = new ArrayDeque<>();
 
   /**
    * Adds a failure, and returns the failure that best explains what went wrong. If time ran out
    * before the attempt was sent, that is the endpoint's previous failure.
    */
-  AttemptFailure add(AttemptFailure fault) {
-    if (fault.hasExpiredUnsent()) {
-      Iterator<AttemptFailure> latestFirst = faults.descendingIterator();
+  AttemptFailure add(AttemptFailure failure) {
+    if (failure.hasExpiredUnsent()) {
+      Iterator<AttemptFailure> latestFirst = failures.descendingIterator();
       while (latestFirst.hasNext()) {
         AttemptFailure before = latestFirst.next();
-        if (before.endpoint().equals(fault.endpoint())) {
+        if (before.endpoint().equals(failure.endpoint())) {
           return before;
         }
       }
     }
-    if (faults.size() == KEPT) {
-      faults.removeFirst();
+    if (failures.size() == KEPT) {
+      failures.removeFirst();
     }
-    faults.addLast(fault);
-    return fault;
+    failures.addLast(failure);
+    return failure;
   }
 
   /** Returns the failures, the latest last. */
   List<AttemptFailure> all() {
-    return List.copyOf(faults);
+    return List.copyOf(failures);
   }
 }

@@ -38,8 +38,8 @@ public final class LeaderElection {
   }
 
   /** Campaigns as {@link #campaign} does, but gives up after this time. */
-  public Optional<HeldLock> tryCampaign(String value, Duration patience) {
-    return lock.acquire(ByteSequence.utf8(value), patience);
+  public Optional<HeldLock> tryCampaign(String value, Duration timeout) {
+    return lock.acquire(ByteSequence.utf8(value), timeout);
   }
 
   /**
@@ -73,7 +73,7 @@ public final class LeaderElection {
    *
    * @param known the leader that the caller knows; empty if nobody led
    */
-  public Optional<Contender> awaitChange(Optional<Contender> known, Duration patience) {
+  public Optional<Contender> awaitChange(Optional<Contender> known, Duration timeout) {
     long seen = known.map(Contender::revision).orElse(0L);
     long began = System.nanoTime();
     long most =
@@ -81,7 +81,7 @@ public final class LeaderElection {
             REQUEST_MAX.toNanos(),
             Math.min(deadline.toNanos(), core.settings().retry().attemptTimeout().toNanos()) / 2);
     while (true) {
-      long left = patience.toNanos() - (System.nanoTime() - began);
+      long left = timeout.toNanos() - (System.nanoTime() - began);
       Optional<Contender> leader =
           leader(seen, Duration.ofNanos(Math.max(0, Math.min(left, most))));
       if (left <= 0 || leader.map(Contender::revision).orElse(0L) != seen) {

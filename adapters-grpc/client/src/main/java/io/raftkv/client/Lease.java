@@ -21,7 +21,7 @@ public final class Lease implements AutoCloseable {
   /** The part of the time to live by which the clocks of client and server may differ. */
   private static final int CLOCK_DRIFT = 1_000;
 
-  private static final long PATIENCE_NANOS_LEAST = 250_000_000;
+  private static final long TIMEOUT_NANOS_LEAST = 250_000_000;
   private static final long PAUSE_NANOS_LEAST = 50_000_000;
   private static final long PAUSE_NANOS_MOST = 10_000_000_000L;
 
@@ -35,7 +35,7 @@ public final class Lease implements AutoCloseable {
   private Duration timeToLive;
   private long renewsAt;
   private long endsAt;
-  private @Nullable RaftKvException fault; // of the last renewal
+  private @Nullable RaftKvException lastFailure; // of the last renewal
   private @Nullable Future<?> timer;
   private boolean over; // whether the lease counts as gone, which is final
   private boolean ended; // whether the renewals have ended
@@ -135,15 +135,15 @@ public final class Lease implements AutoCloseable {
         return;
       }
       left = endsAt - System.nanoTime();
-      last = fault;
+      last = lastFailure;
     } finally {
       lock.unlock();
     }
     if (left <= 0) {
       lose(expired(last));
     } else {
-      long patience = Math.min(left / RENEWALS_PER_LIFE, deadline.toNanos());
-      core.renewals().add(this, Math.min(left, Math.max(patience, PATIENCE_NANOS_LEAST)));
+      long timeout = Math.min(left / RENEWALS_PER_LIFE, deadline.toNanos());
+      core.renewals().add(this, Math.min(left, Math.max(timeout, TIMEOUT_NANOS_LEAST)));
     }
   }
 
@@ -164,7 +164,7 @@ public final class Lease implements AutoCloseable {
     boolean alive = isAlive();
     lock.lock();
     try {
-      fault = null;
+      lastFailure = null;
       if (alive) {
         timeToLive = state.timeToLive();
         extend(sentAt, state.remaining());
@@ -180,7 +180,7 @@ public final class Lease implements AutoCloseable {
     long left;
     lock.lock();
     try {
-      fault = why;
+      lastFailure = why;
       left = endsAt - System.nanoTime();
     } finally {
       lock.unlock();
@@ -204,7 +204,7 @@ public final class Lease implements AutoCloseable {
     end();
     // The future is cancelled if the lease was closed.
     if (lost.complete(why) && !core.isClosed()) {
-      CallObservation.tell(core.settings().observer(), observer -> observer.leaseLost(why));
+      CallObservation.report(core.settings().observer(), observer -> observer.leaseLost(why));
     }
   }
 

@@ -28,19 +28,19 @@ final class LeaseRenewals {
   private final ReentrantLock lock = new ReentrantLock(); // guards the list
   private List<Due> due = new ArrayList<>();
 
-  private record Due(Lease lease, long patienceNanos) {}
+  private record Due(Lease lease, long timeoutNanos) {}
 
   LeaseRenewals(ClientCore core) {
     this.core = core;
   }
 
   /** Renews the lease, and reports the result to it. */
-  void add(Lease lease, long patienceNanos) {
+  void add(Lease lease, long timeoutNanos) {
     boolean first;
     lock.lock();
     try {
       first = due.isEmpty();
-      due.add(new Due(lease, patienceNanos));
+      due.add(new Due(lease, timeoutNanos));
     } finally {
       lock.unlock();
     }
@@ -65,24 +65,24 @@ final class LeaseRenewals {
 
   private void send(List<Due> leases) {
     KeepAliveRequest.Builder request = KeepAliveRequest.newBuilder();
-    long patience = Long.MAX_VALUE;
+    long timeout = Long.MAX_VALUE;
     for (Due each : leases) {
       request.addIds(each.lease().id());
-      patience = Math.min(patience, each.patienceNanos());
+      timeout = Math.min(timeout, each.timeoutNanos());
     }
     long sentAt = System.nanoTime();
     CallSpec<KeepAliveRequest, KeepAliveResponse, KeepAliveResponse> spec =
         CallSpec.read(LeaseGrpc.getKeepAliveMethod(), request.build(), response -> response);
     var unused =
-        RetriedCall.start(core, spec, Duration.ofNanos(patience))
-            .whenComplete((response, fault) -> tell(leases, sentAt, response, fault));
+        RetriedCall.start(core, spec, Duration.ofNanos(timeout))
+            .whenComplete((response, failure) -> deliver(leases, sentAt, response, failure));
   }
 
-  private static void tell(
+  private static void deliver(
       List<Due> leases,
       long sentAt,
       @Nullable KeepAliveResponse response,
-      @Nullable Throwable fault) {
+      @Nullable Throwable failure) {
     Map<Long, LeaseStatus> renewed = new HashMap<>();
     if (response != null) {
       response.getRenewedList().forEach(status -> renewed.put(status.getId(), status));
@@ -94,7 +94,7 @@ final class LeaseRenewals {
         lease.renewed(sentAt, AsyncLeases.state(status));
       } else if (response != null) {
         lease.gone();
-      } else if (fault instanceof RaftKvException why) {
+      } else if (failure instanceof RaftKvException why) {
         lease.notRenewed(why);
       }
     }

@@ -26,7 +26,7 @@ public final class Lock {
   private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
   /** Failures after which another server, or the next leader, may continue the wait. */
-  private static final Set<String> PASSING =
+  private static final Set<String> TRANSIENT_CODES =
       Set.of(
           RaftKvException.UNREACHABLE,
           RaftKvException.CONNECTION_LOST,
@@ -73,18 +73,18 @@ public final class Lock {
    * Waits for the lock, but not longer than this time. The result is empty if another client still
    * holds it then. Zero does not wait.
    */
-  public Optional<HeldLock> tryAcquire(Duration patience) {
-    return acquire(ByteSequence.EMPTY, patience);
+  public Optional<HeldLock> tryAcquire(Duration timeout) {
+    return acquire(ByteSequence.EMPTY, timeout);
   }
 
-  Optional<HeldLock> acquire(ByteSequence value, Duration patience) {
+  Optional<HeldLock> acquire(ByteSequence value, Duration timeout) {
     long began = System.nanoTime();
     Lease lease = Blocking.of(new AsyncLeases(core, deadline).open(timeToLive));
     boolean held = false;
     try {
       while (true) {
-        long left = patience.toNanos() - (System.nanoTime() - began);
-        Optional<Contender> contender = ask(lease, value, Math.max(0, left));
+        long left = timeout.toNanos() - (System.nanoTime() - began);
+        Optional<Contender> contender = request(lease, value, Math.max(0, left));
         if (contender.isPresent()) {
           held = true;
           return Optional.of(new HeldLock(lease, contender.get()));
@@ -104,7 +104,7 @@ public final class Lock {
    * Waits in one short request, so that a server that fails meanwhile is soon replaced. The
    * position in the queue is kept between two requests.
    */
-  private Optional<Contender> ask(Lease lease, ByteSequence value, long nanosLeft) {
+  private Optional<Contender> request(Lease lease, ByteSequence value, long nanosLeft) {
     long most =
         Math.min(
             REQUEST_MAX.toNanos(),
@@ -126,16 +126,16 @@ public final class Lock {
                       request,
                       response -> Optional.of(Contender.of(response.getHolder())))
                   .expecting(
-                      fault ->
-                          fault.fromServer() && fault.code().equals("lock_taken")
+                      failure ->
+                          failure.fromServer() && failure.code().equals("lock_taken")
                               ? Optional.empty()
                               : null),
               deadline));
-    } catch (RaftKvException fault) {
-      if (nanosLeft > 0 && lease.isAlive() && PASSING.contains(fault.code())) {
+    } catch (RaftKvException failure) {
+      if (nanosLeft > 0 && lease.isAlive() && TRANSIENT_CODES.contains(failure.code())) {
         return Optional.empty();
       }
-      throw fault;
+      throw failure;
     }
   }
 

@@ -83,28 +83,28 @@ final class LoginSession {
 
   private void logIn(CompletableFuture<String> login) {
     CallSpec<LoginRequest, LoginResponse, LoginResponse> spec =
-        CallSpec.anonymous(AccessGrpc.getLoginMethod(), request, answer -> answer);
+        CallSpec.anonymous(AccessGrpc.getLoginMethod(), request, response -> response);
     var unused =
         RetriedCall.start(core, spec, core.settings().deadline())
             .whenComplete(
-                (answer, fault) -> {
-                  if (answer != null) {
-                    storeToken(answer);
-                    login.complete(answer.getToken());
+                (response, failure) -> {
+                  if (response != null) {
+                    storeToken(response);
+                    login.complete(response.getToken());
                   } else {
-                    loginFailed(fault);
-                    login.completeExceptionally(fault);
+                    loginFailed(failure);
+                    login.completeExceptionally(failure);
                   }
                 });
   }
 
-  private void storeToken(LoginResponse answer) {
+  private void storeToken(LoginResponse response) {
     // This machine's clock may be wrong. A server then rejects the token, and another is requested.
-    long life = answer.getExpiresMillis() - System.currentTimeMillis();
+    long life = response.getExpiresMillis() - System.currentTimeMillis();
     long lifeNanos = life <= 0 ? Long.MAX_VALUE / 2 : TimeUnit.MILLISECONDS.toNanos(life);
     lock.lock();
     try {
-      token = answer.getToken();
+      token = response.getToken();
       renewsAt = System.nanoTime() + (long) (lifeNanos * RENEWED_AFTER);
       pendingLogin = null;
       refusal = null;
@@ -113,12 +113,12 @@ final class LoginSession {
     }
   }
 
-  private void loginFailed(Throwable fault) {
-    boolean refused = isRefusal(fault);
+  private void loginFailed(Throwable failure) {
+    boolean refused = isRefusal(failure);
     lock.lock();
     try {
       pendingLogin = null;
-      refusal = refused ? fault : null;
+      refusal = refused ? failure : null;
       refusedAt = System.nanoTime();
     } finally {
       lock.unlock();
@@ -129,8 +129,8 @@ final class LoginSession {
    * Returns whether servers refused the login. Other errors come from the network or the servers'
    * state.
    */
-  static boolean isRefusal(Throwable fault) {
-    Throwable cause = fault.getCause() instanceof RaftKvException wrapped ? wrapped : fault;
+  static boolean isRefusal(Throwable failure) {
+    Throwable cause = failure.getCause() instanceof RaftKvException wrapped ? wrapped : failure;
     return cause instanceof RaftKvException said && REFUSALS.contains(said.code());
   }
 

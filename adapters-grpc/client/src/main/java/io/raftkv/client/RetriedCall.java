@@ -30,18 +30,18 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   private final Backoff backoff;
   private final Executor callerContext;
   private final CallObservation observation;
-  private final WriteWindow.@Nullable Place place;
+  private final WriteWindow.@Nullable Slot slot;
 
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
   private final Set<Endpoint> tried = new HashSet<>(); // since the last wait
-  private final FailureHistory faults = new FailureHistory();
+  private final FailureHistory failures = new FailureHistory();
   private @Nullable Q request;
   private @Nullable Attempt<Q, R> attempt;
   private @Nullable Future<?> timer;
   private @Nullable String requestId;
   private Metadata sentHeaders = new Metadata();
   private boolean credentialsRejected; // once; a second rejection is final
-  private boolean hopeful; // whether a retry may help at an endpoint that was tried
+  private boolean retryMayHelp; // whether a retry may help at an endpoint that was tried
   private int attempts;
   private boolean maybeDone;
   private boolean ended;
@@ -54,8 +54,8 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     this.backoff = new Backoff(core.settings().retry());
     this.callerContext = Interceptors.callerContext(core.settings());
     this.observation = CallObservation.start(core.settings(), spec.method());
-    this.place =
-        spec.kind() == CallKind.WRITE ? core.window().place(spec.weight(), this::admitted) : null;
+    this.slot =
+        spec.kind() == CallKind.WRITE ? core.window().slot(spec.weight(), this::admitted) : null;
   }
 
   static <Q extends MessageLite, R, T extends @Nullable Object> CompletableFuture<T> start(
@@ -70,7 +70,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   }
 
   private void begin() {
-    WriteWindow.Place own = place;
+    WriteWindow.Slot own = slot;
     if (own == null) {
       sendNext();
       return;
@@ -105,7 +105,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   }
 
   private void turnTimedOut() {
-    if (place != null && place.number() == 0) {
+    if (slot != null && slot.number() == 0) {
       abandon(
           RaftKvException.DEADLINE_EXCEEDED,
           "the write waited its whole deadline of " + text(deadline) + " for other writes to end");
@@ -132,8 +132,8 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
       }
       tried.add(endpoint);
       attempts++;
-      Endpoint asked = endpoint;
-      next = new Attempt<>(asked, this::answered, fault -> failed(asked, fault));
+      Endpoint target = endpoint;
+      next = new Attempt<>(target, this::onResponse, failure -> failed(target, failure));
       attempt = next;
     } finally {
       lock.unlock();
@@ -156,12 +156,12 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     }
     var unused =
         pendingHeaders.whenComplete(
-            (headers, fault) -> {
+            (headers, failure) -> {
               if (headers != null) {
                 cancelTimer();
                 send(begun, message, headers);
               } else {
-                abandon(RaftKvException.CREDENTIALS_FAILED, CredentialSource.failureText(fault));
+                abandon(RaftKvException.CREDENTIALS_FAILED, CredentialSource.failureText(failure));
               }
             });
   }
@@ -199,8 +199,8 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
       Q made = request;
       if (made == null) {
         RequestId id = RequestId.getDefaultInstance();
-        if (place != null) {
-          id = core.requestId(place.number());
+        if (slot != null) {
+          id = core.requestId(slot.number());
           requestId = id.getClient() + "/" + id.getSequence();
         }
         made = spec.request().apply(id);
@@ -212,10 +212,10 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     }
   }
 
-  private void answered(R answer) {
+  private void onResponse(R response) {
     T value;
     try {
-      value = spec.answer().apply(answer);
+      value = spec.toResult().apply(response);
     } catch (RuntimeException unreadable) {
       lock.lock();
       try {
@@ -236,8 +236,8 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     }
   }
 
-  private void failed(Endpoint endpoint, AttemptFailure fault) {
-    @Nullable T expected = spec.expected().apply(fault);
+  private void failed(Endpoint endpoint, AttemptFailure failure) {
+    @Nullable T expected = spec.expected().apply(failure);
     if (expected != null) {
       succeed(expected);
       return;
@@ -250,25 +250,25 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
         return;
       }
       attempt = null;
-      maybeDone |= fault.maybeDone();
-      reason = faults.add(fault);
-      wait = waitAfter(fault);
+      maybeDone |= failure.maybeDone();
+      reason = failures.add(failure);
+      wait = waitAfter(failure);
       if (wait != null && !wait.isZero()) {
         tried.clear();
-        hopeful = false;
+        retryMayHelp = false;
       }
     } finally {
       lock.unlock();
     }
-    if (fault.isRetriable(spec.kind()) || fault.isForeign()) {
+    if (failure.isRetriable(spec.kind()) || failure.isForeign()) {
       core.endpoints().failed(endpoint);
-      core.router().failed(endpoint, fault);
+      core.router().failed(endpoint, failure);
     }
     if (wait == null) {
       fail(reason);
       return;
     }
-    observation.retried(fault.code());
+    observation.retried(failure.code());
     if (wait.isZero()) {
       sendNext();
     } else {
@@ -277,8 +277,8 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   }
 
   /** Returns the wait before the next attempt, or null if there is none. Requires the lock. */
-  private @Nullable Duration waitAfter(AttemptFailure fault) {
-    if (fault.status() == Status.Code.UNAUTHENTICATED
+  private @Nullable Duration waitAfter(AttemptFailure failure) {
+    if (failure.status() == Status.Code.UNAUTHENTICATED
         && !credentialsRejected
         && !spec.anonymous()) {
       credentialsRejected = true;
@@ -287,14 +287,14 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
       }
     }
     boolean othersLeft = core.endpoints().pick(tried) != null;
-    hopeful |= fault.isRetriable(spec.kind());
+    retryMayHelp |= failure.isRetriable(spec.kind());
     boolean again =
-        fault.isRetriable(spec.kind()) || (fault.isForeign() && (othersLeft || hopeful));
+        failure.isRetriable(spec.kind()) || (failure.isForeign() && (othersLeft || retryMayHelp));
     if (!again || attempts >= core.settings().retry().maxAttempts()) {
       return null;
     }
     Duration wait =
-        fault.isClusterWide() || !othersLeft ? backoff.next(fault.pause()) : Duration.ZERO;
+        failure.isClusterWide() || !othersLeft ? backoff.next(failure.pause()) : Duration.ZERO;
     return System.nanoTime() + wait.toNanos() - endsAt >= 0 ? null : wait;
   }
 
@@ -335,8 +335,8 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
       scheduled.cancel(false);
     }
     core.unregister(this);
-    if (place != null) {
-      place.leave();
+    if (slot != null) {
+      slot.leave();
     }
     return true;
   }
@@ -360,11 +360,11 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     fail(code, why, null);
   }
 
-  private void fail(AttemptFailure fault) {
-    if (fault.status() == Status.Code.DEADLINE_EXCEEDED && System.nanoTime() - endsAt >= 0) {
-      fail(RaftKvException.DEADLINE_EXCEEDED, "no answer came within " + text(deadline), fault);
+  private void fail(AttemptFailure failure) {
+    if (failure.status() == Status.Code.DEADLINE_EXCEEDED && System.nanoTime() - endsAt >= 0) {
+      fail(RaftKvException.DEADLINE_EXCEEDED, "no answer came within " + text(deadline), failure);
     } else {
-      fail(fault.code(), Exceptions.explanation(fault, spec.method()), fault);
+      fail(failure.code(), Exceptions.explanation(failure, spec.method()), failure);
     }
   }
 
@@ -372,16 +372,16 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     if (!end()) {
       return;
     }
-    RaftKvException failure;
+    RaftKvException exception;
     lock.lock();
     try {
-      Exceptions.Report report = new Exceptions.Report(attempts, faults.all(), requestId);
-      failure = Exceptions.exception(code, why, spec.kind(), maybeDone, report, last);
+      Exceptions.Report report = new Exceptions.Report(attempts, failures.all(), requestId);
+      exception = Exceptions.exception(code, why, spec.kind(), maybeDone, report, last);
     } finally {
       lock.unlock();
     }
-    observation.ended(failure);
-    completeExceptionally(failure);
+    observation.ended(exception);
+    completeExceptionally(exception);
   }
 
   private static String text(Duration time) {

@@ -157,10 +157,10 @@ final class Router {
   }
 
   /** Avoids a node for a while after a failure that another node may not have. */
-  void failed(Endpoint endpoint, AttemptFailure fault) {
+  void failed(Endpoint endpoint, AttemptFailure failure) {
     for (DirectNode node : nodes.values()) {
-      if (node.endpoint.equals(endpoint) && !fault.isClusterWide()) {
-        node.shun();
+      if (node.endpoint.equals(endpoint) && !failure.isClusterWide()) {
+        node.backOff();
       }
     }
   }

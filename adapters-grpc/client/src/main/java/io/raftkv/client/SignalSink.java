@@ -21,17 +21,17 @@ interface SignalSink {
     return (signal, taken) ->
         executor.execute(
             () -> {
-              Throwable fault = null;
+              Throwable failure = null;
               try {
-                tell(listener, signal);
+                deliver(listener, signal);
               } catch (RuntimeException | Error thrown) {
-                fault = thrown; // it fails the future of the watch
+                failure = thrown; // it fails the future of the watch
               }
-              taken.accept(fault);
+              taken.accept(failure);
             });
   }
 
-  private static void tell(WatchListener listener, WatchSignal signal) {
+  private static void deliver(WatchListener listener, WatchSignal signal) {
     if (signal instanceof WatchSignal.Changes changes) {
       listener.changes(changes);
     } else if (signal instanceof WatchSignal.Progress progress) {

@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The TLS settings of a client. Immutable: the methods that change a setting return a copy. */
 public final class TlsOptions {
-  private final @Nullable Path authorities;
+  private final @Nullable Path caFile;
   private final @Nullable Path certificate;
   private final @Nullable Path key;
 
-  private TlsOptions(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
-    this.authorities = authorities;
+  private TlsOptions(@Nullable Path caFile, @Nullable Path certificate, @Nullable Path key) {
+    this.caFile = caFile;
     this.certificate = certificate;
     this.key = key;
   }
@@ -37,12 +37,12 @@ public final class TlsOptions {
    * @param keyFile the private key in PKCS #8 as PEM, without a password
    */
   public TlsOptions clientCertificate(Path certificateFile, Path keyFile) {
-    return new TlsOptions(authorities, certificateFile, keyFile);
+    return new TlsOptions(caFile, certificateFile, keyFile);
   }
 
   /** Returns the file of the trusted authorities; empty for those of the Java platform. */
   public Optional<Path> authorities() {
-    return Optional.ofNullable(authorities);
+    return Optional.ofNullable(caFile);
   }
 
   /** Returns the file of the client's certificate chain; empty if there is none. */

@@ -14,7 +14,7 @@ final class WatchAttempt extends ClientCall.Listener<WatchResponse> {
   private final Endpoint endpoint;
   private final ClientCall<WatchRequest, WatchResponse> call;
   private volatile boolean sent;
-  private boolean answering;
+  private boolean responding;
 
   WatchAttempt(WatchSession session, Endpoint endpoint) {
     this.session = session;
@@ -48,7 +48,7 @@ final class WatchAttempt extends ClientCall.Listener<WatchResponse> {
 
   @Override
   public void onHeaders(Metadata headers) {
-    answering = true;
+    responding = true;
   }
 
   @Override
@@ -62,6 +62,6 @@ final class WatchAttempt extends ClientCall.Listener<WatchResponse> {
         status.isOk()
             ? Status.UNAVAILABLE.withDescription("the server ended the watch and did not say why")
             : status;
-    session.streamEnded(this, AttemptFailure.of(endpoint.name(), why, trailers, sent, answering));
+    session.streamEnded(this, AttemptFailure.of(endpoint.name(), why, trailers, sent, responding));
   }
 }

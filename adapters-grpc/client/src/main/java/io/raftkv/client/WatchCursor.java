@@ -26,7 +26,7 @@ public final class WatchCursor implements AutoCloseable {
     WatchCursor cursor = new WatchCursor();
     WatchHandle handle = WatchSession.start(core, query, cursor::accept);
     cursor.handle(handle);
-    var unused = handle.done().whenComplete((end, fault) -> cursor.end());
+    var unused = handle.done().whenComplete((end, failure) -> cursor.end());
     return cursor;
   }
 
@@ -100,8 +100,8 @@ public final class WatchCursor implements AutoCloseable {
       try {
         watch.done().get();
       } catch (ExecutionException failed) {
-        if (failed.getCause() instanceof RaftKvException fault) {
-          throw fault.withCallerStack();
+        if (failed.getCause() instanceof RaftKvException failure) {
+          throw failure.withCallerStack();
         }
         throw new IllegalStateException("a watch failed with an unexpected exception", failed);
       }

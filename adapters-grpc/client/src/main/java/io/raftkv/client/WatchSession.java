@@ -33,9 +33,9 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
   private final WatchPosition position;
   private @Nullable WatchAttempt stream;
-  private @Nullable AttemptFailure pendingFault; // of a stream that broke while the sink was busy
+  private @Nullable AttemptFailure pendingFailure; // of a stream that broke while the sink was busy
   private @Nullable Future<?> watchdog;
-  private long heardAt = System.nanoTime();
+  private long lastReceivedAt = System.nanoTime();
   private boolean sinkBusy;
   private boolean streamOpened;
   private Metadata sentHeaders = new Metadata();
@@ -87,14 +87,14 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     var unused =
         core.headers()
             .whenComplete(
-                (headers, fault) -> {
+                (headers, failure) -> {
                   if (headers != null) {
                     connect(headers);
-                  } else if (isTransient(fault)) {
+                  } else if (isTransient(failure)) {
                     connectAfter(nextPause());
                   } else {
-                    String why = CredentialSource.failureText(fault);
-                    end(clientFault(RaftKvException.CREDENTIALS_FAILED, why, null));
+                    String why = CredentialSource.failureText(failure);
+                    end(clientError(RaftKvException.CREDENTIALS_FAILED, why, null));
                   }
                 });
   }
@@ -103,14 +103,14 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     var unused = core.threads().after(pause, this::connect);
   }
 
-  private void reconnect(AttemptFailure fault, Duration pause) {
-    observation.retried(fault.code());
+  private void reconnect(AttemptFailure failure, Duration pause) {
+    observation.retried(failure.code());
     connectAfter(pause);
   }
 
   /** Returns whether the login failed only because no server could respond. */
-  private boolean isTransient(Throwable fault) {
-    return core.isLogin() && !LoginSession.isRefusal(fault) && !core.isClosed();
+  private boolean isTransient(Throwable failure) {
+    return core.isLogin() && !LoginSession.isRefusal(failure) && !core.isClosed();
   }
 
   private Duration nextPause() {
@@ -135,7 +135,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
       request = position.request();
       stream = next;
       streamOpened = false;
-      heardAt = System.nanoTime();
+      lastReceivedAt = System.nanoTime();
       sentHeaders = headers;
       next.begin(request, headers); // under the lock, or it could be cancelled before it begins
     } finally {
@@ -151,7 +151,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
       if (ended || !from.equals(stream)) {
         return;
       }
-      heardAt = System.nanoTime();
+      lastReceivedAt = System.nanoTime();
       streamOpened = true;
       tokenRejected = false;
       if (!response.hasOpened()) {
@@ -177,46 +177,46 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     try {
       sink.accept(
           signal,
-          fault -> {
-            if (fault == null) {
+          failure -> {
+            if (failure == null) {
               then.run();
             } else {
               end(
-                  clientFault(
-                      RaftKvException.LISTENER_FAILED, "the listener threw " + fault, fault));
+                  clientError(
+                      RaftKvException.LISTENER_FAILED, "the listener threw " + failure, failure));
             }
           });
     } catch (RejectedExecutionException refused) {
       end(
-          clientFault(
+          clientError(
               RaftKvException.LISTENER_FAILED, "the executor takes no more tasks", refused));
     }
   }
 
   /** Continues when the sink has handled a signal. */
   private void signalHandled(WatchAttempt from) {
-    AttemptFailure fault;
+    AttemptFailure failure;
     lock.lock();
     try {
       sinkBusy = false;
-      heardAt = System.nanoTime();
-      fault = pendingFault;
-      pendingFault = null;
+      lastReceivedAt = System.nanoTime();
+      failure = pendingFailure;
+      pendingFailure = null;
       if (ended) {
         return;
       }
     } finally {
       lock.unlock();
     }
-    if (fault == null) {
+    if (failure == null) {
       from.requestNext();
     } else {
-      resume(from, fault);
+      resume(from, failure);
     }
   }
 
   /** Handles the end of a stream. */
-  void streamEnded(WatchAttempt from, AttemptFailure fault) {
+  void streamEnded(WatchAttempt from, AttemptFailure failure) {
     lock.lock();
     try {
       if (ended || !from.equals(stream)) {
@@ -224,13 +224,13 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
       }
       stream = null;
       if (sinkBusy) {
-        pendingFault = fault;
+        pendingFailure = failure;
         return;
       }
     } finally {
       lock.unlock();
     }
-    resume(from, fault);
+    resume(from, failure);
   }
 
   /** Cancels the stream if nothing has come from it for too long. */
@@ -238,7 +238,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     WatchAttempt silent;
     lock.lock();
     try {
-      long silence = System.nanoTime() - heardAt;
+      long silence = System.nanoTime() - lastReceivedAt;
       silent = stream;
       if (ended
           || sinkBusy
@@ -263,42 +263,42 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
             });
   }
 
-  private void resume(WatchAttempt from, AttemptFailure fault) {
-    boolean compacted = fault.fromServer() && fault.code().equals("compacted");
+  private void resume(WatchAttempt from, AttemptFailure failure) {
+    boolean compacted = failure.fromServer() && failure.code().equals("compacted");
     boolean retriable;
     boolean lossToReport;
     Duration pause;
     lock.lock();
     try {
-      boolean renewable = isRenewable(fault);
+      boolean renewable = isRenewable(failure);
       lossToReport = compacted && !position.isInitial();
       sinkBusy = lossToReport;
       failures++;
       boolean othersLeft = failures < core.endpoints().all().size();
       retriable =
-          renewable || fault.isRetriable(CallKind.READ) || (fault.isForeign() && othersLeft);
+          renewable || failure.isRetriable(CallKind.READ) || (failure.isForeign() && othersLeft);
       pause =
-          (othersLeft && fault.pause() == null) || renewable
+          (othersLeft && failure.pause() == null) || renewable
               ? Duration.ZERO
-              : backoff.next(fault.pause());
+              : backoff.next(failure.pause());
     } finally {
       lock.unlock();
     }
     if (lossToReport) {
-      reportLoss(fault, pause);
+      reportLoss(failure, pause);
     } else if (compacted) { // the initial keys are gone before all were read: start again
-      reconnect(fault, pause);
+      reconnect(failure, pause);
     } else if (retriable) {
       core.endpoints().failed(from.endpoint());
-      reconnect(fault, pause);
+      reconnect(failure, pause);
     } else {
-      end(serverFault(fault));
+      end(serverError(failure));
     }
   }
 
   /** Returns whether the token was rejected and another token may help. Requires the lock. */
-  private boolean isRenewable(AttemptFailure fault) {
-    if (fault.status() != Status.Code.UNAUTHENTICATED) {
+  private boolean isRenewable(AttemptFailure failure) {
+    if (failure.status() != Status.Code.UNAUTHENTICATED) {
       return false;
     }
     boolean first = !tokenRejected;
@@ -306,10 +306,10 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     return (core.dropToken(sentHeaders) && first) || streamOpened;
   }
 
-  private void reportLoss(AttemptFailure fault, Duration pause) {
+  private void reportLoss(AttemptFailure failure, Duration pause) {
     long resume = position.next();
     deliver(
-        new WatchSignal.Compacted(resume, fault.detail("oldest_revision")),
+        new WatchSignal.Compacted(resume, failure.detail("oldest_revision")),
         () -> {
           lock.lock();
           try {
@@ -319,28 +319,28 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
             lock.unlock();
           }
           if (query.isRestarting()) {
-            reconnect(fault, pause);
+            reconnect(failure, pause);
           } else {
-            end(serverFault(fault));
+            end(serverError(failure));
           }
         });
   }
 
-  private static RaftKvException serverFault(AttemptFailure fault) {
+  private static RaftKvException serverError(AttemptFailure failure) {
     return Exceptions.exception(
-        fault.code(),
-        Exceptions.explanation(fault),
+        failure.code(),
+        Exceptions.explanation(failure),
         CallKind.READ,
         false,
-        new Exceptions.Report(1, List.of(fault), null),
-        fault);
+        new Exceptions.Report(1, List.of(failure), null),
+        failure);
   }
 
-  private static RaftKvException clientFault(String code, String why, @Nullable Throwable cause) {
+  private static RaftKvException clientError(String code, String why, @Nullable Throwable cause) {
     return new RaftKvException(code, Outcome.NOT_DONE, why, RaftKvException.Facts.NONE, cause);
   }
 
-  private void end(@Nullable RaftKvException fault) {
+  private void end(@Nullable RaftKvException failure) {
     WatchAttempt last;
     Future<?> checks;
     lock.lock();
@@ -362,13 +362,13 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
       last.cancel();
     }
     core.unregister(this);
-    observation.ended(fault);
-    if (fault == null) {
+    observation.ended(failure);
+    if (failure == null) {
       opened.cancel(false);
       done.complete(null);
     } else {
-      opened.completeExceptionally(fault);
-      done.completeExceptionally(fault);
+      opened.completeExceptionally(failure);
+      done.completeExceptionally(failure);
     }
   }
 

@@ -24,8 +24,8 @@ final class WriteWindow {
 
   private final int waitingMax;
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
-  private final Deque<Place> span = new ArrayDeque<>(); // from the oldest unfinished write on
-  private final Deque<Place> waiting = new ArrayDeque<>();
+  private final Deque<Slot> span = new ArrayDeque<>(); // from the oldest unfinished write on
+  private final Deque<Slot> waiting = new ArrayDeque<>();
   private int spanWeight;
   private long sequence;
 
@@ -34,13 +34,13 @@ final class WriteWindow {
   }
 
   /** The slot of a write in the window, or in the queue for it. */
-  final class Place {
+  final class Slot {
     private final int weight;
     private final Runnable admitted;
     private long number; // 0 while the write waits
     private boolean left;
 
-    private Place(int weight, Runnable admitted) {
+    private Slot(int weight, Runnable admitted) {
       this.weight = weight;
       this.admitted = admitted;
     }
@@ -60,7 +60,7 @@ final class WriteWindow {
      * whose callbacks run on this thread.
      */
     void leave() {
-      List<Place> now;
+      List<Slot> now;
       lock.lock();
       try {
         if (left) {
@@ -74,7 +74,7 @@ final class WriteWindow {
       } finally {
         lock.unlock();
       }
-      now.forEach(place -> place.admitted.run());
+      now.forEach(slot -> slot.admitted.run());
     }
   }
 
@@ -83,8 +83,8 @@ final class WriteWindow {
    *
    * @param admitted the callback for a write that had to wait
    */
-  Place place(int weight, Runnable admitted) {
-    return new Place(weight, admitted);
+  Slot slot(int weight, Runnable admitted) {
+    return new Slot(weight, admitted);
   }
 
   /** The result of a write's request for admission. */
@@ -98,44 +98,42 @@ final class WriteWindow {
   }
 
   /** Requests the admission of a write. */
-  Admission enter(Place place) {
+  Admission enter(Slot slot) {
     lock.lock();
     try {
       if (waiting.size() >= waitingMax) {
         return Admission.REFUSED;
       }
-      waiting.addLast(place);
-      if (waiting.size() > 1 || !fits(place)) {
+      waiting.addLast(slot);
+      if (waiting.size() > 1 || !fits(slot)) {
         return Admission.LATER;
       }
       waiting.removeLast();
-      take(place);
+      take(slot);
       return Admission.NOW;
     } finally {
       lock.unlock();
     }
   }
 
-  private boolean fits(Place place) {
-    return spanWeight + place.weight <= WEIGHT_MAX;
+  private boolean fits(Slot slot) {
+    return spanWeight + slot.weight <= WEIGHT_MAX;
   }
 
-  private void take(Place place) {
+  private void take(Slot slot) {
     sequence++;
-    place.number = sequence;
-    span.addLast(place);
-    spanWeight += place.weight;
+    slot.number = sequence;
+    span.addLast(slot);
+    spanWeight += slot.weight;
   }
 
-  private List<Place> admit() {
-    for (Place oldest = span.peekFirst();
-        oldest != null && oldest.left;
-        oldest = span.peekFirst()) {
+  private List<Slot> admit() {
+    for (Slot oldest = span.peekFirst(); oldest != null && oldest.left; oldest = span.peekFirst()) {
       spanWeight -= oldest.weight;
       span.removeFirst();
     }
-    List<Place> now = new ArrayList<>();
-    for (@Nullable Place first = waiting.peekFirst();
+    List<Slot> now = new ArrayList<>();
+    for (@Nullable Slot first = waiting.peekFirst();
         first != null && fits(first);
         first = waiting.peekFirst()) {
       waiting.removeFirst();

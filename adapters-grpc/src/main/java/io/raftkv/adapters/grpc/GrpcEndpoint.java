@@ -41,7 +41,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The server for RaftKV's own gRPC APIs. It is started and stopped once; {@link #look} is for one
+ * The server for RaftKV's own gRPC APIs. It is started and stopped once; {@link #tick} is for one
  * thread at a time.
  */
 public final class GrpcEndpoint {
@@ -105,7 +105,7 @@ public final class GrpcEndpoint {
             (builder, _) -> configure(builder, options));
     GrpcServer server = new GrpcServer(api, options, useCases, observer);
     GrpcEndpoint endpoint = new GrpcEndpoint(server, useCases, health, streams, routes);
-    endpoint.look();
+    endpoint.tick();
     server.start();
     return endpoint;
   }
@@ -155,16 +155,16 @@ public final class GrpcEndpoint {
   }
 
   /** Updates the health service with the node's current state. Called regularly. */
-  public void look() {
-    routes.look();
+  public void tick() {
+    routes.refresh();
     NodeStatus status = useCases.node().status();
     synchronized (health) {
-      tellServed(!draining && status.notReady() == null);
+      reportServing(!draining && status.notReady() == null);
       health.setStatus(LIVENESS, serving(status.ailment() == null));
     }
   }
 
-  private void tellServed(boolean well) {
+  private void reportServing(boolean well) {
     SERVED.forEach(service -> health.setStatus(service, serving(well)));
   }
 
@@ -176,7 +176,7 @@ public final class GrpcEndpoint {
   public void drain() {
     synchronized (health) {
       draining = true;
-      tellServed(false); // liveness stays, since a stop needs no restart
+      reportServing(false); // liveness stays, since a stop needs no restart
     }
     server.drain();
   }

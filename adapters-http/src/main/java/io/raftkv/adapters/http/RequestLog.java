@@ -43,7 +43,7 @@ final class RequestLog {
     long own = body == null ? nanos : nanos - body.awaitedNanos(); // without waiting for the client
     long out = exchange.getResponseBytesSent();
     observer.request(method, call.route().template(), status, nanos, in, out);
-    long leftOut = call.route().isLasting() ? SlowRequests.SILENT : slow.leftOut(own);
+    long leftOut = call.route().isLongLived() ? SlowRequests.SILENT : slow.leftOut(own);
     if (leftOut != SlowRequests.SILENT || LOG.isDebugEnabled()) {
       new Line(method, call.route().template(), status, nanos, in, out)
           .log(call.origin().trace(), exchange.getSourceAddress(), leftOut);

@@ -70,7 +70,7 @@ public final class ServedStore implements AutoCloseable {
   public final ScriptedCluster cluster = new ScriptedCluster();
   public final ScriptedShards shards = new ScriptedShards();
   public final ScriptedBackups backups = new ScriptedBackups();
-  public final ResponseBudget answers =
+  public final ResponseBudget responses =
       new ResponseBudget(
           8 << 20,
           8 << 20,
@@ -208,7 +208,7 @@ public final class ServedStore implements AutoCloseable {
             shards,
             new Deadlines(clock),
             SlowRequests.NONE,
-            answers,
+            responses,
             new ByteBudget(8L * setup.requestBytesMax));
     endpoint =
         HttpEndpoint.start(

@@ -123,7 +123,7 @@ public final class OfflineRaftMember implements OfflineMember {
   }
 
   @Override
-  public @Nullable String objection() throws IOException {
+  public @Nullable String rejectionReason() throws IOException {
     Member member = member();
     Path log = log(group(member));
     VoteFile vote = new VoteFile(log);
@@ -138,7 +138,7 @@ public final class OfflineRaftMember implements OfflineMember {
     if (!vote.exists()) {
       return member.pending() ? null : "the log of this node is missing in " + log;
     }
-    return vote.objection(
+    return vote.rejectionReason(
         switch (new LogScan(log).run()) {
           case LogScan.Result.Sound sound -> sound.lastTerm();
           case LogScan.Result.Torn torn -> torn.lastTerm();

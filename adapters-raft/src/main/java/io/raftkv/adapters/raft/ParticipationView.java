@@ -18,43 +18,43 @@ import io.raftkv.application.port.log.Replication.Participation;
 /** Reports how this node takes part in a Raft group, for health checks. Thread-safe. */
 final class ParticipationView {
   private final LocalIdentity identity;
-  private final JoinState joining;
+  private final JoinState joinState;
   private final ServingState serving;
   private final CurrentReplica current;
   private final PeerStatusTable reports;
-  private final DivergenceDetector comparison;
+  private final DivergenceDetector divergence;
   private final ClusterClock clocks;
 
   ParticipationView(
       LocalIdentity identity,
-      JoinState joining,
+      JoinState joinState,
       ServingState serving,
       CurrentReplica current,
       PeerStatusTable reports,
-      DivergenceDetector comparison,
+      DivergenceDetector divergence,
       ClusterClock clocks) {
     this.identity = identity;
-    this.joining = joining;
+    this.joinState = joinState;
     this.serving = serving;
     this.current = current;
     this.reports = reports;
-    this.comparison = comparison;
+    this.divergence = divergence;
     this.clocks = clocks;
   }
 
   Participation now() {
     Refusal refusal = serving.refusal();
-    ServingState.UnavailableReason obstacle = serving.obstacle();
+    ServingState.UnavailableReason unavailableReason = serving.unavailableReason();
     Replica replica = current.get();
     return new Participation(
-        refusal == null && joining.mode() instanceof StartMode.Join && !identity.hasJoined(),
-        obstacle == null ? null : obstacle.reason(),
-        obstacle != null && obstacle.restart(),
+        refusal == null && joinState.mode() instanceof StartMode.Join && !identity.hasJoined(),
+        unavailableReason == null ? null : unavailableReason.reason(),
+        unavailableReason != null && unavailableReason.restart(),
         refusal == null && identity.hasJoined() && (replica == null || !replica.isOpen()),
         leaderCommitIndex(),
-        comparison.mismatches(),
+        divergence.mismatches(),
         clocks.aheadMillis(),
-        reports.directions().cannotCallLeader());
+        reports.reachability().cannotCallLeader());
   }
 
   private long leaderCommitIndex() {

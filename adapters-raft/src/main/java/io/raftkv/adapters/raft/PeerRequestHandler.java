@@ -32,49 +32,49 @@ final class PeerRequestHandler implements PeerHandler {
   private final LocalIdentity identity;
   private final ServingState serving;
   private final CurrentReplica current;
-  private final ProposalRouter log;
+  private final ProposalRouter router;
   private final LeaderConfirmation confirmation;
   private final LeaseRenewalForwarder leases;
-  private final StatusGossip exchange;
+  private final StatusGossip gossip;
   private final MembershipChanger membership;
-  private final JoinHandler admission;
+  private final JoinHandler joinHandler;
   private final SnapshotStore snapshots;
   private final VoteLimit limit;
-  private final PeerShardTransport visits;
+  private final PeerShardTransport shardTransport;
   private final RaftThreads threads;
 
   PeerRequestHandler(
       LocalIdentity identity,
       ServingState serving,
       CurrentReplica current,
-      ProposalRouter log,
+      ProposalRouter router,
       LeaderConfirmation confirmation,
       LeaseRenewalForwarder leases,
-      StatusGossip exchange,
+      StatusGossip gossip,
       MembershipChanger membership,
-      JoinHandler admission,
+      JoinHandler joinHandler,
       SnapshotStore snapshots,
       VoteLimit limit,
-      PeerShardTransport visits,
+      PeerShardTransport shardTransport,
       RaftThreads threads) {
     this.identity = identity;
     this.serving = serving;
     this.current = current;
-    this.log = log;
+    this.router = router;
     this.confirmation = confirmation;
     this.leases = leases;
-    this.exchange = exchange;
+    this.gossip = gossip;
     this.membership = membership;
-    this.admission = admission;
+    this.joinHandler = joinHandler;
     this.snapshots = snapshots;
     this.limit = limit;
-    this.visits = visits;
+    this.shardTransport = shardTransport;
     this.threads = threads;
   }
 
   @Override
-  public CompletableFuture<PeerMessage> answer(PeerMessage question) {
-    return switch (question) {
+  public CompletableFuture<PeerMessage> handle(PeerMessage request) {
+    return switch (request) {
       case PeerMessage.TermRequest(UUID clusterId) ->
           completed(new PeerMessage.Term(term(clusterId)));
       case PeerMessage.ReadIndex(UUID clusterId, String nodeId, long term, long appliedIndex) ->
@@ -85,11 +85,11 @@ final class PeerRequestHandler implements PeerHandler {
               : completed(new PeerMessage.NotLeader());
       case PeerMessage.Forward(UUID clusterId, var traces, PeerMessage.Bytes batch) ->
           isOurCluster(clusterId)
-              ? log.appendForwarded(batch.buffer(), traces)
+              ? router.appendForwarded(batch.buffer(), traces)
               : completed(new PeerMessage.NotLeader());
-      case PeerMessage.Report(var report) -> completed(exchange.answer(report));
+      case PeerMessage.Report(var report) -> completed(gossip.handleReport(report));
       case PeerMessage.Prepare prepare ->
-          inBackground(() -> new PeerMessage.Prepared(admission.prepare(prepare)));
+          inBackground(() -> new PeerMessage.Prepared(joinHandler.prepare(prepare)));
       case PeerMessage.Change(UUID clusterId, var kind, String nodeId, String address) ->
           isOurCluster(clusterId)
               ? inBackground(
@@ -102,13 +102,16 @@ final class PeerRequestHandler implements PeerHandler {
               : completed(new PeerMessage.NotLeader());
       case PeerMessage.Leave(UUID clusterId, String nodeId) -> {
         if (isOurCluster(clusterId) && nodeId.equals(identity.nodeId())) {
-          threads.work(exchange::askAll); // only the leader's report counts
+          threads.work(gossip::pollAll); // only the leader's report counts
         }
         yield completed(new PeerMessage.Ack());
       }
-      case PeerMessage.LeaseRequest(UUID clusterId, var asked) ->
-          isOurCluster(clusterId) ? leases.answer(asked) : completed(new PeerMessage.NotLeader());
-      case PeerMessage.ShardCall(PeerMessage.Bytes visit) -> visits.answer(visit);
+      case PeerMessage.LeaseRequest(UUID clusterId, var leaseRequest) ->
+          isOurCluster(clusterId)
+              ? leases.handle(leaseRequest)
+              : completed(new PeerMessage.NotLeader());
+      case PeerMessage.ShardCall(PeerMessage.Bytes shardRequest) ->
+          shardTransport.handle(shardRequest);
       default -> completed(new PeerMessage.Refused(Refusal.NO_LEADER)); // not a request
     };
   }
@@ -128,18 +131,18 @@ final class PeerRequestHandler implements PeerHandler {
     return new PeerMessage.ReadAt(index.getAsLong());
   }
 
-  private static CompletableFuture<PeerMessage> completed(PeerMessage answer) {
-    return CompletableFuture.completedFuture(answer);
+  private static CompletableFuture<PeerMessage> completed(PeerMessage response) {
+    return CompletableFuture.completedFuture(response);
   }
 
-  private CompletableFuture<PeerMessage> inBackground(Supplier<PeerMessage> answer) {
+  private CompletableFuture<PeerMessage> inBackground(Supplier<PeerMessage> response) {
     CompletableFuture<PeerMessage> future = new CompletableFuture<>();
     threads.work(
         () -> {
           try {
-            future.complete(answer.get());
-          } catch (RuntimeException fault) {
-            future.completeExceptionally(fault);
+            future.complete(response.get());
+          } catch (RuntimeException error) {
+            future.completeExceptionally(error);
           }
         });
     return future;
@@ -160,17 +163,17 @@ final class PeerRequestHandler implements PeerHandler {
 
   @Override
   public @Nullable String objectionToVote(LogPosition end) {
-    return limit.objection(end);
+    return limit.rejectionReason(end);
   }
 
   @Override
-  public InputStream snapshot(PeerMessage.FetchSnapshot question) throws IOException {
+  public InputStream snapshot(PeerMessage.FetchSnapshot request) throws IOException {
     AppliedState newest = snapshots.newest();
-    if (!isOurCluster(question.clusterId())) {
+    if (!isOurCluster(request.clusterId())) {
       throw new IOException("this node belongs to another cluster");
     }
-    if (newest == null || newest.appliedIndex() < question.leastIndex()) {
-      throw new IOException("this node has no snapshot of entry " + question.leastIndex());
+    if (newest == null || newest.appliedIndex() < request.leastIndex()) {
+      throw new IOException("this node has no snapshot of entry " + request.leastIndex());
     }
     return snapshots.read();
   }

@@ -51,7 +51,7 @@ final class ProposalRouter {
   private final RaftThreads threads;
   private final RaftObserver observer;
   private final InstantSource clock;
-  private final Duration patience;
+  private final Duration timeout;
   private final int entryBytesMax;
   private volatile IntSupplier formatInUse = () -> BatchCodec.OLDEST_FORMAT;
 
@@ -64,7 +64,7 @@ final class ProposalRouter {
       RaftThreads threads,
       RaftObserver observer,
       InstantSource clock,
-      Duration patience,
+      Duration timeout,
       int entryBytesMax) {
     this.identity = identity;
     this.serving = serving;
@@ -74,7 +74,7 @@ final class ProposalRouter {
     this.threads = threads;
     this.observer = observer;
     this.clock = clock;
-    this.patience = patience;
+    this.timeout = timeout;
     this.entryBytesMax = entryBytesMax;
   }
 
@@ -122,12 +122,12 @@ final class ProposalRouter {
     private void guarded(Runnable step) {
       try {
         step.run();
-      } catch (RuntimeException fault) {
+      } catch (RuntimeException error) {
         LOG.error(
             "a write was interrupted by a fault of this program, and its outcome is"
                 + " unknown; please report the fault",
-            fault);
-        reply.complete(new AppendReply.Unknown("a fault of this node, see its log: " + fault));
+            error);
+        reply.complete(new AppendReply.Unknown("a fault of this node, see its log: " + error));
       }
     }
 
@@ -147,7 +147,7 @@ final class ProposalRouter {
         var _ =
             submit(replica, batch, encoded.duplicate())
                 .whenComplete(
-                    (submitted, fault) -> guarded(() -> handleSubmitted(submitted, fault)));
+                    (submitted, error) -> guarded(() -> handleSubmitted(submitted, error)));
       } else {
         String leader = info.leaderId() == null ? null : info.members().address(info.leaderId());
         if (leader == null) {
@@ -158,9 +158,9 @@ final class ProposalRouter {
       }
     }
 
-    private void handleSubmitted(@Nullable Submitted submitted, @Nullable Throwable fault) {
+    private void handleSubmitted(@Nullable Submitted submitted, @Nullable Throwable error) {
       switch (submitted) {
-        case null -> reply.completeExceptionally(fault == null ? new AssertionError() : fault);
+        case null -> reply.completeExceptionally(error == null ? new AssertionError() : error);
         case Submitted.Applied(long index, var outcomes) ->
             reply.complete(new AppendReply.Applied(index, outcomes));
         case Submitted.NotLeader _ -> retryLater();
@@ -182,20 +182,20 @@ final class ProposalRouter {
           peers
               .call(leader, request, timeLeft())
               .whenComplete(
-                  (answer, fault) ->
+                  (response, error) ->
                       guarded(
                           () -> {
                             observer.forwarded(System.nanoTime() - began);
-                            if (answer == null) {
-                              handleFailure(fault);
+                            if (response == null) {
+                              handleFailure(error);
                             } else {
-                              handleAnswer(answer);
+                              handleResponse(response);
                             }
                           }));
     }
 
-    private void handleAnswer(PeerMessage answer) {
-      switch (answer) {
+    private void handleResponse(PeerMessage response) {
+      switch (response) {
         case PeerMessage.ForwardApplied(long index, PeerMessage.Bytes outcomes) -> {
           try {
             reply.complete(new AppendReply.Applied(index, codec.decodeOutcomes(outcomes.buffer())));
@@ -210,8 +210,8 @@ final class ProposalRouter {
       }
     }
 
-    private void handleFailure(@Nullable Throwable fault) {
-      Throwable why = fault == null ? null : Futures.unwrap(fault);
+    private void handleFailure(@Nullable Throwable error) {
+      Throwable why = error == null ? null : Futures.unwrap(error);
       if (why instanceof PeerUnreachableException unreachable && !unreachable.wasSent()) {
         retryLater();
       } else {
@@ -222,13 +222,13 @@ final class ProposalRouter {
     }
 
     private Duration timeLeft() {
-      Duration left = patience.minusNanos(System.nanoTime() - sinceNanos);
+      Duration left = timeout.minusNanos(System.nanoTime() - sinceNanos);
       return left.isNegative() ? PAUSE : left;
     }
 
     /** Tries again after a pause: no node has taken the batch, and a leader may appear soon. */
     private void retryLater() {
-      if (System.nanoTime() - sinceNanos >= patience.toNanos()) {
+      if (System.nanoTime() - sinceNanos >= timeout.toNanos()) {
         reply.complete(new AppendReply.Refused(Refusal.NO_LEADER));
       } else {
         threads.after(PAUSE, this::run);
@@ -285,7 +285,7 @@ final class ProposalRouter {
               if (!traces.isEmpty() && LOG.isDebugEnabled()) {
                 logForwarded(traces, submitted, System.nanoTime() - began);
               }
-              return answer(submitted);
+              return response(submitted);
             });
   }
 
@@ -308,7 +308,7 @@ final class ProposalRouter {
     }
   }
 
-  private PeerMessage answer(Submitted submitted) {
+  private PeerMessage response(Submitted submitted) {
     return switch (submitted) {
       case Submitted.Applied(long index, var outcomes) ->
           new PeerMessage.ForwardApplied(

@@ -82,25 +82,25 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final RaftThreads threads;
   private final PeerCalls peers;
   private final PeerStatusTable reports = new PeerStatusTable();
-  private final DivergenceDetector comparison = new DivergenceDetector();
+  private final DivergenceDetector divergence = new DivergenceDetector();
   private final LocalIdentity identity;
-  private final JoinState joining;
+  private final JoinState joinState;
   private final ServingState serving;
   private final CurrentReplica current = new CurrentReplica();
   private final ClusterClock clocks;
   private final ParticipationView participation;
   private final VoteLimit limit = new VoteLimit();
-  private final ReplicaSupervisor keeper;
+  private final ReplicaSupervisor supervisor;
   private final VoteRecovery voteRecovery;
-  private final GroupStartup opening;
-  private final StatusGossip exchange;
-  private final ProposalRouter log;
+  private final GroupStartup startup;
+  private final StatusGossip gossip;
+  private final ProposalRouter router;
   private final ReadIndexBarrier barrier;
   private final LeaseRenewalForwarder leases;
   private final ReplicaEventHandler events;
-  private final RaftMetricsPoller measurement;
+  private final RaftMetricsPoller metricsPoller;
   private final MembershipClient changes;
-  private final AddressUpdater moved;
+  private final AddressUpdater addressUpdater;
   private final RaftClusterAdmin cluster;
 
   /**
@@ -124,31 +124,39 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     threads = network.threadsOf(options);
     serving = new ServingState(options.group());
     identity = network.identityIn(options, codec.newestFormat());
-    joining = new JoinState(options.startMode());
+    joinState = new JoinState(options.startMode());
     peers = new PeerCalls(network.connections(), options.group());
-    LocalStatus selfReport =
-        new LocalStatus(network, identity, joining, serving, current, applied, clock);
+    LocalStatus localStatus =
+        new LocalStatus(network, identity, joinState, serving, current, applied, clock);
     clocks = new ClusterClock(identity, current, clock, reports);
     participation =
-        new ParticipationView(identity, joining, serving, current, reports, comparison, clocks);
-    PeerProbe census = new PeerProbe(selfReport, peers);
-    keeper =
+        new ParticipationView(identity, joinState, serving, current, reports, divergence, clocks);
+    PeerProbe probe = new PeerProbe(localStatus, peers);
+    supervisor =
         new ReplicaSupervisor(
             network, identity, serving, current, options, snapshots, applied, reports, limit);
-    voteRecovery = new VoteRecovery(identity, serving, current, reports, limit, keeper);
-    opening =
+    voteRecovery = new VoteRecovery(identity, serving, current, reports, limit, supervisor);
+    startup =
         new GroupStartup(
             options,
             identity,
-            joining,
-            census,
-            new ClusterBootstrap(identity, joining, serving, census, keeper, threads),
-            keeper,
+            joinState,
+            probe,
+            new ClusterBootstrap(identity, joinState, serving, probe, supervisor, threads),
+            supervisor,
             voteRecovery);
-    exchange =
+    gossip =
         new StatusGossip(
-            identity, joining, serving, current, selfReport, peers, reports, comparison, threads);
-    log =
+            identity,
+            joinState,
+            serving,
+            current,
+            localStatus,
+            peers,
+            reports,
+            divergence,
+            threads);
+    router =
         new ProposalRouter(
             identity,
             serving,
@@ -158,7 +166,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             threads,
             observer,
             clocks,
-            options.patience(),
+            options.requestTimeout(),
             options.entryBytesMax());
     LeaderConfirmation confirmation =
         new LeaderConfirmation(
@@ -175,13 +183,13 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             applied,
             threads,
             observer,
-            options.patience(),
+            options.requestTimeout(),
             options.heartbeatTimeout());
     leases =
         new LeaseRenewalForwarder(
             identity, serving, current, peers, confirmation, options.heartbeatTimeout());
     MembershipChanger membership =
-        new MembershipChanger(options.group(), identity, current, peers, reports, exchange);
+        new MembershipChanger(options.group(), identity, current, peers, reports, gossip);
     events =
         new ReplicaEventHandler(
             options.group(),
@@ -191,27 +199,27 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             peers,
             snapshots,
             applied,
-            comparison,
-            keeper,
+            divergence,
+            supervisor,
             threads,
             observer);
-    measurement = new RaftMetricsPoller(identity, current, options, reports, observer);
+    metricsPoller = new RaftMetricsPoller(identity, current, options, reports, observer);
     changes =
         new MembershipClient(
             identity,
             serving,
             current,
             peers,
-            exchange,
+            gossip,
             membership,
             events.elections(),
             threads,
-            options.patience());
-    moved =
+            options.requestTimeout());
+    addressUpdater =
         new AddressUpdater(
             current,
             reports,
-            exchange,
+            gossip,
             threads,
             (nodeId, address) -> changes.changeOnLeader(ChangeKind.JOIN, nodeId, address));
     cluster =
@@ -220,7 +228,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             identity,
             current,
             reports,
-            exchange,
+            gossip,
             changes,
             events.elections(),
             snapshots,
@@ -233,20 +241,20 @@ public final class RaftGroup implements ReplicatedLog, Replication {
                 identity,
                 serving,
                 current,
-                log,
+                router,
                 confirmation,
                 leases,
-                exchange,
+                gossip,
                 membership,
-                new JoinHandler(identity, joining, current, keeper),
+                new JoinHandler(identity, joinState, current, supervisor),
                 snapshots,
                 limit,
-                network.visits(),
+                network.shardTransport(),
                 threads));
   }
 
   @Override
-  public ReplicatedLog log() {
+  public ReplicatedLog router() {
     return this;
   }
 
@@ -313,10 +321,10 @@ public final class RaftGroup implements ReplicatedLog, Replication {
 
   @Override
   public LogStart start(ReplicatedState state) throws IOException {
-    log.neverHoldBack(state::formatInUse);
+    router.neverHoldBack(state::formatInUse);
     ReplicaPorts ports =
         new ReplicaPorts(state, snapshots, codec, options.cipher(), applied, limit, events);
-    LogStart start = opening.open(ports, events::snapshotTaken);
+    LogStart start = startup.open(ports, events::snapshotTaken);
     if (start instanceof LogStart.Ready) {
       scheduleTasks();
     }
@@ -330,25 +338,25 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private void scheduleTasks() {
     threads.every(PERIOD, this::runTasks);
     threads.everyAtDisk(PERIOD, this::runDiskTasks);
-    threads.everyAtDisk(PERIOD, measurement::readLogSize);
+    threads.everyAtDisk(PERIOD, metricsPoller::readLogSize);
     for (int i = 0; options.isFirst() && i < EARLY_EXCHANGES; i++) {
-      threads.after(EARLY_PERIOD.multipliedBy(i), exchange::askAll);
+      threads.after(EARLY_PERIOD.multipliedBy(i), gossip::pollAll);
     }
   }
 
   private void runDiskTasks() {
-    keeper.watch();
-    voteRecovery.watch();
+    supervisor.tick();
+    voteRecovery.tick();
   }
 
   private void runTasks() {
-    if (reports.directions().mustYield(current.info())) {
+    if (reports.reachability().mustYield(current.info())) {
       changes.yieldLeadership("the other nodes cannot call this one at " + identity.address());
     }
-    exchange.askAll();
-    moved.watch();
-    clocks.watch();
-    measurement.compareFollowers();
+    gossip.pollAll();
+    addressUpdater.tick();
+    clocks.tick();
+    metricsPoller.compareFollowers();
     applied.forgetAbandoned();
   }
 
@@ -359,7 +367,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
 
   @Override
   public CompletableFuture<AppendReply> append(CommandBatch batch, List<RequestTrace> traces) {
-    return log.append(batch, traces).thenApply(barrier::acknowledge);
+    return router.append(batch, traces).thenApply(barrier::acknowledge);
   }
 
   @Override
@@ -380,7 +388,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   }
 
   @Override
-  public @Nullable Refusal obstacle() {
+  public @Nullable Refusal unavailableReason() {
     Refusal refusal = serving.refusal();
     if (refusal != null) {
       return refusal;
@@ -416,7 +424,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     serving.close();
     threads.close();
     try {
-      keeper.closeReplica();
+      supervisor.closeReplica();
     } finally {
       network.groups().remove(options.group());
       snapshots.close();

@@ -125,7 +125,7 @@ final class OfflineRaftMemberTest {
   void readsTheBatchesAfterASnapshot() throws IOException, UnreadableBytesException {
     fill(segment());
     assertEquals(new OfflineMember.Identity("n1", CLUSTER.toString(), false), node.identity());
-    assertNull(node.objection());
+    assertNull(node.rejectionReason());
     List<LogEntry> seen = new ArrayList<>();
     OfflineMember.Log whole = node.read(0, seen::add);
     assertEquals(new OfflineMember.Log.Sound(log.toString(), 0, 3, 2, null, -1), whole);
@@ -170,7 +170,7 @@ final class OfflineRaftMemberTest {
   void voteOlderThanTheLogIsRejected() throws IOException {
     fill(segment());
     Files.writeString(log.resolve("raft-meta"), "term=1");
-    assertTrue(String.valueOf(node.objection()).contains("is of term 1"));
+    assertTrue(String.valueOf(node.rejectionReason()).contains("is of term 1"));
   }
 
   @Test
@@ -204,17 +204,17 @@ final class OfflineRaftMemberTest {
     assertNull(node.identity());
     Path open = fill(segment());
     file.write(MEMBER.markedRemoved());
-    assertTrue(String.valueOf(node.objection()).contains("was removed"));
+    assertTrue(String.valueOf(node.rejectionReason()).contains("was removed"));
     file.write(MEMBER);
     Files.writeString(log.resolve("raft-meta"), "");
-    assertTrue(String.valueOf(node.objection()).contains("raft-meta is empty"));
+    assertTrue(String.valueOf(node.rejectionReason()).contains("raft-meta is empty"));
     Files.delete(log.resolve("raft-meta"));
-    assertTrue(String.valueOf(node.objection()).contains("the log of this node is missing"));
+    assertTrue(String.valueOf(node.rejectionReason()).contains("the log of this node is missing"));
     Files.delete(open);
     Files.delete(log);
     assertEquals(new OfflineMember.Log.Missing(log.toString()), node.read(0, entry -> {}));
     file.write(Member.create("n1", CLUSTER, Incarnation.initial(new UUID(3, 4))));
-    assertNull(node.objection()); // no log yet: a start creates it
+    assertNull(node.rejectionReason()); // no log yet: a start creates it
   }
 
   @Test
@@ -223,7 +223,8 @@ final class OfflineRaftMemberTest {
     String aside = node.setLogAside();
     assertEquals(aside, node.setLogAside());
     assertFalse(Files.exists(log));
-    assertTrue(String.valueOf(node.objection()).contains("recover --force-new-cluster again"));
+    assertTrue(
+        String.valueOf(node.rejectionReason()).contains("recover --force-new-cluster again"));
     assertEquals(
         new OfflineMember.Log.Sound(Path.of(aside, "current").toString(), 0, 3, 2, null, -1),
         node.read(0, entry -> {}));

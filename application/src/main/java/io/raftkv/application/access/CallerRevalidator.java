@@ -56,7 +56,7 @@ public final class CallerRevalidator {
             case Resolution.Rejected(Denial why) -> new Refreshed.Rejected(why);
           };
       case Caller.Unchecked(Origin origin, long _) ->
-          now.demandsCredentials()
+          now.isAuthEnabled()
               ? new Refreshed.Rejected(Denial.NO_CREDENTIAL)
               : new Refreshed.Valid(new Caller.Unchecked(origin, revision));
       case Caller.Peer _ -> new Refreshed.Valid(caller);

@@ -75,7 +75,7 @@ public final class TenantQuotas {
   }
 
   private NavigableMap<Key, Long> apiKeys() {
-    AuthState directory = first.directory();
+    AuthState directory = first.authState();
     long revision = directory.revision();
     if (revision != apiKeysRevision) {
       apiKeysRevision = revision;
@@ -101,7 +101,7 @@ public final class TenantQuotas {
    *     have filled it; otherwise null
    */
   private boolean hasRoom(Key root, long bytes, @Nullable NavigableMap<Key, Long> kind) {
-    ShardMap map = first.territory().map();
+    ShardMap map = first.ownership().map();
     Shard shard = map.shardOf(root);
     long quota = shard == null ? 0 : map.quotaOf(shard);
     return shard == null

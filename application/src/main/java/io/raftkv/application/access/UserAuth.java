@@ -115,7 +115,7 @@ public final class UserAuth implements AccessControl {
 
   @Override
   public boolean isEnabled() {
-    return always || directory.get().demandsCredentials();
+    return always || directory.get().isAuthEnabled();
   }
 
   @Override

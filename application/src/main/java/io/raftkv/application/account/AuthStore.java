@@ -74,18 +74,16 @@ public final class AuthStore {
    * that this node does not know yet, so a "no" waits until this node has caught up.
    */
   CompletableFuture<Boolean> whenDemandKnown() {
-    return always || now().demandsCredentials()
+    return always || now().isAuthEnabled()
         ? CompletableFuture.completedFuture(true)
-        : readGate
-            .whenReadable(ReadConsistency.LINEARIZABLE)
-            .thenApply(_ -> now().demandsCredentials());
+        : readGate.whenReadable(ReadConsistency.LINEARIZABLE).thenApply(_ -> now().isAuthEnabled());
   }
 
   /** Returns the state of access control, by everything that was acknowledged before the call. */
   CompletableFuture<Roles.Status> status() {
     return readGate
         .whenReadable(ReadConsistency.LINEARIZABLE)
-        .thenApply(_ -> new Roles.Status(always || now().demandsCredentials(), now().revision()));
+        .thenApply(_ -> new Roles.Status(always || now().isAuthEnabled(), now().revision()));
   }
 
   /**

@@ -22,7 +22,8 @@ public record CallerShards(Caller caller, ShardMap map) {
   /** Returns whether an operator has set the shard apart from the rest of the store. */
   public static boolean isSetApart(Shard shard, ShardMap map) {
     return !shard.automatic()
-        || map.together().stream().anyMatch(kept -> !kept.range().and(shard.range()).isEmpty());
+        || map.noSplitRanges().stream()
+            .anyMatch(kept -> !kept.range().and(shard.range()).isEmpty());
   }
 
   /** Returns whether the caller has a root, and is no admin. */

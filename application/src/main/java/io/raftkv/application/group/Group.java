@@ -68,7 +68,7 @@ public final class Group {
     state = ReplicatedState.of(stateMachine);
     this.replication = replication.apply(stateMachine::view);
     commit =
-        new GroupCommit(this.replication.log(), options.commit(), environment.clock(), nanoTime);
+        new GroupCommit(this.replication.router(), options.commit(), environment.clock(), nanoTime);
     readGate = new ReadGate(this.replication.barrier());
     recentBarrier = new RecentBarrier(readGate, nanoTime);
     leaseClock =
@@ -89,7 +89,7 @@ public final class Group {
             commit,
             this.replication.clock(),
             () -> this.replication.cluster().leadership().isLeader());
-    snapshots = new LogSnapshots(this.replication.log(), this.replication.barrier());
+    snapshots = new LogSnapshots(this.replication.router(), this.replication.barrier());
     watches = new WatchHub(stateMachine, readGate, store::isOpen, watching, observer, nanoTime);
     publication.onPublished(watches::published);
   }

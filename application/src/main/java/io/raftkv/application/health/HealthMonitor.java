@@ -65,7 +65,7 @@ public final class HealthMonitor {
     Leadership leadership = replication.cluster().leadership();
     boolean follows = leadership.leaderId() != null && !leadership.isLeader();
     // Missing entries come with the snapshot that the node fetches.
-    boolean installs = replication.log().obstacle() == Refusal.RECOVERING;
+    boolean installs = replication.router().unavailableReason() == Refusal.RECOVERING;
     return new ProgressSample(
         isWriting.getAsBoolean(),
         writes.getAsLong(),

@@ -82,7 +82,7 @@ public final class Readiness {
       case RECOVERING -> because("recovering", "the node is reading its log; wait");
       case DRAINING -> because("draining", "the node is stopping; use another one");
       case SERVING -> {
-        Refusal obstacle = replication.log().obstacle();
+        Refusal obstacle = replication.router().unavailableReason();
         if (obstacle == null && stateMachine.view().restored()) {
           yield because("recovering", "the store is starting from a backup; wait");
         }
@@ -139,7 +139,7 @@ public final class Readiness {
 
   /** Returns whether the first user is missing, so that all credentials are refused. */
   private boolean awaitsFirstUser() {
-    return requiresCredentials && !stateMachine.directory().hasAdmin();
+    return requiresCredentials && !stateMachine.authState().hasAdmin();
   }
 
   private static NodeStatus.NotReady reason(Refusal obstacle) {

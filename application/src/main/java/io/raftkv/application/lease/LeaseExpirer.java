@@ -283,7 +283,7 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   }
 
   private Response answer(Request question) {
-    if (machine.directory().revision() > question.directoryRevision()) {
+    if (machine.authState().revision() > question.directoryRevision()) {
       return new Response.AccessChanged();
     }
     long now = nowNanos(nanoTime.getAsLong());

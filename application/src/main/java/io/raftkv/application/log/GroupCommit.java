@@ -288,7 +288,8 @@ public final class GroupCommit {
       lock.unlock();
     }
     if (!refused.isEmpty()) {
-      Refusal why = log.obstacle() == Refusal.NO_LEADER ? Refusal.NO_LEADER : Refusal.TIMED_OUT;
+      Refusal why =
+          log.unavailableReason() == Refusal.NO_LEADER ? Refusal.NO_LEADER : Refusal.TIMED_OUT;
       refused.forEach(p -> p.reply().complete(new WriteReply.Refused(why)));
     }
     unknown.forEach(

@@ -31,7 +31,7 @@ public final class ReadGate {
     return switch (consistency) {
       case LINEARIZABLE -> caughtUp ? barrier.reach() : barrier.reach().thenApply(this::noted);
       case STALE -> {
-        Refusal refusal = barrier.obstacle();
+        Refusal refusal = barrier.unavailableReason();
         yield refusal == null
             ? barrier.reachShown()
             : CompletableFuture.completedFuture(new ReadBarrier.Reached(refusal));
@@ -41,7 +41,7 @@ public final class ReadGate {
 
   /** Returns why the state is wrong or will stay old; null if it is neither. Never waits. */
   public @Nullable Refusal obstacle() {
-    return barrier.obstacle();
+    return barrier.unavailableReason();
   }
 
   private ReadBarrier.Reached noted(ReadBarrier.Reached reached) {

@@ -64,7 +64,7 @@ record DeletionRecord(
   /** Tries a step of the same format in the first group, which knows the versions of all nodes. */
   static CompletableFuture<WriteReply> checkVersions(LocalReplicas groups) {
     LocalShard first = LocalShard.first(groups);
-    return first.group().stateMachine().territory().requiresFences()
+    return first.group().stateMachine().ownership().requiresFences()
         ? CompletableFuture.completedFuture(DONE)
         : first.submit(new Command.ShardOp(new ShardCommand.RequireFences()));
   }

@@ -24,7 +24,7 @@ public final class StandaloneReplication implements Replication {
   public StandaloneReplication(ReplicatedLog log, StandaloneCluster cluster, InstantSource clock) {
     this.log = log;
     this.cluster = cluster;
-    this.barrier = new StandaloneBarrier(log::obstacle);
+    this.barrier = new StandaloneBarrier(log::unavailableReason);
     this.clock = clock;
   }
 
@@ -34,7 +34,7 @@ public final class StandaloneReplication implements Replication {
   }
 
   @Override
-  public ReplicatedLog log() {
+  public ReplicatedLog router() {
     return log;
   }
 
@@ -71,7 +71,7 @@ public final class StandaloneReplication implements Replication {
   @Override
   public Participation participation() {
     return new Participation(
-        false, null, log.obstacle() == Refusal.LOG_FAILED, false, 0, 0, 0, false);
+        false, null, log.unavailableReason() == Refusal.LOG_FAILED, false, 0, 0, 0, false);
   }
 
   @Override

@@ -101,7 +101,7 @@ final class HistoryThrottle {
       @Nullable AuthContext sender,
       Command command,
       Supplier<CompletableFuture<WriteReply>> proposal) {
-    Key root = sender == null ? null : state.directory().rootOf(sender.actor().userId());
+    Key root = sender == null ? null : state.authState().rootOf(sender.actor().userId());
     if (root == null || quota.isAlone(root)) {
       return proposal.get();
     }
@@ -120,14 +120,14 @@ final class HistoryThrottle {
    */
   private CompletableFuture<WriteReply> after(
       Duration delay, Supplier<CompletableFuture<WriteReply>> proposal) {
-    long attempt = state.territory().attempt();
+    long attempt = state.ownership().epoch();
     CompletableFuture<?> due = new CompletableFuture<>();
     scheduler.runAfter(delay, () -> due.complete(null));
     return due.thenCompose(_ -> readGate.whenReadable(ReadConsistency.LINEARIZABLE))
         .thenCompose(
             reached -> {
               Refusal why =
-                  state.territory().attempt() == attempt ? reached.refusal() : Refusal.MOVED;
+                  state.ownership().epoch() == attempt ? reached.refusal() : Refusal.MOVED;
               return why == null ? proposal.get() : refused(why);
             });
   }
@@ -175,7 +175,7 @@ final class HistoryThrottle {
   }
 
   private void listRoots() {
-    AuthState directory = state.directory();
+    AuthState directory = state.authState();
     if (directoryRevision != directory.revision()) {
       directoryRevision = directory.revision();
       NavigableMap<Key, Bucket> before = buckets;
@@ -193,8 +193,8 @@ final class HistoryThrottle {
     long newest = view.revision();
     long behind = Math.max(0, view.clockMillis() - now); // of this node's clock
     ChangeHistory history = state.history();
-    long next = history.afterLeap(Math.max(revision, history.floor()) + 1);
-    for (; next <= newest; next = history.afterLeap(next + 1)) {
+    long next = history.afterBump(Math.max(revision, history.floor()) + 1);
+    for (; next <= newest; next = history.afterBump(next + 1)) {
       Changes changes = history.at(next);
       if (changes != null && changes.atMillis() - behind + AHEAD_MILLIS_MAX > now) {
         for (KeyChange change : changes.changes()) {

@@ -33,7 +33,7 @@ final class IntentWait {
     this.state = state;
     this.ranges = ranges;
     this.patience = patience;
-    this.awaited = Set.copyOf(state.territory().claims().pending(ranges));
+    this.awaited = Set.copyOf(state.ownership().intents().pending(ranges));
   }
 
   CompletableFuture<ReadBarrier.Reached> begin() {
@@ -44,7 +44,7 @@ final class IntentWait {
   private void look() {
     long waited = scheduler.nanoTime() - beganNanos;
     if (awaited.isEmpty()
-        || Collections.disjoint(awaited, state.territory().claims().pending(ranges))) {
+        || Collections.disjoint(awaited, state.ownership().intents().pending(ranges))) {
       ended.complete(new ReadBarrier.Reached(null));
     } else if (waited > patience.toNanos()) {
       ended.complete(new ReadBarrier.Reached(Refusal.MOVED));

@@ -32,7 +32,7 @@ final class PageScan {
       KeySpace keySpace = counter.keySpace();
       long revision = query.revision() == 0 ? view.revision() : query.revision();
       if (revision > view.revision()) {
-        return stateMachine.territory().holds(query.ranges())
+        return stateMachine.ownership().owns(query.ranges())
             ? new ReadFailure.NotYet(view.revision())
             : new ReadFailure.Refused(Refusal.MOVED);
       }
@@ -48,7 +48,7 @@ final class PageScan {
         total += counter.count(range, revision);
       }
       long floor = keySpace.floor();
-      if (!stateMachine.territory().holds(query.ranges())) {
+      if (!stateMachine.ownership().owns(query.ranges())) {
         return new ReadFailure.Refused(Refusal.MOVED);
       }
       if (floor <= revision) {

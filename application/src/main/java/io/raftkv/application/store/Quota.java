@@ -59,7 +59,7 @@ final class Quota {
    * other users must leave room for theirs.
    */
   boolean hasRoomForRequest(@Nullable AuthContext sender, RequestId id) {
-    Key root = sender == null ? null : state.directory().rootOf(sender.actor().userId());
+    Key root = sender == null ? null : state.authState().rootOf(sender.actor().userId());
     return state.requestBytes() <= bytes / 2
         && (root == null
             || isAlone(root)
@@ -68,6 +68,6 @@ final class Quota {
 
   /** Returns whether the group serves no keys outside of the root. */
   boolean isAlone(Key root) {
-    return state.territory().held().isWithin(Scope.rootedAt(root).ranges());
+    return state.ownership().ownedRanges().isWithin(Scope.rootedAt(root).ranges());
   }
 }

@@ -45,7 +45,7 @@ final class ReadOnlyTxn {
   /** Returns whether the group serves all keys of the transaction, and none is claimed. */
   private static boolean isFree(ShardOwnership territory, OrderedTransaction transaction) {
     List<KeyRange> ranges = transaction.needs().map(KeyAccess::range).toList();
-    return territory.holds(ranges) && territory.claims().pending(ranges).isEmpty();
+    return territory.owns(ranges) && territory.intents().pending(ranges).isEmpty();
   }
 
   private static @Nullable OrderedTxnReply read(
@@ -56,8 +56,8 @@ final class ReadOnlyTxn {
     while (true) {
       AppliedState view = stateMachine.view();
       KeySpace keySpace = stateMachine.keySpace(); // read after the view: an install may replace it
-      if (!stateMachine.territory().isUndivided()) {
-        if (!isFree(stateMachine.territory(), transaction)) {
+      if (!stateMachine.ownership().isUndivided()) {
+        if (!isFree(stateMachine.ownership(), transaction)) {
           return new OrderedTxnReply.Failed(new WriteReply.Refused(Refusal.MOVED));
         }
         if (stateMachine.view().revision() != view.revision()) {

@@ -124,11 +124,11 @@ final class ReplicatedLeases implements Leases {
     if (root != null) {
       return new LeaseOwner(root);
     }
-    return machine.directory().hasRoots() ? LeaseOwner.NO_ROOT : null;
+    return machine.authState().hasRoots() ? LeaseOwner.NO_ROOT : null;
   }
 
   private @Nullable Key root() {
-    return authority == null ? null : machine.directory().rootOf(authority.actor().userId());
+    return authority == null ? null : machine.authState().rootOf(authority.actor().userId());
   }
 
   /** Returns the nearest time to live that a lease can have, in whole milliseconds. */
@@ -157,7 +157,7 @@ final class ReplicatedLeases implements Leases {
     if (!store.isOpen()) {
       return refused(Refusal.RECOVERING);
     }
-    return authority == null ? renewIfAllowed(id) : renew(id, authority.directoryRevision());
+    return authority == null ? renewIfAllowed(id) : renew(id, authority.authRevision());
   }
 
   private CompletableFuture<LeaseReply<Held>> renew(long id, long directoryRevision) {
@@ -175,14 +175,14 @@ final class ReplicatedLeases implements Leases {
    * leader renews nothing if its directory is newer; then this node catches up and judges again.
    */
   private CompletableFuture<LeaseReply<Held>> renewIfAllowed(long id) {
-    AuthState directory = machine.directory();
+    AuthState directory = machine.authState();
     long revision = directory.revision(); // read first: a concurrent change is judged again
     Denial denial = authority == null ? anonymous(directory) : denial(directory, authority.actor());
     return denial == null ? renew(id, revision) : failed(new WriteReply.Denied(denial));
   }
 
   private static @Nullable Denial anonymous(AuthState directory) {
-    return directory.demandsCredentials() ? Denial.NO_CREDENTIAL : null;
+    return directory.isAuthEnabled() ? Denial.NO_CREDENTIAL : null;
   }
 
   private @Nullable Denial denial(AuthState directory, Actor asker) {
@@ -323,7 +323,7 @@ final class ReplicatedLeases implements Leases {
       hasKeys = true;
     }
     return (owner == null && root != null)
-        ? !machine.territory().loans().of(lease.id()).isEmpty()
+        ? !machine.ownership().leaseShards().of(lease.id()).isEmpty()
         : !hasKeys;
   }
 

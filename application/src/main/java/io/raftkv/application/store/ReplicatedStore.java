@@ -122,7 +122,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.base = this;
     this.authority = null;
     this.trace = null;
-    this.nextAttempt = Fence.ANY_ATTEMPT;
+    this.nextAttempt = Fence.ANY_EPOCH;
   }
 
   private ReplicatedStore(
@@ -181,7 +181,7 @@ public final class ReplicatedStore implements KeyValueStore {
   public ReplicatedStore forSender(RequestContext sender) {
     return sender.authority() == null && !sender.trace().isFromClient()
         ? base
-        : new ReplicatedStore(base, sender.authority(), sender.trace(), Fence.ANY_ATTEMPT);
+        : new ReplicatedStore(base, sender.authority(), sender.trace(), Fence.ANY_EPOCH);
   }
 
   /** Works as {@link #forCaller}, for a sender that has chosen this group by a table of shards. */
@@ -195,7 +195,7 @@ public final class ReplicatedStore implements KeyValueStore {
   }
 
   CompletableFuture<WriteReply> submit(Command command, @Nullable RequestId id) {
-    boolean isFenced = id != null && stateMachine.territory().requiresFences();
+    boolean isFenced = id != null && stateMachine.ownership().requiresFences();
     Fence fence = isFenced ? new Fence(nextAttempt, null) : null;
     return throttle.submit(authority, command, () -> submit(command, id, fence));
   }
@@ -243,7 +243,7 @@ public final class ReplicatedStore implements KeyValueStore {
         ? barrier
         : barrier.thenCompose(
             reached ->
-                reached.refusal() != null || stateMachine.territory().claims().isQuiet()
+                reached.refusal() != null || stateMachine.ownership().intents().isQuiet()
                     ? barrier
                     : new IntentWait(
                             stateMachine, ranges, groupCommit.deadline(), environment.scheduler())
@@ -372,7 +372,7 @@ public final class ReplicatedStore implements KeyValueStore {
       KeySpace keySpace = stateMachine.keySpace(); // read after the view: an install may replace it
       VersionedValue newest = cache.get(key, keySpace::newest);
       VersionedValue versioned = newest == null ? null : newest.at(view.revision());
-      if (!stateMachine.territory().holds(key)) {
+      if (!stateMachine.ownership().owns(key)) {
         return MOVED;
       }
       if (keySpace.floor() <= view.revision()) {
@@ -386,12 +386,12 @@ public final class ReplicatedStore implements KeyValueStore {
     AppliedState view = stateMachine.view();
     KeySpace keySpace = stateMachine.keySpace();
     if (revision > view.revision()) {
-      return stateMachine.territory().holds(key) ? new ReadFailure.NotYet(view.revision()) : MOVED;
+      return stateMachine.ownership().owns(key) ? new ReadFailure.NotYet(view.revision()) : MOVED;
     }
     VersionedValue newest = keySpace.newest(key);
     VersionedValue versioned = newest == null ? null : newest.at(revision);
     long floor = keySpace.floor();
-    if (!stateMachine.territory().holds(key)) {
+    if (!stateMachine.ownership().owns(key)) {
       return MOVED;
     }
     return revision < floor ? new ReadFailure.Compacted(floor) : replyOf(versioned, view);

@@ -73,7 +73,7 @@ public final class TtlSweeper {
                 clock.millis(),
                 KEYS_PER_COMMAND,
                 BYTES_PER_COMMAND,
-                stateMachine.territory()::isFree);
+                stateMachine.ownership()::isFree);
     if (due.isEmpty() && !stateMachine.view().restored()) {
       return CompletableFuture.completedFuture(null);
     }

@@ -29,7 +29,7 @@ public final class TxnReads {
   public TxnReads(StateMachine state, Supplier<Stream<KeyAccess>> reads) {
     this.state = state;
     this.reads = reads;
-    this.areNamed = !state.territory().isUndivided();
+    this.areNamed = !state.ownership().isUndivided();
   }
 
   private Stream<TxnTree.Condition> conditions() {
@@ -90,11 +90,11 @@ public final class TxnReads {
             || (reached.refusal() != Refusal.DIVERGED
                 && created > 0
                 && state.view().revision() >= created);
-    ShardOwnership territory = state.territory();
+    ShardOwnership territory = state.ownership();
     boolean wereHere =
         areNamed
             || territory.isUndivided()
-            || territory.holds(reads.get().map(KeyAccess::range).toList());
+            || territory.owns(reads.get().map(KeyAccess::range).toList());
     return isApplied && wereHere ? state.keySpace() : null;
   }
 }

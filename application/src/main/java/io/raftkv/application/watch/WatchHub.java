@@ -111,7 +111,7 @@ public final class WatchHub implements PermittedWatches {
    * Notes that a new state was published. Neither blocks nor throws; cheap if there are no watches.
    */
   public void published() {
-    long moves = stateMachine.territory().journal().position();
+    long moves = stateMachine.ownership().journal().position();
     if (moves != knownMoves) {
       knownMoves = moves;
       execute(() -> loop.tick(null)); // watches follow their keys

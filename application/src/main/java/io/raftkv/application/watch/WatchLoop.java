@@ -112,7 +112,7 @@ final class WatchLoop {
     ChangeHistory history = stateMachine.history(); // read after the view
     while (dispatched < published) {
       Changes changes = history.at(dispatched + 1);
-      long next = history.afterLeap(dispatched + 1);
+      long next = history.afterBump(dispatched + 1);
       if (changes == null && next > dispatched + 1) {
         dispatched = Math.min(next - 1, published); // the rest of a leap may not be applied yet
       } else if (changes == null) { // dropped too early, or skipped by an installed snapshot
@@ -244,7 +244,7 @@ final class WatchLoop {
         reportAskedProgress(watch);
         return;
       }
-      watch.nextRevision(history.afterLeap(watch.nextRevision()));
+      watch.nextRevision(history.afterBump(watch.nextRevision()));
       if (watch.nextRevision() > dispatched) {
         continue;
       }

@@ -184,7 +184,7 @@ final class LeaseExpirerTest {
     Request before = new Request(0, List.of(7L), List.of());
     assertEquals(new Response.AccessChanged(), world.clock.ask(before).join());
     assertEquals(100, world.remaining(7));
-    long now = world.machine.directory().revision();
+    long now = world.machine.authState().revision();
     Request after = new Request(now, List.of(7L), List.of());
     assertEquals(LeaseFixture.remain(1_000), world.clock.ask(after).join());
   }

@@ -91,7 +91,7 @@ public final class HeldLog implements ReplicatedLog {
   }
 
   @Override
-  public @Nullable Refusal obstacle() {
+  public @Nullable Refusal unavailableReason() {
     return obstacle;
   }
 

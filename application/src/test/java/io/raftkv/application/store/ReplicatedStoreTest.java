@@ -155,11 +155,11 @@ final class ReplicatedStoreTest {
             new ReadBarrier() {
               @Override
               public CompletableFuture<Reached> reach() {
-                return CompletableFuture.completedFuture(new Reached(obstacle()));
+                return CompletableFuture.completedFuture(new Reached(unavailableReason()));
               }
 
               @Override
-              public Refusal obstacle() {
+              public Refusal unavailableReason() {
                 return Refusal.DIVERGED;
               }
             });

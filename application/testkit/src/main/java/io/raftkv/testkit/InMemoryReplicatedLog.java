@@ -58,7 +58,7 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
   }
 
   @Override
-  public synchronized @Nullable Refusal obstacle() {
+  public synchronized @Nullable Refusal unavailableReason() {
     return closed ? Refusal.SHUTTING_DOWN : null;
   }
 

@@ -67,7 +67,7 @@ public abstract class ReplicatedLogContract {
     ReplicatedLog log = open();
     assertEquals(new LogStart.Ready(0, 0, 0, 0), log.start(machine()));
     assertInstanceOf(AppendReply.Applied.class, log.append(batch(1)).join());
-    assertNull(log.obstacle());
+    assertNull(log.unavailableReason());
     assertEquals(1, applied.size());
     assertTrue(log.pipelineDepth() >= 1);
     log.close();
@@ -153,7 +153,7 @@ public abstract class ReplicatedLogContract {
     ReplicatedLog log = started(machine());
     log.close();
     log.close();
-    assertEquals(Refusal.SHUTTING_DOWN, log.obstacle());
+    assertEquals(Refusal.SHUTTING_DOWN, log.unavailableReason());
     assertEquals(new AppendReply.Refused(Refusal.SHUTTING_DOWN), log.append(batch(1)).join());
     assertTrue(applied.isEmpty());
   }

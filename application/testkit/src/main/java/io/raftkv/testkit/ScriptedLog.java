@@ -85,7 +85,7 @@ public final class ScriptedLog implements ReplicatedLog {
   }
 
   @Override
-  public @Nullable Refusal obstacle() {
+  public @Nullable Refusal unavailableReason() {
     return null;
   }
 

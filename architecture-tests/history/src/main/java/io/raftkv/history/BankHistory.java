@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * audit has seen. Thread-safe.
  */
 public final class BankHistory {
-  private static final int FAULTS_MAX = 20;
+  private static final int VIOLATIONS_MAX = 20;
 
   private final Queue<Transfer> transfers = new ConcurrentLinkedQueue<>();
   private final Queue<Audit> audits = new ConcurrentLinkedQueue<>();
@@ -53,28 +53,29 @@ public final class BankHistory {
   }
 
   /** Returns the first violations in words. The outcome of every transfer must be known by now. */
-  public List<String> faults() {
-    List<String> faults = new ArrayList<>();
+  public List<String> violations() {
+    List<String> violations = new ArrayList<>();
     Set<Account> written = new HashSet<>();
     Set<Account> turns = new HashSet<>();
     for (Transfer transfer : transfers) {
       for (Account state : List.of(transfer.from(), transfer.to())) {
         written.add(state);
         if (!turns.add(new Account(state.number(), state.transfers(), 0))) {
-          faults.add("overwritten: two transfers began with the state before " + state);
+          violations.add("overwritten: two transfers began with the state before " + state);
         }
       }
     }
     return Stream.concat(
-            faults.stream(), audits.stream().flatMap(audit -> faultsOf(audit, written).stream()))
-        .limit(FAULTS_MAX)
+            violations.stream(),
+            audits.stream().flatMap(audit -> violationsOf(audit, written).stream()))
+        .limit(VIOLATIONS_MAX)
         .toList();
   }
 
-  private List<String> faultsOf(Audit audit, Set<Account> written) {
-    List<String> faults = new ArrayList<>();
+  private List<String> violationsOf(Audit audit, Set<Account> written) {
+    List<String> violations = new ArrayList<>();
     if (audit.accounts().stream().mapToLong(Account::balance).sum() != 0) {
-      faults.add("wrong sum: " + audit);
+      violations.add("wrong sum: " + audit);
     }
     for (Account state : audit.accounts()) {
       long known =
@@ -82,18 +83,18 @@ public final class BankHistory {
               .filter(other -> other.number() == state.number() && audit.sees(other))
               .count();
       if (known < state.transfers() || (known > 0 && !written.contains(state))) {
-        faults.add("unacknowledged or doubled: the transfers do not lead to " + state);
+        violations.add("unacknowledged or doubled: the transfers do not lead to " + state);
       }
     }
     for (Transfer transfer : transfers) {
       if (audit.sees(transfer.from()) != audit.sees(transfer.to())) {
-        faults.add("torn: " + transfer + " in " + audit);
+        violations.add("torn: " + transfer + " in " + audit);
       } else if (!audit.sees(transfer.from())
           && transfer.acknowledgedNanos() < audit.begunNanos()) {
-        faults.add("lost: " + transfer + " in " + audit);
+        violations.add("lost: " + transfer + " in " + audit);
       }
     }
-    return faults;
+    return violations;
   }
 
   @Override

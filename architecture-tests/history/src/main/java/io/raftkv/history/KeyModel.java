@@ -28,7 +28,7 @@ public final class KeyModel implements Model<KeyState, Call, Reply> {
 
   /** Returns a model that knows the number of reads of each value, and the values put twice. */
   @Override
-  public KeyModel knowing(List<Operation<Call, Reply>> operations) {
+  public KeyModel specializedFor(List<Operation<Call, Reply>> operations) {
     Map<String, Integer> reads = new HashMap<>();
     Set<String> once = new HashSet<>();
     Set<String> twice = new HashSet<>();

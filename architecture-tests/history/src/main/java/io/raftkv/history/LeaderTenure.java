@@ -23,7 +23,7 @@ public record LeaderTenure(long fromNanos, long toNanos) {
   public static List<LeaderTenure> of(List<Served> writes, Duration silence) {
     List<Served> inOrder = new ArrayList<>(writes);
     inOrder.sort(Comparator.comparingLong(Served::nanos));
-    List<LeaderTenure> reigns = new ArrayList<>();
+    List<LeaderTenure> tenures = new ArrayList<>();
     Served first = null;
     Served last = null;
     for (Served write : inOrder) {
@@ -32,15 +32,15 @@ public record LeaderTenure(long fromNanos, long toNanos) {
           || last.term() != write.term()
           || write.nanos() - last.nanos() > silence.toNanos()) {
         if (first != null && last != null) {
-          reigns.add(new LeaderTenure(first.nanos(), last.nanos()));
+          tenures.add(new LeaderTenure(first.nanos(), last.nanos()));
         }
         first = write;
       }
       last = write;
     }
     if (first != null && last != null) {
-      reigns.add(new LeaderTenure(first.nanos(), last.nanos()));
+      tenures.add(new LeaderTenure(first.nanos(), last.nanos()));
     }
-    return reigns;
+    return tenures;
   }
 }

@@ -71,11 +71,11 @@ public final class LeaseHistory {
   /**
    * Returns the contradictions between the observations.
    *
-   * @param reigns the times during which one leader served without an interruption
+   * @param tenures the times during which one leader served without an interruption
    * @param grace the longest time by which a lease may outlive its time to live within a tenure
    */
-  public synchronized List<String> faults(List<LeaderTenure> reigns, Duration grace) {
-    List<String> faults = new ArrayList<>();
+  public synchronized List<String> violations(List<LeaderTenure> tenures, Duration grace) {
+    List<String> violations = new ArrayList<>();
     long goneNanos = Long.MAX_VALUE; // the earliest time at which the lease was certainly gone
     for (Event event : events) {
       if (event instanceof Event.Gone gone) {
@@ -85,24 +85,24 @@ public final class LeaseHistory {
     for (Event event : events) {
       long promised = promisedUntil(event);
       if (event instanceof Event.Seen && event.invokedNanos() > goneNanos) {
-        faults.add(name + " came back: it was gone at " + goneNanos + ", then " + event);
+        violations.add(name + " came back: it was gone at " + goneNanos + ", then " + event);
       } else if (promised > goneNanos) {
-        faults.add(name + " was gone at " + goneNanos + ", too early after " + event);
+        violations.add(name + " was gone at " + goneNanos + ", too early after " + event);
       }
-      long overdue = event instanceof Event.Seen ? overdueNanos(event.invokedNanos(), reigns) : 0;
+      long overdue = event instanceof Event.Seen ? overdueNanos(event.invokedNanos(), tenures) : 0;
       if (overdue > grace.toNanos()) {
-        faults.add(name + " was overdue by " + Duration.ofNanos(overdue) + " at " + event);
+        violations.add(name + " was overdue by " + Duration.ofNanos(overdue) + " at " + event);
       }
     }
-    return faults;
+    return violations;
   }
 
   /** Returns the longest time by which the lease was seen to outlive its time to live. */
-  public synchronized Duration overdue(List<LeaderTenure> reigns) {
+  public synchronized Duration overdue(List<LeaderTenure> tenures) {
     long longest = 0;
     for (Event event : events) {
       if (event instanceof Event.Seen) {
-        longest = Math.max(longest, overdueNanos(event.invokedNanos(), reigns));
+        longest = Math.max(longest, overdueNanos(event.invokedNanos(), tenures));
       }
     }
     return Duration.ofNanos(longest);
@@ -118,10 +118,10 @@ public final class LeaseHistory {
   }
 
   /** Returns for how long the leader of this moment should have ended the lease already. */
-  private long overdueNanos(long nanos, List<LeaderTenure> reigns) {
-    for (LeaderTenure reign : reigns) {
-      if (reign.fromNanos() <= nanos && nanos <= reign.toNanos()) {
-        long since = Math.max(reign.fromNanos(), lastRenewal(nanos));
+  private long overdueNanos(long nanos, List<LeaderTenure> tenures) {
+    for (LeaderTenure tenure : tenures) {
+      if (tenure.fromNanos() <= nanos && nanos <= tenure.toNanos()) {
+        long since = Math.max(tenure.fromNanos(), lastRenewal(nanos));
         return Math.max(0, nanos - since - timeToLiveNanos);
       }
     }

@@ -69,28 +69,28 @@ public final class LockHistory {
   }
 
   /** Returns the contradictions to the rules. */
-  public synchronized List<String> faults() {
-    List<String> faults = new ArrayList<>();
+  public synchronized List<String> violations() {
+    List<String> violations = new ArrayList<>();
     Map<Long, Held> holders = new HashMap<>();
     for (Held one : held) {
       Held other = holders.putIfAbsent(one.token(), one);
       if (other != null && !other.holder().equals(one.holder())) {
-        faults.add(name + " has two holders with one token: " + other + " and " + one);
+        violations.add(name + " has two holders with one token: " + other + " and " + one);
       }
     }
-    addFallingTokens(faults);
+    addFallingTokens(violations);
     Guarded highest = null;
     for (Guarded write :
         guarded.stream().sorted(Comparator.comparingLong(Guarded::revision)).toList()) {
       if (highest != null && write.token() < highest.token()) {
-        faults.add(name + " let a former holder write: " + write + " came after " + highest);
+        violations.add(name + " let a former holder write: " + write + " came after " + highest);
       }
       highest = highest == null || write.token() > highest.token() ? write : highest;
     }
-    return faults;
+    return violations;
   }
 
-  private void addFallingTokens(List<String> faults) {
+  private void addFallingTokens(List<String> violations) {
     PriorityQueue<Held> underWay =
         new PriorityQueue<>(Comparator.comparingLong(Held::returnedNanos));
     @Nullable Held highest = null;
@@ -102,7 +102,7 @@ public final class LockHistory {
         highest = highest == null || ended.token() > highest.token() ? ended : highest;
       }
       if (highest != null && one.token() < highest.token()) {
-        faults.add(name + " went back to a former holder: " + one + " came after " + highest);
+        violations.add(name + " went back to a former holder: " + one + " came after " + highest);
       }
       underWay.add(one);
     }

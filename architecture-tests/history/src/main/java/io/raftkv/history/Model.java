@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Model<S, C, R> {
   /** Returns a model that may use its knowledge of all operations on the key to rule out states. */
-  default Model<S, C, R> knowing(List<Operation<C, R>> operations) {
+  default Model<S, C, R> specializedFor(List<Operation<C, R>> operations) {
     return this;
   }
 

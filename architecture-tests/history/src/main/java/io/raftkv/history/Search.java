@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Search<S, C, R> {
   private static final int NONE = -1;
-  private static final int PLACINGS_PER_LOOK_AT_CLOCK = 256;
+  private static final int PLACINGS_PER_CLOCK_CHECK = 256;
 
   private final Model<S, C, R> plainModel; // knows nothing of later operations
   private final Model<S, C, R> model;
@@ -54,7 +54,7 @@ final class Search<S, C, R> {
 
   Search(Model<S, C, R> model, String key, List<Operation<C, R>> operations) {
     plainModel = model;
-    this.model = model.knowing(operations);
+    this.model = model.specializedFor(operations);
     this.key = key;
     returned =
         operations.stream()
@@ -80,7 +80,7 @@ final class Search<S, C, R> {
         if (visited.size() > limits.configurations()) {
           return new Verdict.Undecided(key, visited.size(), "too many ways to try");
         }
-        if (++placings % PLACINGS_PER_LOOK_AT_CLOCK == 0 && System.nanoTime() - deadlineNanos > 0) {
+        if (++placings % PLACINGS_PER_CLOCK_CHECK == 0 && System.nanoTime() - deadlineNanos > 0) {
           return new Verdict.Undecided(key, visited.size(), "out of time");
         }
         candidate = placeObservers();
@@ -149,7 +149,7 @@ final class Search<S, C, R> {
     if (longest == null || longest.returnedCount() < placed.returnedCount()) {
       longest = placed;
     }
-    if (!isHopeful() || !visited.add(configuration())) {
+    if (!canStillLinearize() || !visited.add(configuration())) {
       unmark(candidate);
       state = before;
       return false;
@@ -194,7 +194,7 @@ final class Search<S, C, R> {
   }
 
   /** Returns whether each operation that was invoked before the next return can still fit. */
-  private boolean isHopeful() {
+  private boolean canStillLinearize() {
     if (left.isEmpty()) {
       return true;
     }

@@ -22,8 +22,8 @@ final class BankHistoryTest {
   private void assertFinds(String... kinds) {
     assertEquals(
         List.of(kinds),
-        history.faults().stream()
-            .map(fault -> fault.substring(0, fault.indexOf(':')))
+        history.violations().stream()
+            .map(violation -> violation.substring(0, violation.indexOf(':')))
             .distinct()
             .toList());
   }

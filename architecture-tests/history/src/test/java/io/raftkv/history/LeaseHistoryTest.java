@@ -14,25 +14,25 @@ final class LeaseHistoryTest {
   private static final List<LeaderTenure> ONE_LEADER = List.of(new LeaderTenure(0, 1_000));
   private static final Duration GRACE = Duration.ofNanos(20);
 
-  private static List<String> faults(List<LeaderTenure> reigns, Event... events) {
+  private static List<String> violations(List<LeaderTenure> tenures, Event... events) {
     LeaseHistory history = new LeaseHistory("a1", Duration.ofNanos(100));
     for (Event event : events) {
       history.add(event);
     }
-    return history.faults(reigns, GRACE);
+    return history.violations(tenures, GRACE);
   }
 
-  private static void expect(String fault, List<LeaderTenure> reigns, Event... events) {
-    List<String> faults = faults(reigns, events);
-    assertEquals(1, faults.size(), faults::toString);
-    assertTrue(faults.getFirst().contains(fault), faults::toString);
+  private static void expect(String violation, List<LeaderTenure> tenures, Event... events) {
+    List<String> violations = violations(tenures, events);
+    assertEquals(1, violations.size(), violations::toString);
+    assertTrue(violations.getFirst().contains(violation), violations::toString);
   }
 
   @Test
   void acceptsALeaseThatEndsInTime() {
     assertEquals(
         List.of(),
-        faults(
+        violations(
             ONE_LEADER,
             new Event.Renewed(0, 5, 100),
             new Event.Renewed(50, 60, 100),
@@ -45,7 +45,7 @@ final class LeaseHistoryTest {
   void detectsALeaseThatEndsEarly() {
     expect("too early", ONE_LEADER, new Event.Renewed(10, 20, 100), new Event.Gone(90, 109));
     assertEquals(
-        List.of(), faults(ONE_LEADER, new Event.Renewed(10, 20, 100), new Event.Gone(90, 110)));
+        List.of(), violations(ONE_LEADER, new Event.Renewed(10, 20, 100), new Event.Gone(90, 110)));
     expect("too early", ONE_LEADER, new Event.Seen(10, 20, 50), new Event.Gone(30, 40));
   }
 
@@ -53,23 +53,24 @@ final class LeaseHistoryTest {
   void detectsALeaseThatComesBack() {
     expect("came back", ONE_LEADER, new Event.Gone(10, 20), new Event.Seen(21, 30, 0));
     expect("too early", ONE_LEADER, new Event.Gone(10, 20), new Event.Renewed(21, 30, 100));
-    assertEquals(List.of(), faults(ONE_LEADER, new Event.Gone(10, 20), new Event.Seen(20, 30, 0)));
+    assertEquals(
+        List.of(), violations(ONE_LEADER, new Event.Gone(10, 20), new Event.Seen(20, 30, 0)));
   }
 
   @Test
   void detectsALeaseThatStays() {
     Event renewed = new Event.Renewed(0, 10, 100);
     expect("overdue", ONE_LEADER, renewed, new Event.Seen(131, 140, 0));
-    assertEquals(List.of(), faults(ONE_LEADER, renewed, new Event.Seen(130, 140, 0)));
+    assertEquals(List.of(), violations(ONE_LEADER, renewed, new Event.Seen(130, 140, 0)));
   }
 
   @Test
   void aRenewalWithoutAnswerMayHaveExtendedTheLease() {
     Event renewed = new Event.Renewed(0, 10, 100);
     Event maybe = new Event.MaybeRenewed(50, 80);
-    assertEquals(List.of(), faults(ONE_LEADER, renewed, maybe, new Event.Seen(200, 210, 0)));
+    assertEquals(List.of(), violations(ONE_LEADER, renewed, maybe, new Event.Seen(200, 210, 0)));
     expect("overdue", ONE_LEADER, renewed, maybe, new Event.Seen(201, 210, 0));
-    assertEquals(List.of(), faults(ONE_LEADER, renewed, maybe, new Event.Gone(101, 102)));
+    assertEquals(List.of(), violations(ONE_LEADER, renewed, maybe, new Event.Gone(101, 102)));
   }
 
   @Test
@@ -77,8 +78,8 @@ final class LeaseHistoryTest {
     Event renewed = new Event.Renewed(0, 10, 100);
     Event seen = new Event.Seen(300, 310, 0);
     List<LeaderTenure> two = List.of(new LeaderTenure(0, 150), new LeaderTenure(200, 1_000));
-    assertEquals(List.of(), faults(two, renewed, seen));
-    assertEquals(List.of(), faults(List.of(), renewed, seen));
+    assertEquals(List.of(), violations(two, renewed, seen));
+    assertEquals(List.of(), violations(List.of(), renewed, seen));
     expect("overdue", two, renewed, new Event.Seen(321, 330, 0));
   }
 

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 final class LockHistoryTest {
   private final LockHistory history = new LockHistory("jobs");
 
-  private void expect(String fault) {
-    List<String> faults = history.faults();
-    assertEquals(1, faults.size(), faults::toString);
-    assertTrue(faults.getFirst().contains(fault), faults::toString);
+  private void expect(String violation) {
+    List<String> violations = history.violations();
+    assertEquals(1, violations.size(), violations::toString);
+    assertTrue(violations.getFirst().contains(violation), violations::toString);
   }
 
   @Test
@@ -28,7 +28,7 @@ final class LockHistoryTest {
     history.add(new Guarded(3, 4));
     history.add(new Guarded(3, 6));
     history.add(new Guarded(3, 6));
-    assertEquals(List.of(), history.faults());
+    assertEquals(List.of(), history.violations());
     assertEquals(2, history.holders());
     assertEquals(3, history.writes());
   }

@@ -48,7 +48,7 @@ final class PublishedHistoriesTest {
   @MethodSource("etcd")
   void checksHistoriesOfEtcd(int number, boolean linearizable) throws IOException {
     String log = read(String.format("jepsen/etcd_%03d.log", number));
-    judge(
+    check(
         linearizable,
         LinearizabilityChecker.check(
             new CasRegister(), CasRegister.history(log), SearchLimits.STANDARD));
@@ -58,7 +58,7 @@ final class PublishedHistoriesTest {
   @ValueSource(strings = {"c01-ok", "c01-bad", "c10-ok", "c10-bad", "c50-ok", "c50-bad"})
   void checksHistoriesOfAKeyValueStore(String name) throws IOException {
     String log = read("kv/" + name + ".txt");
-    judge(
+    check(
         name.endsWith("ok"),
         LinearizabilityChecker.check(
             new AppendedText(), AppendedText.history(log), SearchLimits.STANDARD));
@@ -68,7 +68,7 @@ final class PublishedHistoriesTest {
     return Files.readString(Path.of(String.valueOf(FOLDER), name));
   }
 
-  private static void judge(boolean linearizable, Verdict verdict) {
+  private static void check(boolean linearizable, Verdict verdict) {
     assertEquals(linearizable, verdict instanceof Verdict.Linearizable, () -> verdict.describe());
     if (!linearizable) {
       assertInstanceOf(Verdict.Violated.class, verdict, () -> verdict.describe());

@@ -41,8 +41,8 @@ final class EmbeddedRaftKvTest {
       call.setDoOutput(true);
       call.getOutputStream().write(body.getBytes(UTF_8));
     }
-    try (InputStream answer = call.getInputStream()) {
-      return new String(answer.readAllBytes(), UTF_8);
+    try (InputStream response = call.getInputStream()) {
+      return new String(response.readAllBytes(), UTF_8);
     } finally {
       call.disconnect();
     }
@@ -163,8 +163,8 @@ final class EmbeddedRaftKvTest {
     Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
     Path certificate = folder.resolve("cert.pem");
     Path key = folder.resolve("key.pem");
-    TestCa authority = TestCa.named("test");
-    authority.issue(CertificateSpec.node("n1")).write(certificate, key);
+    TestCa ca = TestCa.named("test");
+    ca.issue(CertificateSpec.node("n1")).write(certificate, key);
     Path master = Files.writeString(folder.resolve("master"), "0123456789abcdef".repeat(4));
     try (EmbeddedRaftKv store =
         EmbeddedRaftKv.builder()
@@ -172,7 +172,7 @@ final class EmbeddedRaftKvTest {
             .setting("tls.enabled", "true")
             .setting("tls.cert_file", certificate.toString())
             .setting("tls.key_file", key.toString())
-            .setting("tls.ca_file", "" + Files.writeString(folder.resolve("ca"), authority.text()))
+            .setting("tls.ca_file", "" + Files.writeString(folder.resolve("ca"), ca.text()))
             .setting("encryption.key", "file:" + master)
             .setting("observability.audit_file", folder.resolve("audit.log").toString())
             .start()) {

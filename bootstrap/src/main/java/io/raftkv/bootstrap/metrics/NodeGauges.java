@@ -27,7 +27,7 @@ public final class NodeGauges {
     Gauge.builder(
             "raftkv_tls_certificate_expiry_timestamp_seconds",
             tls,
-            own -> own.ends().getEpochSecond())
+            own -> own.expiresAt().getEpochSecond())
         .description("the Unix time at which the certificate in use expires")
         .register(registry);
   }

@@ -95,7 +95,7 @@ final class AlarmMonitor {
     }
     judge.disk(freeBytes, disk == null ? -1 : disk.sizeBytes());
     judge.connections(connections.warning());
-    tls.ifPresent(own -> judge.certificate(own.ends(), clock.instant()));
+    tls.ifPresent(own -> judge.certificate(own.expiresAt(), clock.instant()));
     judge.masterKey(encryption.problem());
     compare();
     condition.set(
@@ -113,7 +113,7 @@ final class AlarmMonitor {
   }
 
   private void compare() {
-    Refusal obstacle = replication.log().obstacle();
+    Refusal obstacle = replication.router().unavailableReason();
     // A node that was removed, or is out of service, knows nothing about the others.
     boolean takesPart = obstacle == null || obstacle == Refusal.NO_LEADER;
     List<Member> members = takesPart ? cluster.lastReported() : List.of();

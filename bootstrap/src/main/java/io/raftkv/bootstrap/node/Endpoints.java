@@ -123,10 +123,10 @@ final class Endpoints {
   void look() {
     connections.look();
     if (grpc != null) {
-      grpc.look();
+      grpc.tick();
     }
     if (etcd != null) {
-      etcd.look();
+      etcd.tick();
     }
   }
 

@@ -158,7 +158,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
    * Creates the host of this node's replicas. In a cluster it answers the other nodes' requests.
    */
   public ReplicaHost createHost(Group first) {
-    PeerShardTransport peers = inCluster ? network().visits() : null;
+    PeerShardTransport peers = inCluster ? network().shardTransport() : null;
     ReplicaHost host =
         new ReplicaHost(
             first,
@@ -247,7 +247,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
 
   @Override
   public Predicate<Collection<String>> removalCheck(long shard) {
-    return network().dismissalFrom(nameOf(shard))::isConfirmedBy;
+    return network().removalCheck(nameOf(shard))::isConfirmedBy;
   }
 
   /** Returns the guard that observes all groups. */

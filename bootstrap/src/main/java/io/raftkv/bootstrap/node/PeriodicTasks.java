@@ -126,7 +126,7 @@ final class PeriodicTasks {
 
   /** Starts the tasks of a node that listens, even before it serves. */
   void watch(boolean ownsJvm, HeapGuard guard) {
-    tls.ifPresent(own -> every(FILES, files, own::look));
+    tls.ifPresent(own -> every(FILES, files, own::reload));
     every(HealthEvaluator.PERIOD, this::checkHealth);
     every(HealthEvaluator.PERIOD, endpoints::look);
     if (ownsJvm) {

@@ -94,6 +94,6 @@ final class ShardMaintenance {
   }
 
   private static long claims(Group group) {
-    return group.stateMachine().territory().claims().open().size();
+    return group.stateMachine().ownership().intents().open().size();
   }
 }

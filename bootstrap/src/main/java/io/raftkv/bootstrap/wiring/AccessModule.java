@@ -64,7 +64,7 @@ final class AccessModule {
   @Provides
   @Singleton
   static ApiKeyUsage keyUse(StateMachine stateMachine, GroupCommit groupCommit) {
-    return new ApiKeyUsage(stateMachine::directory, groupCommit);
+    return new ApiKeyUsage(stateMachine::authState, groupCommit);
   }
 
   /** Provides the tokens of the configured secrets, or else of the secret in the directory. */
@@ -75,7 +75,7 @@ final class AccessModule {
     List<String> secrets = configuration.value(Settings.JWT_SECRET);
     Duration life = configuration.value(Settings.TOKEN_EXPIRY);
     return secrets.isEmpty()
-        ? new AuthStateTokens(stateMachine::directory, life, clock)
+        ? new AuthStateTokens(stateMachine::authState, life, clock)
         : new JwtTokens(secrets, life, clock);
   }
 
@@ -104,10 +104,10 @@ final class AccessModule {
         always ->
             new UserAuth(
                 always,
-                stateMachine::directory,
+                stateMachine::authState,
                 tokens,
                 keyUse,
-                stores.in(() -> stateMachine.territory().map()),
+                stores.in(() -> stateMachine.ownership().map()),
                 shards.tenants(),
                 readGate,
                 watches,
@@ -116,7 +116,7 @@ final class AccessModule {
                 environment);
     return TransitionSettings.allowsAnonymous(configuration)
         ? new OptionalAuth(
-            demanding.apply(true), demanding.apply(false), stateMachine::directory, observer)
+            demanding.apply(true), demanding.apply(false), stateMachine::authState, observer)
         : demanding.apply(configuration.value(Settings.AUTH_ENABLED));
   }
 
@@ -132,7 +132,7 @@ final class AccessModule {
       InstantSource clock) {
     return new AuthStore(
         configuration.value(Settings.AUTH_ENABLED),
-        stateMachine::directory,
+        stateMachine::authState,
         groupCommit,
         readGate,
         new AuthStatePropagator(shards)::tellAll,
@@ -190,7 +190,7 @@ final class AccessModule {
     return configuration.value(Settings.AUTH_ENABLED)
         ? Optional.of(
             new AdminBootstrap(
-                stateMachine::directory,
+                stateMachine::authState,
                 readGate,
                 groupCommit,
                 passwords,

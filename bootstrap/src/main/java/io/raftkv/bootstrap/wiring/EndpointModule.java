@@ -110,8 +110,8 @@ interface EndpointModule {
   static ResponseBudget answers(HeapBudget heap, MeterRegistry registry, Environment environment) {
     ResponseBudget budget =
         new ResponseBudget(
-            heap.answerBytes(),
-            heap.largestAnswerBytes(HeapBudget.spareBytes()),
+            heap.responseBytes(),
+            heap.largestResponseBytes(HeapBudget.spareBytes()),
             environment.scheduler());
     ResponseMeters.bind(registry, budget);
     return budget;

@@ -65,7 +65,7 @@ final class HostedReplicaTest {
           0,
           0,
           Map.of("n1", "127.0.0.1:" + port, "n2", absent));
-  private final Shard serving = forming.withAttempt(1).in(Shard.Stage.SERVING, 0);
+  private final Shard serving = forming.withEpoch(1).withStage(Shard.Stage.SERVING, 0);
   private final PeerNetwork network =
       new PeerNetwork(
           new NetworkOptions("n1", "1", "127.0.0.1:" + port, "127.0.0.1", port, null), () -> null);
@@ -152,7 +152,7 @@ final class HostedReplicaTest {
   void aNodeThatMayHaveLostFilesWaitsToBeAdmitted() {
     lookLater(forming);
     assertFalse(folders.hasMember(1));
-    assertEquals(Refusal.RECOVERING, replication().log().obstacle());
+    assertEquals(Refusal.RECOVERING, replication().router().unavailableReason());
   }
 
   @Test
@@ -165,7 +165,7 @@ final class HostedReplicaTest {
 
   @Test
   void theTableAloneDoesNotDeleteAReplica() {
-    Shard elsewhere = serving.on(Map.of("n2", absent));
+    Shard elsewhere = serving.withReplicas(Map.of("n2", absent));
     hosted.look(forming, true);
     lookLater(elsewhere);
     assertNotNull(hosted.group());
@@ -190,7 +190,7 @@ final class HostedReplicaTest {
   @Test
   void theFilesOfAnEndedShardGoWithItsRow() throws IOException {
     hosted.look(forming, true);
-    lookLater(serving.in(Shard.Stage.ENDED, 0));
+    lookLater(serving.withStage(Shard.Stage.ENDED, 0));
     assertTrue(folders.hasMember(1));
     lookLater(null);
     assertEquals(Set.of(), folders.recover());

@@ -14,24 +14,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param refused the namespaces in which the operator has no rights. A deleted namespace takes the
  *     operator's role with it
- * @param obstacle why the operator can work in no namespace; null if it can work
+ * @param unavailableReason why the operator can work in no namespace; null if it can work
  */
-record Access(List<String> refused, @Nullable String obstacle) {
+record Access(List<String> refused, @Nullable String unavailableReason) {
   /** Lists the resources in each namespace, or in all of them at once if none is given. */
   static Access check(KubernetesClient client, List<String> namespaces) {
-    List<String> places = namespaces.isEmpty() ? List.of("") : namespaces;
+    List<String> targets = namespaces.isEmpty() ? List.of("") : namespaces;
     List<String> refused = new ArrayList<>();
-    for (String namespace : places) {
+    for (String namespace : targets) {
       for (Class<? extends HasMetadata> type : List.of(RaftKVCluster.class, RaftKVUser.class)) {
         try {
           var _ =
               namespace.isEmpty()
                   ? client.resources(type).inAnyNamespace().list()
                   : client.resources(type).inNamespace(namespace).list();
-        } catch (KubernetesClientException fault) {
+        } catch (KubernetesClientException error) {
           refused.add(namespace);
-          if (fault.getCode() != 403 || refused.size() == places.size()) {
-            return new Access(List.of(), describe(client, type, fault));
+          if (error.getCode() != 403 || refused.size() == targets.size()) {
+            return new Access(List.of(), describe(client, type, error));
           }
           break;
         }
@@ -41,27 +41,27 @@ record Access(List<String> refused, @Nullable String obstacle) {
   }
 
   private static String describe(
-      KubernetesClient client, Class<?> type, KubernetesClientException fault) {
-    return switch (fault.getCode()) {
+      KubernetesClient client, Class<?> type, KubernetesClientException error) {
+    return switch (error.getCode()) {
       case 404 ->
           "Kubernetes does not know the resource "
               + type.getSimpleName()
               + "; install the chart with operator.enabled=true";
       case 401, 403 ->
           "Kubernetes refuses the operator: "
-              + fault.getStatus().getMessage()
+              + error.getStatus().getMessage()
               + "; give it the rights of the chart's operator-rules.yaml, or choose a --namespace";
       default ->
           "no list of resources comes from "
               + client.getMasterUrl()
               + " ("
-              + firstCause(fault)
+              + firstCause(error)
               + "); check --kubeconfig";
     };
   }
 
-  private static Throwable firstCause(Throwable fault) {
-    Throwable cause = fault.getCause();
-    return cause == null ? fault : firstCause(cause);
+  private static Throwable firstCause(Throwable error) {
+    Throwable cause = error.getCause();
+    return cause == null ? error : firstCause(cause);
   }
 }

@@ -127,11 +127,11 @@ public final class OperatorMain implements Callable<Integer> {
     return new CommandLine(new OperatorMain())
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(
-            (fault, _) -> {
-              fault
+            (error, _) -> {
+              error
                   .getCommandLine()
                   .getErr()
-                  .println("raftkv-operator: " + fault.getMessage() + "; see --help");
+                  .println("raftkv-operator: " + error.getMessage() + "; see --help");
               return CommandLine.ExitCode.USAGE;
             });
   }
@@ -145,18 +145,19 @@ public final class OperatorMain implements Callable<Integer> {
           line, "--kubeconfig names " + kubeconfig + ", which is no file");
     }
     Logs.apply(threshold, format);
-    String obstacle;
+    String unavailableReason;
     try {
-      obstacle = start(address);
-    } catch (IOException fault) {
-      obstacle = "--health-addr " + healthAddress + " cannot be used: " + fault.getMessage();
-    } catch (KubernetesClientException | OperatorException | IllegalArgumentException fault) {
-      obstacle =
-          fault.getMessage()
-              + (fault.getCause() == null ? "" : ": " + fault.getCause().getMessage());
+      unavailableReason = start(address);
+    } catch (IOException error) {
+      unavailableReason =
+          "--health-addr " + healthAddress + " cannot be used: " + error.getMessage();
+    } catch (KubernetesClientException | OperatorException | IllegalArgumentException error) {
+      unavailableReason =
+          error.getMessage()
+              + (error.getCause() == null ? "" : ": " + error.getCause().getMessage());
     }
-    if (obstacle != null) {
-      line.getErr().println("raftkv-operator: cannot start: " + obstacle);
+    if (unavailableReason != null) {
+      line.getErr().println("raftkv-operator: cannot start: " + unavailableReason);
       return 1;
     }
     new CountDownLatch(1).await();
@@ -186,8 +187,8 @@ public final class OperatorMain implements Callable<Integer> {
     config.setRequestRetryBackoffLimit(2);
     KubernetesClient client = new KubernetesClientBuilder().withConfig(config).build();
     Access access = Access.check(client, namespaces);
-    if (access.obstacle() != null) {
-      return access.obstacle();
+    if (access.unavailableReason() != null) {
+      return access.unavailableReason();
     }
     for (String namespace : access.refused()) {
       LogManager.getLogger(OperatorMain.class)

@@ -18,13 +18,13 @@ final class Probes {
    */
   static HttpServer serve(InetSocketAddress address, BooleanSupplier ready) throws IOException {
     HttpServer server = HttpServer.create(address, 0);
-    server.createContext("/health", exchange -> answer(exchange, true));
-    server.createContext("/ready", exchange -> answer(exchange, ready.getAsBoolean()));
+    server.createContext("/health", exchange -> respond(exchange, true));
+    server.createContext("/ready", exchange -> respond(exchange, ready.getAsBoolean()));
     server.start();
     return server;
   }
 
-  private static void answer(HttpExchange exchange, boolean good) throws IOException {
+  private static void respond(HttpExchange exchange, boolean good) throws IOException {
     try (exchange) {
       byte[] body =
           (good ? "ok\n" : "not watching its resources yet\n").getBytes(StandardCharsets.UTF_8);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 final class AccessTest {
   /** Responds as an API server at which the operator has rights only in the namespace db. */
-  private static void answer(HttpExchange exchange) throws IOException {
+  private static void respond(HttpExchange exchange) throws IOException {
     boolean allowed = exchange.getRequestURI().getPath().contains("/namespaces/db/");
     byte[] body =
         (allowed ? "{\"items\":[]}" : "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"code\":403}")
@@ -33,7 +33,7 @@ final class AccessTest {
   void theOperatorStartsAsLongAsOneNamespaceAdmitsIt() throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    server.createContext("/", AccessTest::answer);
+    server.createContext("/", AccessTest::respond);
     server.start();
     Config config =
         new ConfigBuilder(Config.empty())
@@ -44,8 +44,10 @@ final class AccessTest {
       assertEquals(partial, Access.check(client, List.of("gone", "db")));
       assertEquals(partial, Access.check(client, List.of("db", "gone")));
       for (List<String> namespaces : List.of(List.of("gone"), List.<String>of())) {
-        String obstacle = String.valueOf(Access.check(client, namespaces).obstacle());
-        assertTrue(obstacle.startsWith("Kubernetes refuses the operator"), obstacle);
+        String unavailableReason =
+            String.valueOf(Access.check(client, namespaces).unavailableReason());
+        assertTrue(
+            unavailableReason.startsWith("Kubernetes refuses the operator"), unavailableReason);
       }
     } finally {
       server.stop(0);

@@ -90,9 +90,9 @@ public sealed interface AccessChange {
   /**
    * Enables authentication on all nodes. Changes nothing if it is enabled already.
    *
-   * @param demand the switch, with a new secret
+   * @param authEnabled the switch, with a new secret
    */
-  record EnableAuth(AuthEnabled demand) implements RoleChange {}
+  record EnableAuth(AuthEnabled authEnabled) implements RoleChange {}
 
   /** Disables authentication. Changes nothing if it is not enabled. */
   record DisableAuth() implements RoleChange {}
@@ -117,7 +117,7 @@ public sealed interface AccessChange {
       case AddKey(ApiKey key) -> approximateBytes(key);
       case SetScope set -> 64 + set.scope().bytes();
       case SetPassword _ -> 64 + User.HASH_CHARS_MAX;
-      case RecordKeyUse note -> 16 + 24 * note.uses().size();
+      case RecordKeyUse keyUse -> 16 + 24 * keyUse.uses().size();
       case AddRole(NamedRole role) ->
           64 + role.permissions().stream().mapToInt(Permission::approximateBytes).sum();
       case GrantPermission(String _, Permission permission) -> 64 + permission.approximateBytes();

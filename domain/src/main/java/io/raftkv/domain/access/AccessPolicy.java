@@ -29,7 +29,7 @@ public final class AccessPolicy {
   }
 
   /** Decides whether the caller may make the change, given the auth state. */
-  public static Decision decide(Principal caller, AccessChange change, AuthState directory) {
+  public static Decision decide(Principal caller, AccessChange change, AuthState authState) {
     return switch (change) {
       case AccessChange.AddUser _,
           AccessChange.DeleteUser _,
@@ -53,9 +53,9 @@ public final class AccessPolicy {
         Decision byOwner = allowOwner(caller, key.userId());
         yield byOwner instanceof Decision.Denied
             ? byOwner
-            : allowIf(covers(caller, key) && outlives(caller, key, directory), Denial.ABOVE_OWN);
+            : allowIf(covers(caller, key) && outlives(caller, key, authState), Denial.ABOVE_OWN);
       }
-      case AccessChange.DeleteKey(UUID id) -> decideDelete(caller, directory.key(id));
+      case AccessChange.DeleteKey(UUID id) -> decideDelete(caller, authState.key(id));
       case AccessChange.Revoke(RevokedToken token) -> allowOwner(caller, token.userId());
       // Only the nodes themselves make these changes.
       case AccessChange.CreateFirstAdmin _,
@@ -85,11 +85,11 @@ public final class AccessPolicy {
    * Returns whether the API key with which the caller authenticated, if any, is valid as long as
    * {@code key}.
    */
-  private static boolean outlives(Principal caller, ApiKey key, AuthState directory) {
+  private static boolean outlives(Principal caller, ApiKey key, AuthState authState) {
     if (!(caller.actor().credential() instanceof Credential.Key(UUID id))) {
       return true;
     }
-    ApiKey own = directory.key(id);
+    ApiKey own = authState.key(id);
     return own != null
         && (own.expiresMillis() == ApiKey.NEVER
             || (key.expiresMillis() != ApiKey.NEVER && key.expiresMillis() <= own.expiresMillis()));

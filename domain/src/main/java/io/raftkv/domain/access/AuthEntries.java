@@ -17,11 +17,11 @@ final class AuthEntries {
   final ApiKeys keys = new ApiKeys();
   final RevokedTokens revoked = new RevokedTokens();
   private final Map<String, NamedRole> roles = new ConcurrentHashMap<>();
-  private final AuthStateListener watcher;
-  private volatile @Nullable AuthEnabled demand;
+  private final AuthStateListener listener;
+  private volatile @Nullable AuthEnabled authEnabled;
 
-  AuthEntries(AuthStateListener watcher) {
-    this.watcher = watcher;
+  AuthEntries(AuthStateListener listener) {
+    this.listener = listener;
   }
 
   @Nullable NamedRole role(String name) {
@@ -33,8 +33,8 @@ final class AuthEntries {
     return sorted(roles.values(), Comparator.comparing(NamedRole::name));
   }
 
-  @Nullable AuthEnabled demand() {
-    return demand;
+  @Nullable AuthEnabled authEnabled() {
+    return authEnabled;
   }
 
   /** Returns all entries, in an order that is the same on every node. */
@@ -43,7 +43,7 @@ final class AuthEntries {
     entries.addAll(sorted(users.all(), Comparator.comparing(User::id)));
     entries.addAll(sorted(keys.all(), Comparator.comparing(ApiKey::id)));
     entries.addAll(sorted(revoked.all(), Comparator.comparing(RevokedToken::id)));
-    AuthEnabled now = demand;
+    AuthEnabled now = authEnabled;
     if (now != null) {
       entries.add(now);
     }
@@ -66,76 +66,76 @@ final class AuthEntries {
                   .allMatch(name -> name.equals(NamedRole.ROOT) || roles.get(name) != null);
       case ApiKey key -> users.get(key.userId()) != null && !keys.has(key);
       case RevokedToken token -> users.get(token.userId()) != null && !revoked.contains(token.id());
-      case AuthEnabled _ -> demand == null;
+      case AuthEnabled _ -> authEnabled == null;
       case AuthRevision _ -> false;
     };
   }
 
   void replace(User before, User after) {
-    watcher.removed(before);
+    listener.removed(before);
     put(after);
   }
 
   void put(User user) {
     users.put(user);
-    watcher.added(user);
+    listener.added(user);
   }
 
   void remove(User user) {
     users.remove(user); // first, because the user's keys are useless without the user
-    watcher.removed(user);
-    keys.removeOf(user.id()).forEach(watcher::removed);
-    revoked.removeOf(user.id()).forEach(watcher::removed);
+    listener.removed(user);
+    keys.removeOf(user.id()).forEach(listener::removed);
+    revoked.removeOf(user.id()).forEach(listener::removed);
   }
 
   void replace(ApiKey before, ApiKey after) {
-    watcher.removed(before);
-    watcher.added(after);
+    listener.removed(before);
+    listener.added(after);
     keys.replace(after);
   }
 
   void put(ApiKey key) {
     keys.add(key);
-    watcher.added(key);
+    listener.added(key);
   }
 
   void remove(ApiKey key) {
     var _ = keys.remove(key.id());
-    watcher.removed(key);
+    listener.removed(key);
   }
 
   void put(RevokedToken token) {
     revoked.add(token);
-    watcher.added(token);
+    listener.added(token);
   }
 
   void forgetExpired(long nowMillis) {
-    revoked.removeExpired(nowMillis).forEach(watcher::removed);
+    revoked.removeExpired(nowMillis).forEach(listener::removed);
   }
 
   /** Adds the role, or replaces the role of the same name. */
   void put(NamedRole role) {
     NamedRole before = roles.put(role.name(), role);
     if (before != null) {
-      watcher.removed(before);
+      listener.removed(before);
     }
-    watcher.added(role);
+    listener.added(role);
   }
 
   void remove(NamedRole role) {
     roles.remove(role.name());
-    watcher.removed(role);
+    listener.removed(role);
   }
 
   /** Sets or removes the switch that enables authentication. */
-  void demand(@Nullable AuthEnabled next) {
-    AuthEnabled before = demand;
+  void authEnabled(@Nullable AuthEnabled next) {
+    AuthEnabled before = authEnabled;
     if (before != null) {
-      watcher.removed(before);
+      listener.removed(before);
     }
     if (next != null) {
-      watcher.added(next);
+      listener.added(next);
     }
-    demand = next;
+    authEnabled = next;
   }
 }

@@ -28,16 +28,16 @@ public final class AuthState {
   /** The largest number of remembered tokens of a user. One more revocation ends all its tokens. */
   public static final int REVOKED_PER_USER_MAX = 1_000;
 
-  private final AuthStateListener watcher;
+  private final AuthStateListener listener;
   private final AuthEntries content;
   private final UserApplier users;
   private final RoleApplier roles;
   private final RightsCache rights = new RightsCache();
   private volatile long revision;
 
-  public AuthState(AuthStateListener watcher) {
-    this.watcher = watcher;
-    this.content = new AuthEntries(watcher);
+  public AuthState(AuthStateListener listener) {
+    this.listener = listener;
+    this.content = new AuthEntries(listener);
     this.users = new UserApplier(content);
     this.roles = new RoleApplier(content, users);
   }
@@ -64,13 +64,13 @@ public final class AuthState {
   }
 
   /** Returns whether authentication is enabled for all callers. */
-  public boolean demandsCredentials() {
-    return content.demand() != null;
+  public boolean isAuthEnabled() {
+    return content.authEnabled() != null;
   }
 
   /** Returns the switch that enables authentication, or null if it is off. */
-  public @Nullable AuthEnabled demand() {
-    return content.demand();
+  public @Nullable AuthEnabled authEnabled() {
+    return content.authEnabled();
   }
 
   /** Returns the user with this id, or null if there is no such user. */
@@ -232,8 +232,8 @@ public final class AuthState {
           case AccessChange.AddKey(ApiKey key) -> users.addKey(key);
           case AccessChange.DeleteKey(UUID id) -> users.deleteKey(id);
           case AccessChange.Revoke(RevokedToken token) -> users.revoke(token);
-          case AccessChange.RoleChange forRoles -> roles.apply(forRoles, keepsAdmin);
-          case AccessChange.RecordKeyUse note -> users.noteUse(note);
+          case AccessChange.RoleChange roleChange -> roles.apply(roleChange, keepsAdmin);
+          case AccessChange.RecordKeyUse keyUse -> users.recordKeyUse(keyUse);
         };
     if (refusal == null && !(change instanceof AccessChange.RecordKeyUse)) {
       advance();
@@ -243,10 +243,10 @@ public final class AuthState {
 
   private void advance() {
     if (revision > 0) {
-      watcher.removed(new AuthRevision(revision));
+      listener.removed(new AuthRevision(revision));
     }
     long next = revision + 1;
-    watcher.added(new AuthRevision(next));
+    listener.added(new AuthRevision(next));
     revision = next; // last, so that a reader of the new revision also sees the change
   }
 
@@ -288,22 +288,22 @@ public final class AuthState {
    */
   public void load(AuthEntry entry) {
     boolean fits =
-        entry instanceof AuthRevision head
-            ? revision == 0 && head.revision() > 0
+        entry instanceof AuthRevision authRevision
+            ? revision == 0 && authRevision.revision() > 0
             : content.fits(entry);
     if (!fits) {
       throw new IllegalArgumentException("an entry of the directory contradicts the others");
     }
     switch (entry) {
-      case AuthRevision head -> {
-        revision = head.revision();
-        watcher.added(head);
+      case AuthRevision authRevision -> {
+        revision = authRevision.revision();
+        listener.added(authRevision);
       }
       case NamedRole role -> content.put(role);
       case User user -> content.put(user);
       case ApiKey key -> content.put(key);
       case RevokedToken token -> content.put(token);
-      case AuthEnabled demand -> content.demand(demand);
+      case AuthEnabled authEnabled -> content.authEnabled(authEnabled);
     }
   }
 }

@@ -37,9 +37,9 @@ final class RoleApplier {
       case AccessChange.RevokePermission(String role, KeyRange range) -> revoke(role, range);
       case AccessChange.GrantRole grant -> grant(grant);
       case AccessChange.RevokeRole revoke -> revoke(revoke, keepsAdmin);
-      case AccessChange.EnableAuth(AuthEnabled demand) -> begin(demand);
+      case AccessChange.EnableAuth(AuthEnabled authEnabled) -> enableAuth(authEnabled);
       case AccessChange.DisableAuth _ -> {
-        content.demand(null);
+        content.authEnabled(null);
         yield null;
       }
     };
@@ -65,7 +65,7 @@ final class RoleApplier {
       return AccessRefusal.NO_SUCH_ROLE;
     }
     if (name.equals(NamedRole.ROOT)) {
-      if (content.demand() != null) {
+      if (content.authEnabled() != null) {
         return AccessRefusal.ROOT_IS_NEEDED;
       }
       if (keepsAdmin && content.users.all().stream().noneMatch(RoleApplier::isAdminByItself)) {
@@ -142,7 +142,7 @@ final class RoleApplier {
         : users.replace(user, without(user, revoke.role(), revoke.atMillis()), keepsAdmin);
   }
 
-  private @Nullable AccessRefusal begin(AuthEnabled demand) {
+  private @Nullable AccessRefusal enableAuth(AuthEnabled authEnabled) {
     User root = content.users.get(ROOT_USER);
     if (root == null || root.disabled()) {
       return AccessRefusal.NO_ROOT_USER;
@@ -150,15 +150,15 @@ final class RoleApplier {
     if (!root.isAdmin()) {
       return AccessRefusal.ROOT_IS_NO_ADMIN;
     }
-    if (content.demand() == null) {
-      content.demand(demand);
+    if (content.authEnabled() == null) {
+      content.authEnabled(authEnabled);
     }
     return null;
   }
 
   /** Returns whether the user must stay, because authentication is enabled. */
   boolean isNeeded(User user) {
-    return content.demand() != null && user.name().equals(ROOT_USER);
+    return content.authEnabled() != null && user.name().equals(ROOT_USER);
   }
 
   /** Returns whether the user with this id must stay. */

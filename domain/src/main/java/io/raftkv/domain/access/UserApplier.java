@@ -151,8 +151,8 @@ final class UserApplier {
     return null;
   }
 
-  @Nullable AccessRefusal noteUse(AccessChange.RecordKeyUse note) {
-    for (AccessChange.Use use : note.uses()) {
+  @Nullable AccessRefusal recordKeyUse(AccessChange.RecordKeyUse keyUse) {
+    for (AccessChange.Use use : keyUse.uses()) {
       ApiKey key = content.keys.get(use.keyId());
       if (key != null && use.atMillis() > key.lastUsedMillis()) {
         content.replace(key, key.usedAt(use.atMillis()));

@@ -26,10 +26,10 @@ record ClockCorrection(long millis) {
           new Command.Txn(comparisons, correctAll(then), correctAll(otherwise));
       case Command.SetDeadline(var key, long deadline) ->
           new Command.SetDeadline(key, correct(deadline));
-      case Command.Idempotent(var id, Command once, Fence fence) ->
-          new Command.Idempotent(id, correct(once), fence);
-      case Command.Authenticated(var authority, Command by) ->
-          new Command.Authenticated(authority, correct(by));
+      case Command.Idempotent(var id, Command retried, Fence fence) ->
+          new Command.Idempotent(id, correct(retried), fence);
+      case Command.Authenticated(var authContext, Command inner) ->
+          new Command.Authenticated(authContext, correct(inner));
       case Command.ChangeAccess(AccessChange change) -> new Command.ChangeAccess(correct(change));
       case Command.Internal own -> own;
       case Command.LeaseCommand lease -> lease; // its time is a length, which no clock has measured

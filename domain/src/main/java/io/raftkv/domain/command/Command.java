@@ -202,7 +202,7 @@ public sealed interface Command {
    * @param command neither another {@code Authenticated} nor an {@linkplain Internal internal}
    *     command
    */
-  record Authenticated(AuthContext authority, Command command) implements Command {
+  record Authenticated(AuthContext authContext, Command command) implements Command {
     /** Rejects commands that have no sender. */
     public Authenticated {
       if (command instanceof Authenticated || command instanceof Internal) {
@@ -215,9 +215,9 @@ public sealed interface Command {
   record ChangeAccess(AccessChange change) implements Command {}
 
   /** Removes expired keys. A key that has been written since its deadline was set is kept. */
-  record Expire(List<ExpiredKey> lapsed) implements Internal {
+  record Expire(List<ExpiredKey> expired) implements Internal {
     public Expire {
-      lapsed = List.copyOf(lapsed);
+      expired = List.copyOf(expired);
     }
   }
 

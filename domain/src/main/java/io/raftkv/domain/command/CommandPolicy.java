@@ -23,7 +23,7 @@ public final class CommandPolicy {
    * @param leased returns the keys that are attached to a lease now
    */
   public static Decision decide(
-      Principal caller, Command command, AuthState directory, LongFunction<Iterable<Key>> leased) {
+      Principal caller, Command command, AuthState authState, LongFunction<Iterable<Key>> leased) {
     return switch (command) {
       case Command.Change _,
           Command.SetDeadline _,
@@ -34,7 +34,7 @@ public final class CommandPolicy {
       // A transaction that only compares changes nothing, so it needs no right to write.
       case Command.Txn _, Command.OrderedTxn _ ->
           KeyAccess.decide(caller.rights(), KeyAccess.of(command));
-      case Command.ChangeAccess(var change) -> AccessPolicy.decide(caller, change, directory);
+      case Command.ChangeAccess(var change) -> AccessPolicy.decide(caller, change, authState);
       // Clients send no internal commands, and a command is unwrapped before it is authorized.
       case Command.Internal _, Command.Authenticated _ -> new Decision.Denied(Denial.ROLE);
       case Command.GrantLease _ -> AccessPolicy.decide(caller.rights(), Action.WRITE_KEYS);

@@ -22,19 +22,21 @@ final class CommandSize {
       case Command.Put _, Command.Delete _, Command.SetDeadline _ -> 1;
       case Command.Batch batch -> batch.changes().size();
       case Command.Txn txn -> Math.max(txn.then().size(), txn.otherwise().size());
-      case Command.Idempotent once -> writes(once.command());
-      case Command.Authenticated sent -> writes(sent.command());
+      case Command.Idempotent idempotent -> writes(idempotent.command());
+      case Command.Authenticated authenticated -> writes(authenticated.command());
       case Command.ChangeAccess _, Command.SetStoreId _ -> 1;
-      case Command.Expire expire -> expire.lapsed().size();
+      case Command.Expire expire -> expire.expired().size();
       case Command.ShardOp(ShardCommand step) ->
           switch (step) {
-            case ShardCommand.Ingest adopt -> Math.max(1, adopt.arrivals().size());
+            case ShardCommand.Ingest ingest -> Math.max(1, ingest.transferredKeys().size());
             case ShardCommand.Discard discard ->
                 Math.min(discard.keysAtMost(), WRITES_OF_RANGE_MAX);
             default -> 1;
           };
-      case Command.TwoPhaseOp(TwoPhaseCommand.Commit commit) -> Math.max(1, commit.own().size());
-      case Command.TwoPhaseOp(TwoPhaseCommand.Resolve settle) -> Math.max(1, settle.edits().size());
+      case Command.TwoPhaseOp(TwoPhaseCommand.Commit commit) ->
+          Math.max(1, commit.primaryWrites().size());
+      case Command.TwoPhaseOp(TwoPhaseCommand.Resolve resolve) ->
+          Math.max(1, resolve.mutations().size());
       case Command.LeaseCommand _, Command.TwoPhaseOp _ -> 1;
       case Command.EndLeases end -> end.leases().size();
       case Command.DeleteRange delete -> Math.min(delete.keysAtMost(), WRITES_OF_RANGE_MAX);
@@ -59,17 +61,17 @@ final class CommandSize {
         }
         yield sum;
       }
-      case Command.Idempotent once ->
-          (once.fence() == null ? 16 : 96)
-              + once.id().client().length()
-              + approximateBytes(once.command());
-      case Command.Authenticated sent -> 64 + approximateBytes(sent.command());
+      case Command.Idempotent idempotent ->
+          (idempotent.fence() == null ? 16 : 96)
+              + idempotent.id().client().length()
+              + approximateBytes(idempotent.command());
+      case Command.Authenticated authenticated -> 64 + approximateBytes(authenticated.command());
       case Command.ChangeAccess access -> access.change().approximateBytes();
       case Command.SetStoreId _ -> 16;
       case Command.Expire expire -> {
         int sum = 16;
-        for (Command.ExpiredKey lapsed : expire.lapsed()) {
-          sum += 16 + lapsed.key().size();
+        for (Command.ExpiredKey expired : expire.expired()) {
+          sum += 16 + expired.key().size();
         }
         yield sum;
       }

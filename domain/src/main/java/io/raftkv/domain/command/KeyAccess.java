@@ -37,9 +37,9 @@ public record KeyAccess(Action action, KeyRange range) {
               txn.comparisons().stream().map(one -> toRead(KeyRange.of(one.key()))),
               Stream.concat(txn.then().stream(), txn.otherwise().stream()).flatMap(KeyAccess::of));
       case Command.DeleteRange delete -> delete.ranges().stream().map(KeyAccess::toWrite);
-      case Command.OrderedTxn txn -> txn.branches().needs();
-      case Command.Idempotent once -> of(once.command());
-      case Command.Authenticated sent -> of(sent.command());
+      case Command.OrderedTxn txn -> txn.branches().accesses();
+      case Command.Idempotent idempotent -> of(idempotent.command());
+      case Command.Authenticated authenticated -> of(authenticated.command());
       case Command.ChangeAccess _,
           Command.LeaseCommand _,
           Command.Compact _,
@@ -59,12 +59,12 @@ public record KeyAccess(Action action, KeyRange range) {
   }
 
   /** Decides whether the rights allow all the accesses. */
-  public static Decision decide(Rights rights, Stream<KeyAccess> needs) {
+  public static Decision decide(Rights rights, Stream<KeyAccess> accesses) {
     Decision decision = Decision.ALLOWED;
-    Iterator<KeyAccess> each = needs.iterator();
+    Iterator<KeyAccess> each = accesses.iterator();
     while (each.hasNext() && !(decision instanceof Decision.Denied)) {
-      KeyAccess need = each.next();
-      decision = AccessPolicy.decide(rights, need.action(), need.range());
+      KeyAccess access = each.next();
+      decision = AccessPolicy.decide(rights, access.action(), access.range());
     }
     return decision;
   }

@@ -103,9 +103,9 @@ public sealed interface Outcome {
   /**
    * The auth state was changed.
    *
-   * @param directoryRevision the auth revision after the change
+   * @param authRevision the auth revision after the change
    */
-  record AccessChanged(long directoryRevision) implements Outcome {}
+  record AccessChanged(long authRevision) implements Outcome {}
 
   /** The auth state refused the change. Nothing was changed. */
   record AccessRefused(AccessRefusal why) implements Outcome {}

@@ -19,24 +19,24 @@ public sealed interface TwoPhaseCommand {
    * Prepares an intent on the keys. The outcome is {@code WrongShard} if some are not here, or not
    * free. This step must never be sent twice: it would revive a transaction that was aborted.
    */
-  record Prepare(UUID id, long home, KeyRanges keys) implements TwoPhaseCommand {}
+  record Prepare(UUID id, long primary, KeyRanges keys) implements TwoPhaseCommand {}
 
   /**
    * Commits the transaction in its primary group. It is refused if the transaction was aborted.
    *
-   * @param own the mutations of the primary, which are applied now
-   * @param owed the mutations of all other groups that have an intent
-   * @param answer the outcome to remember for retries; null if the request has no id
+   * @param primaryWrites the mutations of the primary, which are applied now
+   * @param secondaryWrites the mutations of all other groups that have an intent
+   * @param recorded the outcome to remember for retries; null if the request has no id
    */
   record Commit(
       UUID id,
-      List<Mutation> own,
-      List<TxnIntent.ShardWrites> owed,
-      @Nullable RecordedOutcome answer)
+      List<Mutation> primaryWrites,
+      List<TxnIntent.ShardWrites> secondaryWrites,
+      @Nullable RecordedOutcome recorded)
       implements TwoPhaseCommand {
     public Commit {
-      own = List.copyOf(own);
-      owed = List.copyOf(owed);
+      primaryWrites = List.copyOf(primaryWrites);
+      secondaryWrites = List.copyOf(secondaryWrites);
     }
   }
 
@@ -52,9 +52,9 @@ public sealed interface TwoPhaseCommand {
    * outcome has the number 0 in place of a revision. The step is refused in the primary group of a
    * committed transaction.
    */
-  record Resolve(UUID id, List<Mutation> edits) implements TwoPhaseCommand {
+  record Resolve(UUID id, List<Mutation> mutations) implements TwoPhaseCommand {
     public Resolve {
-      edits = List.copyOf(edits);
+      mutations = List.copyOf(mutations);
     }
   }
 
@@ -72,21 +72,21 @@ public sealed interface TwoPhaseCommand {
    * refuses its late {@linkplain Fence#partOf parts}. The step needs no intent. The outcome is
    * {@code WrongShard} if some of the keys are not here.
    */
-  record RecordOutcome(KeyRanges keys, RecordedOutcome answer) implements TwoPhaseCommand {}
+  record RecordOutcome(KeyRanges keys, RecordedOutcome recorded) implements TwoPhaseCommand {}
 
   /** Returns the approximate size in memory and in the log, in bytes. */
   default int approximateBytes() {
     return 64
         + switch (this) {
-          case Prepare take -> bytes(take.keys());
-          case RecordOutcome remember -> 128 + bytes(remember.keys());
+          case Prepare prepare -> bytes(prepare.keys());
+          case RecordOutcome recordOutcome -> 128 + bytes(recordOutcome.keys());
           case Commit commit ->
               128
-                  + Mutation.approximateBytes(commit.own())
-                  + commit.owed().stream()
-                      .mapToInt(share -> Mutation.approximateBytes(share.edits()))
+                  + Mutation.approximateBytes(commit.primaryWrites())
+                  + commit.secondaryWrites().stream()
+                      .mapToInt(shardWrites -> Mutation.approximateBytes(shardWrites.mutations()))
                       .sum();
-          case Resolve settle -> Mutation.approximateBytes(settle.edits());
+          case Resolve resolve -> Mutation.approximateBytes(resolve.mutations());
           case Forget _, PausePrepares _ -> 0;
         };
   }

@@ -121,14 +121,14 @@ public record TxnTree(List<Condition> conditions, List<Step> then, List<Step> ot
   }
 
   /** Returns the accesses of all branches, whichever path is chosen. */
-  Stream<KeyAccess> needs() {
+  Stream<KeyAccess> accesses() {
     return Stream.concat(
         conditions.stream().map(condition -> KeyAccess.toRead(condition.range())),
         steps()
             .flatMap(
                 step ->
                     switch (step) {
-                      case Step.Nested(TxnTree branches) -> branches.needs();
+                      case Step.Nested(TxnTree branches) -> branches.accesses();
                       case Write write -> Stream.of(KeyAccess.toWrite(write.range()));
                     }));
   }

@@ -32,7 +32,7 @@ public final class ClientTable {
   private final RequestLimits limits;
   private final StateHash hash;
   private final LinkedHashMap<String, PackedSession> clients; // oldest last request first
-  private final SessionQuotas shares = new SessionQuotas();
+  private final SessionQuotas quotas = new SessionQuotas();
   private long nowMillis;
   private long bytes;
 
@@ -70,7 +70,7 @@ public final class ClientTable {
       }
       longestSilent.remove();
       bytes -= client.memoryBytes();
-      shares.remove(client);
+      quotas.remove(client);
       client.removeFrom(hash);
       client
           .unpacked()
@@ -95,23 +95,25 @@ public final class ClientTable {
   }
 
   /** Returns the outcome to return without applying the command, or null if it must be applied. */
-  public @Nullable Outcome answer(@Nullable AuthContext sender, Command.Idempotent once) {
-    RequestId whole = once.fence() == null ? null : once.fence().partOf();
-    Outcome ofWhole = whole == null ? null : answer(sender, whole, once.command());
+  public @Nullable Outcome knownOutcome(
+      @Nullable AuthContext sender, Command.Idempotent idempotent) {
+    RequestId whole = idempotent.fence() == null ? null : idempotent.fence().partOf();
+    Outcome ofWhole = whole == null ? null : knownOutcome(sender, whole, idempotent.command());
     if (ofWhole == null) {
-      return answer(sender, once.id(), once.command());
+      return knownOutcome(sender, idempotent.id(), idempotent.command());
     }
     // The sender of a part then asks for the outcome of the whole deletion.
     return ofWhole instanceof Outcome.RangeDeleted ? new Outcome.WrongShard() : ofWhole;
   }
 
-  private @Nullable Outcome answer(@Nullable AuthContext sender, RequestId id, Command command) {
+  private @Nullable Outcome knownOutcome(
+      @Nullable AuthContext sender, RequestId id, Command command) {
     String name = DedupRules.clientOf(sender, id);
     if (!hasRoomFor(name)) {
       return new Outcome.TooManyClients();
     }
     Outcome known = recall(name, id.sequence());
-    return known == null ? null : answerOf(command, known);
+    return known == null ? null : outcomeOfRetry(command, known);
   }
 
   /** Returns whether a request of this client can be remembered. */
@@ -131,7 +133,7 @@ public final class ClientTable {
     if (clients.size() < freeClients && bytes < freeBytes) {
       return true;
     }
-    SessionQuotas.Share own = shares.of(users);
+    SessionQuotas.Share own = quotas.of(users);
     return own.clients() < freeClients && own.bytes() < freeBytes;
   }
 
@@ -148,7 +150,7 @@ public final class ClientTable {
   }
 
   /** Returns the outcome of a command whose id has had this outcome before. */
-  static Outcome answerOf(Command command, Outcome known) {
+  static Outcome outcomeOfRetry(Command command, Outcome known) {
     return known instanceof Outcome.RequestForgotten || fits(command, known)
         ? known
         : new Outcome.RequestIdReused();
@@ -220,10 +222,10 @@ public final class ClientTable {
             .with(request, nowMillis, limits.requestsPerClient());
     clients.put(client, after);
     bytes += after.memoryBytes();
-    shares.add(after);
+    quotas.add(after);
     if (before != null) {
       bytes -= before.memoryBytes();
-      shares.remove(before);
+      quotas.remove(before);
       before.removeFrom(hash);
       before
           .upTo(after.forgottenUpTo())
@@ -242,7 +244,7 @@ public final class ClientTable {
       throw new IllegalArgumentException("the same client was added twice");
     }
     bytes += packed.memoryBytes();
-    shares.add(packed);
+    quotas.add(packed);
     packed.addTo(hash);
     client
         .requests()

@@ -30,8 +30,8 @@ public final class DedupRules {
   }
 
   /** Returns the outcome of a command whose id has had this outcome before. */
-  public static Outcome answerOf(Command command, Outcome known) {
-    return ClientTable.answerOf(command, known);
+  public static Outcome outcomeOfRetry(Command command, Outcome known) {
+    return ClientTable.outcomeOfRetry(command, known);
   }
 
   /** Returns whether a retry must get the same outcome again, and not have anything applied. */

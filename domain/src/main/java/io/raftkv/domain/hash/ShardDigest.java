@@ -33,11 +33,11 @@ public final class ShardDigest {
 
   private void write(ShardEntry entry) {
     switch (entry) {
-      case ShardEntry.OwnedRanges(KeyRanges held, long attempt) ->
-          head(1, attempt).ranges(held.parts());
+      case ShardEntry.OwnedRanges(KeyRanges ownedRanges, long epoch) ->
+          head(1, epoch).ranges(ownedRanges.parts());
       case ShardEntry.LastId(long id) -> head(2, id).ranges(List.of());
       case Shard shard -> {
-        head(3, shard.id(), shard.attempt(), shard.sinceMillis())
+        head(3, shard.id(), shard.epoch(), shard.sinceMillis())
             .head(shard.stage().code())
             .ranges(List.of(shard.range()));
         byte[] replicas = shard.replicas().toString().getBytes(StandardCharsets.UTF_8);
@@ -48,26 +48,30 @@ public final class ShardDigest {
       }
       case ShardEntry.NoSplitRange(KeyRange range, long quota) ->
           head(4, quota).ranges(List.of(range));
-      case ShardEntry.CompletedTransfer(KeyRange range, long source, long attempt, long at) ->
-          head(5, source, attempt, at).ranges(List.of(range));
+      case ShardEntry.CompletedTransfer(KeyRange range, long source, long epoch, long at) ->
+          head(5, source, epoch, at).ranges(List.of(range));
       case ShardEntry.PrepareGate(long granted, long until) -> head(6, granted, until);
       case ShardEntry.LeaseShard(long lease, long shard) -> head(8, lease, shard);
       case ShardEntry.KeepsExpired _ -> head(30);
       case ShardEntry.RequiresFences _ -> head(31);
-      case TxnIntent(UUID id, long home, KeyRanges keys, List<TxnIntent.ShardWrites> owed) -> {
-        head(7, id.getMostSignificantBits(), id.getLeastSignificantBits(), home)
+      case TxnIntent(
+              UUID id,
+              long primary,
+              KeyRanges keys,
+              List<TxnIntent.ShardWrites> secondaryWrites) -> {
+        head(7, id.getMostSignificantBits(), id.getLeastSignificantBits(), primary)
             .ranges(keys.parts());
-        for (TxnIntent.ShardWrites share : owed) {
-          head(0, share.group());
-          share.edits().forEach(this::edit);
+        for (TxnIntent.ShardWrites shardWrites : secondaryWrites) {
+          head(0, shardWrites.group());
+          shardWrites.mutations().forEach(this::mutation);
         }
       }
     }
   }
 
-  private void edit(Mutation edit) {
-    head(1).ranges(List.of(edit.range()));
-    if (edit instanceof Mutation.Put(_, Value value, long deadline, long lease)) {
+  private void mutation(Mutation mutation) {
+    head(1).ranges(List.of(mutation.range()));
+    if (mutation instanceof Mutation.Put(_, Value value, long deadline, long lease)) {
       head(2, deadline, lease, value == null ? -1 : value.size());
       if (value != null) {
         value.writeTo(room(value.size()));

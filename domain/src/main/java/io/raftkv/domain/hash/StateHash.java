@@ -45,7 +45,7 @@ public final class StateHash implements AuthStateListener {
   private static final int CLIENT = -1;
 
   private static final int REQUEST = -2;
-  private static final int DIRECTORY = -3;
+  private static final int AUTH_STATE = -3;
   private static final int LEASE = -4;
   private static final int LEASED_KEY = -5;
   private static final int FLOOR = -8;
@@ -271,7 +271,7 @@ public final class StateHash implements AuthStateListener {
     switch (entry) {
       case AuthRevision(long revision) -> {
         begin(FIXED_BYTES);
-        head.putInt(DIRECTORY);
+        head.putInt(AUTH_STATE);
         fields(1, revision, 0);
       }
       case User user -> {
@@ -282,7 +282,7 @@ public final class StateHash implements AuthStateListener {
                 + password.length
                 + user.scope().bytes()
                 + user.roles().size() * (Integer.BYTES + User.NAME_CHARS_MAX));
-        head.putInt(DIRECTORY);
+        head.putInt(AUTH_STATE);
         fields(2, user.id());
         text(user.name().getBytes(StandardCharsets.UTF_8));
         text(password);
@@ -295,7 +295,7 @@ public final class StateHash implements AuthStateListener {
       case ApiKey key -> {
         byte[] name = key.name().getBytes(StandardCharsets.UTF_8);
         begin(4 * FIXED_BYTES + name.length + key.scope().bytes());
-        head.putInt(DIRECTORY);
+        head.putInt(AUTH_STATE);
         fields(3, key.id());
         key.digest().writeTo(head);
         id(key.userId());
@@ -307,7 +307,7 @@ public final class StateHash implements AuthStateListener {
       }
       case RevokedToken token -> {
         begin(2 * FIXED_BYTES);
-        head.putInt(DIRECTORY);
+        head.putInt(AUTH_STATE);
         fields(4, token.id());
         id(token.userId());
         head.putLong(token.expiresMillis());
@@ -315,14 +315,14 @@ public final class StateHash implements AuthStateListener {
       case NamedRole role -> {
         int permissions = role.permissions().stream().mapToInt(Permission::approximateBytes).sum();
         begin(FIXED_BYTES + role.name().length() + permissions);
-        head.putInt(DIRECTORY);
+        head.putInt(AUTH_STATE);
         fields(5, role.permissions().size(), 0);
         text(role.name().getBytes(StandardCharsets.UTF_8));
         role.permissions().forEach(this::permission);
       }
       case AuthEnabled(String secret) -> {
         begin(FIXED_BYTES + secret.length());
-        head.putInt(DIRECTORY);
+        head.putInt(AUTH_STATE);
         fields(6, 0, 0);
         text(secret.getBytes(StandardCharsets.UTF_8));
       }

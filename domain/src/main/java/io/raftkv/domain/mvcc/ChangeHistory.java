@@ -73,7 +73,7 @@ public final class ChangeHistory {
 
   /** Leaves out the revisions up to this one, which nothing will have. Apply thread only. */
   @DomainOnly
-  public void leapTo(long revision) {
+  public void bumpTo(long revision) {
     Kept before = all;
     List<Span> spans = new ArrayList<>(before.earlier());
     if (spans.isEmpty() || newest > before.begun()) { // else the last bump becomes longer
@@ -84,7 +84,7 @@ public final class ChangeHistory {
   }
 
   /** Returns the revision itself, or the first one after it if the history skips it. */
-  public long afterLeap(long revision) {
+  public long afterBump(long revision) {
     Kept now = all;
     List<Span> spans = now.earlier();
     long found = revision;

@@ -91,8 +91,8 @@ public final class MemoryEstimate {
       case Command.Change change -> of(change);
       case Command.Batch batch -> mostAdded(batch.changes());
       case Command.Txn txn -> Math.max(mostAdded(txn.then()), mostAdded(txn.otherwise()));
-      case Command.Idempotent once -> mostAdded(once.command());
-      case Command.Authenticated by -> mostAdded(by.command());
+      case Command.Idempotent idempotent -> mostAdded(idempotent.command());
+      case Command.Authenticated authenticated -> mostAdded(authenticated.command());
       case Command.SetDeadline _, Command.ChangeAccess _, Command.Internal _ -> 0;
       case Command.GrantLease _ -> LEASE_BYTES;
       case Command.RevokeLease _ -> 0;
@@ -119,8 +119,8 @@ public final class MemoryEstimate {
       case Command.Change change -> added(List.of(change), keys);
       case Command.Batch batch -> added(batch.changes(), keys);
       case Command.Txn txn -> Math.max(added(txn.then(), keys), added(txn.otherwise(), keys));
-      case Command.Idempotent once -> added(once.command(), keys);
-      case Command.Authenticated by -> added(by.command(), keys);
+      case Command.Idempotent idempotent -> added(idempotent.command(), keys);
+      case Command.Authenticated authenticated -> added(authenticated.command(), keys);
       case Command.SetDeadline _, Command.ChangeAccess _, Command.Internal _ -> 0;
       case Command.GrantLease _ -> LEASE_BYTES;
       case Command.RevokeLease _ -> 0;

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 /** A reader of the keys that one group serves, as of one revision. For one thread. */
 public interface OwnedKeys extends AutoCloseable {
   /** Returns the ranges that the group serves. */
-  KeyRanges held();
+  KeyRanges ownedRanges();
 
   /** Returns the revision of the group at which the keys are read. */
   long revision();

@@ -16,7 +16,7 @@ abstract sealed class TreeNode {
   abstract int width();
 
   /** Returns the number of keys below this node whose newest version is no tombstone. */
-  abstract long living();
+  abstract long liveKeys();
 
   /** Returns whether the node must be split. */
   abstract boolean isTooWide();
@@ -68,7 +68,7 @@ abstract sealed class TreeNode {
 
     private final SortedKeys keys;
     private final VersionedValue[] newest;
-    private final int living;
+    private final int liveKeys;
 
     private Leaf(SortedKeys keys, VersionedValue[] newest) {
       this.keys = keys;
@@ -77,7 +77,7 @@ abstract sealed class TreeNode {
       for (VersionedValue version : newest) {
         count += version.isTombstone() ? 0 : 1;
       }
-      living = count;
+      liveKeys = count;
     }
 
     Key key(int position) {
@@ -129,8 +129,8 @@ abstract sealed class TreeNode {
     }
 
     @Override
-    long living() {
-      return living;
+    long liveKeys() {
+      return liveKeys;
     }
 
     @Override
@@ -170,16 +170,16 @@ abstract sealed class TreeNode {
 
     private final SortedKeys separators;
     private final TreeNode[] children;
-    private final long living;
+    private final long liveKeys;
 
     private Branch(SortedKeys separators, TreeNode[] children) {
       this.separators = separators;
       this.children = children;
       long count = 0;
       for (TreeNode child : children) {
-        count += child.living();
+        count += child.liveKeys();
       }
-      living = count;
+      liveKeys = count;
     }
 
     static Branch of(Halves halves) {
@@ -266,8 +266,8 @@ abstract sealed class TreeNode {
     }
 
     @Override
-    long living() {
-      return living;
+    long liveKeys() {
+      return liveKeys;
     }
 
     @Override

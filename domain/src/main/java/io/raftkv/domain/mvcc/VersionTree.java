@@ -50,11 +50,11 @@ final class VersionTree {
   static long count(TreeNode node, KeyRange range) {
     return range.isEmpty()
         ? 0
-        : node.living()
+        : node.liveKeys()
             - (range.from() == null ? 0 : below(node, range.from(), !range.fromInclusive()))
             - (range.to() == null
                 ? 0
-                : node.living() - below(node, range.to(), range.toInclusive()));
+                : node.liveKeys() - below(node, range.to(), range.toInclusive()));
   }
 
   /** Returns the number of living keys before the bound, or up to it if {@code inclusive}. */
@@ -64,7 +64,7 @@ final class VersionTree {
     while (current instanceof TreeNode.Branch branch) {
       int position = branch.find(bound);
       for (int i = 0; i < position; i++) {
-        count += branch.child(i).living();
+        count += branch.child(i).liveKeys();
       }
       current = branch.child(position);
     }

@@ -38,7 +38,7 @@ public final class IntentTable {
 
   /** Returns the intent of the transaction; null if it has none here. */
   public @Nullable TxnIntent find(UUID id) {
-    return open.stream().filter(claim -> claim.id().equals(id)).findFirst().orElse(null);
+    return open.stream().filter(intent -> intent.id().equals(id)).findFirst().orElse(null);
   }
 
   /** Returns whether no reader has to wait. Cheap. */
@@ -52,7 +52,7 @@ public final class IntentTable {
    */
   public List<UUID> pending(List<KeyRange> ranges) {
     return forReaders.stream()
-        .filter(claim -> ranges.stream().anyMatch(claim::blocks))
+        .filter(intent -> ranges.stream().anyMatch(intent::blocks))
         .map(TxnIntent::id)
         .toList();
   }
@@ -65,9 +65,9 @@ public final class IntentTable {
 
   /** Returns whether some key of the range has an intent. */
   @DomainOnly
-  public boolean block(KeyRange range) {
-    for (TxnIntent claim : open) {
-      if (claim.blocks(range)) {
+  public boolean blocks(KeyRange range) {
+    for (TxnIntent intent : open) {
+      if (intent.blocks(range)) {
         return true;
       }
     }
@@ -75,10 +75,10 @@ public final class IntentTable {
   }
 
   /** Returns whether one of the keys has an intent. */
-  public boolean blockAny(Iterable<Key> keys) {
+  public boolean blocksAny(Iterable<Key> keys) {
     if (!open.isEmpty()) {
       for (Key key : keys) {
-        if (block(KeyRange.of(key))) {
+        if (blocks(KeyRange.of(key))) {
           return true;
         }
       }
@@ -88,29 +88,29 @@ public final class IntentTable {
 
   /** Returns whether a transaction that is not over has keys in the range. */
   @DomainOnly
-  public boolean touch(KeyRange range) {
+  public boolean touches(KeyRange range) {
     return !touching(range).isEmpty();
   }
 
   /** Returns the transactions that are not over, and have keys in the range. */
   public List<UUID> touching(KeyRange range) {
     return open.stream()
-        .filter(claim -> !claim.keys().intersect(range).isEmpty())
+        .filter(intent -> !intent.keys().intersect(range).isEmpty())
         .map(TxnIntent::id)
         .toList();
   }
 
   @DomainOnly
-  public void add(TxnIntent claim) {
-    hash.add(ShardDigest.of(claim));
-    forReaders = Stream.concat(forReaders.stream(), Stream.of(claim)).toList();
-    open = Stream.concat(open.stream(), Stream.of(claim)).toList();
+  public void add(TxnIntent intent) {
+    hash.add(ShardDigest.of(intent));
+    forReaders = Stream.concat(forReaders.stream(), Stream.of(intent)).toList();
+    open = Stream.concat(open.stream(), Stream.of(intent)).toList();
   }
 
   @DomainOnly
-  public void remove(TxnIntent claim) {
-    hash.remove(ShardDigest.of(claim));
-    open = open.stream().filter(other -> !other.id().equals(claim.id())).toList();
+  public void remove(TxnIntent intent) {
+    hash.remove(ShardDigest.of(intent));
+    open = open.stream().filter(other -> !other.id().equals(intent.id())).toList();
   }
 
   @DomainOnly

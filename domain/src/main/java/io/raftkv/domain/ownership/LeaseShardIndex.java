@@ -29,11 +29,13 @@ public final class LeaseShardIndex {
   }
 
   @DomainOnly
-  public void add(ShardEntry.LeaseShard loan) {
-    List<Long> before = of(loan.lease());
-    if (!before.contains(loan.shard())) {
-      shards.put(loan.lease(), Stream.concat(before.stream(), Stream.of(loan.shard())).toList());
-      hash.add(ShardDigest.of(loan));
+  public void add(ShardEntry.LeaseShard leaseShard) {
+    List<Long> before = of(leaseShard.lease());
+    if (!before.contains(leaseShard.shard())) {
+      shards.put(
+          leaseShard.lease(),
+          Stream.concat(before.stream(), Stream.of(leaseShard.shard())).toList());
+      hash.add(ShardDigest.of(leaseShard));
     }
   }
 

@@ -26,31 +26,31 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardOwnership {
   private final StateHash hash;
-  private volatile KeyRanges held = KeyRanges.ALL;
+  private volatile KeyRanges ownedRanges = KeyRanges.ALL;
   private volatile ShardMap map = ShardMap.EMPTY;
-  private final IntentTable claims;
-  private final LeaseShardIndex loans;
+  private final IntentTable intents;
+  private final LeaseShardIndex leaseShards;
   private final TransferJournal journal = new TransferJournal();
-  private volatile long attempt;
+  private volatile long epoch;
   private long lastId;
-  private volatile boolean keepsLapsed;
+  private volatile boolean keepsExpired;
   private volatile boolean requiresFences;
 
   @DomainOnly
   public ShardOwnership(StateHash hash) {
     this.hash = hash;
-    this.claims = new IntentTable(hash);
-    this.loans = new LeaseShardIndex(hash);
+    this.intents = new IntentTable(hash);
+    this.leaseShards = new LeaseShardIndex(hash);
   }
 
   /** Returns the keys that the group serves. */
-  public KeyRanges held() {
-    return held;
+  public KeyRanges ownedRanges() {
+    return ownedRanges;
   }
 
   /** Returns the latest epoch of a transfer from this group or to it. */
-  public long attempt() {
-    return attempt;
+  public long epoch() {
+    return epoch;
   }
 
   /** Returns the shard map, by ascending id. */
@@ -63,41 +63,41 @@ public final class ShardOwnership {
   }
 
   /** Returns the intents of transactions over several shards. */
-  public IntentTable claims() {
-    return claims;
+  public IntentTable intents() {
+    return intents;
   }
 
   /** Returns which shards have copies of the leases. */
-  public LeaseShardIndex loans() {
-    return loans;
+  public LeaseShardIndex leaseShards() {
+    return leaseShards;
   }
 
   /** Returns whether the group serves all keys, as a store that never had a shard. */
   public boolean isUndivided() {
-    return attempt == 0 && shards().isEmpty() && held.isAll();
+    return epoch == 0 && shards().isEmpty() && ownedRanges.isAll();
   }
 
   /** Returns whether the group serves the key. */
-  public boolean holds(Key key) {
-    KeyRanges now = held;
+  public boolean owns(Key key) {
+    KeyRanges now = ownedRanges;
     return now.isAll() || now.contains(key);
   }
 
   /** Returns whether the group serves all these keys. */
-  public boolean holds(List<KeyRange> ranges) {
-    KeyRanges now = held;
+  public boolean owns(List<KeyRange> ranges) {
+    KeyRanges now = ownedRanges;
     return now.isAll() || ranges.stream().allMatch(now::covers);
   }
 
   /** Returns whether keys that the group does not serve stay when their lease ends. */
-  public boolean keepsLapsed() {
-    return keepsLapsed;
+  public boolean keepsExpired() {
+    return keepsExpired;
   }
 
   @DomainOnly
-  public void keepLapsed() {
-    if (!keepsLapsed) {
-      keepsLapsed = true;
+  public void keepExpired() {
+    if (!keepsExpired) {
+      keepsExpired = true;
       hash.add(ShardDigest.of(new ShardEntry.KeepsExpired()));
     }
   }
@@ -117,8 +117,8 @@ public final class ShardOwnership {
 
   /** Returns whether a write with this fence may have missed a transfer of the group. */
   @DomainOnly
-  public boolean hasMovedPast(@Nullable Fence fence) {
-    return fence == null ? requiresFences : attempt >= fence.nextAttempt();
+  public boolean isFenceStale(@Nullable Fence fence) {
+    return fence == null ? requiresFences : epoch >= fence.nextEpoch();
   }
 
   /** Returns when ranges came to this group and left it. */
@@ -132,35 +132,35 @@ public final class ShardOwnership {
    */
   @DomainOnly
   public boolean admits(Command command) {
-    return (held.isAll() && claims.open().isEmpty())
-        || KeyAccess.of(command).allMatch(need -> isFree(need.range()));
+    return (ownedRanges.isAll() && intents.open().isEmpty())
+        || KeyAccess.of(command).allMatch(access -> isFree(access.range()));
   }
 
   /** Returns whether the group serves the key, and no transaction has an intent on it. */
   public boolean isFree(Key key) {
-    return holds(key) && (claims.open().isEmpty() || !claims.block(KeyRange.of(key)));
+    return owns(key) && (intents.open().isEmpty() || !intents.blocks(KeyRange.of(key)));
   }
 
   /** Returns whether the group serves all keys of the range, and none has an intent. */
   @DomainOnly
   public boolean isFree(KeyRange range) {
-    return held.covers(range) && !claims.block(range);
+    return ownedRanges.covers(range) && !intents.blocks(range);
   }
 
   /** Returns the entries for a snapshot; empty if the group serves all keys and has no shards. */
   @DomainOnly
   public List<ShardEntry> entries() {
     List<ShardEntry> entries = new ArrayList<>();
-    if (isNotable()) {
-      entries.add(new ShardEntry.OwnedRanges(held, attempt));
+    if (hasOwnedRangesEntry()) {
+      entries.add(new ShardEntry.OwnedRanges(ownedRanges, epoch));
     }
     if (lastId > 0) {
       entries.add(new ShardEntry.LastId(lastId));
     }
     entries.addAll(entries(map));
-    entries.addAll(claims.entries());
-    entries.addAll(loans.entries());
-    if (keepsLapsed) {
+    entries.addAll(intents.entries());
+    entries.addAll(leaseShards.entries());
+    if (keepsExpired) {
       entries.add(new ShardEntry.KeepsExpired());
     }
     if (requiresFences) {
@@ -171,13 +171,13 @@ public final class ShardOwnership {
 
   private static List<ShardEntry> entries(ShardMap map) {
     List<ShardEntry> entries = new ArrayList<>(map.all());
-    entries.addAll(map.together());
-    entries.addAll(map.handovers());
+    entries.addAll(map.noSplitRanges());
+    entries.addAll(map.completedTransfers());
     return entries;
   }
 
-  private boolean isNotable() {
-    return attempt > 0 || !held.isAll();
+  private boolean hasOwnedRangesEntry() {
+    return epoch > 0 || !ownedRanges.isAll();
   }
 
   /**
@@ -189,8 +189,8 @@ public final class ShardOwnership {
   public void load(ShardEntry entry) {
     switch (entry) {
       case ShardEntry.OwnedRanges(KeyRanges ranges, long last) -> {
-        check(!isNotable());
-        hold(ranges, last);
+        check(!hasOwnedRangesEntry());
+        setOwnedRanges(ranges, last);
       }
       case ShardEntry.LastId(long id) -> {
         check(lastId == 0);
@@ -198,19 +198,21 @@ public final class ShardOwnership {
       }
       case Shard shard -> {
         check(shard.id() <= lastId && (shards().isEmpty() || shards().getLast().id() < shard.id()));
-        map = new ShardMap(plus(map.all(), shard), map.together(), map.handovers());
+        map = new ShardMap(plus(map.all(), shard), map.noSplitRanges(), map.completedTransfers());
       }
       case ShardEntry.NoSplitRange keys ->
-          map = new ShardMap(map.all(), plus(map.together(), keys), map.handovers());
-      case ShardEntry.CompletedTransfer move ->
-          map = new ShardMap(map.all(), map.together(), plus(map.handovers(), move));
-      case ShardEntry.PrepareGate gate -> claims.replace(gate);
-      case ShardEntry.LeaseShard loan -> loans.add(loan);
-      case ShardEntry.KeepsExpired _ -> keepLapsed();
+          map = new ShardMap(map.all(), plus(map.noSplitRanges(), keys), map.completedTransfers());
+      case ShardEntry.CompletedTransfer transfer ->
+          map =
+              new ShardMap(
+                  map.all(), map.noSplitRanges(), plus(map.completedTransfers(), transfer));
+      case ShardEntry.PrepareGate gate -> intents.replace(gate);
+      case ShardEntry.LeaseShard leaseShard -> leaseShards.add(leaseShard);
+      case ShardEntry.KeepsExpired _ -> keepExpired();
       case ShardEntry.RequiresFences _ -> requireFences();
-      case TxnIntent claim -> {
-        check(claims.find(claim.id()) == null);
-        claims.add(claim);
+      case TxnIntent intent -> {
+        check(intents.find(intent.id()) == null);
+        intents.add(intent);
       }
     }
   }
@@ -229,14 +231,14 @@ public final class ShardOwnership {
 
   /** Serves other keys from now on. */
   @DomainOnly
-  public void hold(KeyRanges ranges, long latestAttempt) {
-    if (isNotable()) {
-      hash.remove(ShardDigest.of(new ShardEntry.OwnedRanges(held, attempt)));
+  public void setOwnedRanges(KeyRanges ranges, long latestEpoch) {
+    if (hasOwnedRangesEntry()) {
+      hash.remove(ShardDigest.of(new ShardEntry.OwnedRanges(ownedRanges, epoch)));
     }
-    held = ranges;
-    attempt = latestAttempt;
-    if (isNotable()) {
-      hash.add(ShardDigest.of(new ShardEntry.OwnedRanges(held, attempt)));
+    ownedRanges = ranges;
+    epoch = latestEpoch;
+    if (hasOwnedRangesEntry()) {
+      hash.add(ShardDigest.of(new ShardEntry.OwnedRanges(ownedRanges, epoch)));
     }
   }
 
@@ -254,10 +256,10 @@ public final class ShardOwnership {
    */
   @DomainOnly
   public boolean isLatest(long from) {
-    if (from > attempt) {
-      hold(attempt == 0 && lastId == 0 ? KeyRanges.NONE : held, from);
+    if (from > epoch) {
+      setOwnedRanges(epoch == 0 && lastId == 0 ? KeyRanges.NONE : ownedRanges, from);
     }
-    return from == attempt;
+    return from == epoch;
   }
 
   /** Returns the id for a new shard. */
@@ -268,8 +270,8 @@ public final class ShardOwnership {
   }
 
   /** Returns a new epoch, which no transfer has had. */
-  public long nextAttempt() {
-    return 1 + shards().stream().mapToLong(Shard::attempt).reduce(attempt, Math::max);
+  public long nextEpoch() {
+    return 1 + shards().stream().mapToLong(Shard::epoch).reduce(epoch, Math::max);
   }
 
   /** Replaces the shard map. */

@@ -14,22 +14,22 @@ import java.util.function.Function;
  * The shard map in a snapshot, and the ranges that the snapshot's group owns. A backup holds all
  * keys, whatever shards its shard map names.
  *
- * @param held the ranges of which the snapshot has the current keys
+ * @param ownedRanges the ranges of which the snapshot has the current keys
  */
-public record SnapshotShards(KeyRanges held, ShardMap map) {
+public record SnapshotShards(KeyRanges ownedRanges, ShardMap map) {
   /** The epoch in which the shards of a restored store count as filled. */
-  private static final long ATTEMPT = 1;
+  private static final long EPOCH = 1;
 
   /** Returns the layout that these entries of a snapshot describe. */
   public static SnapshotShards of(List<ShardEntry> entries) {
-    ShardOwnership territory = new ShardOwnership(new StateHash());
-    entries.forEach(territory::load);
-    return new SnapshotShards(territory.held(), territory.map());
+    ShardOwnership ownership = new ShardOwnership(new StateHash());
+    entries.forEach(ownership::load);
+    return new SnapshotShards(ownership.ownedRanges(), ownership.map());
   }
 
   /** Returns the entry of a restored group that serves these keys. */
-  public static ShardEntry holding(KeyRanges keys) {
-    return new ShardEntry.OwnedRanges(keys, ATTEMPT);
+  public static ShardEntry ownedRangesEntry(KeyRanges keys) {
+    return new ShardEntry.OwnedRanges(keys, EPOCH);
   }
 
   /**
@@ -38,7 +38,7 @@ public record SnapshotShards(KeyRanges held, ShardMap map) {
    *
    * @param replicas returns the nodes of a shard
    */
-  public List<ShardEntry> tableAtRest(Function<Shard, Map<String, String>> replicas) {
+  public List<ShardEntry> mapWithoutTransfers(Function<Shard, Map<String, String>> replicas) {
     List<ShardEntry> entries = new ArrayList<>();
     if (!map.live().isEmpty()) {
       entries.add(new ShardEntry.LastId(map.all().getLast().id()));
@@ -50,14 +50,14 @@ public record SnapshotShards(KeyRanges held, ShardMap map) {
                 shard.id(),
                 shard.range(),
                 Shard.Stage.SERVING,
-                ATTEMPT,
+                EPOCH,
                 shard.sinceMillis(),
                 replicas.apply(shard),
                 0,
                 shard.automatic()));
       }
     }
-    entries.addAll(map.together());
+    entries.addAll(map.noSplitRanges());
     return entries;
   }
 

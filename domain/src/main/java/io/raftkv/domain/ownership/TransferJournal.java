@@ -31,19 +31,19 @@ public final class TransferJournal {
    *
    * @param revision the revision of the transfer in this group. No key changes at that revision
    */
-  public record Entry(RangeTransfer move, KeyRange range, boolean came, long revision) {
+  public record Entry(RangeTransfer transfer, KeyRange range, boolean incoming, long revision) {
     /** Returns the keys that the group serves after this transfer, given those before. */
-    public KeyRanges after(KeyRanges held) {
-      return came ? with(held) : held.without(range);
+    public KeyRanges after(KeyRanges ownedRanges) {
+      return incoming ? with(ownedRanges) : ownedRanges.without(range);
     }
 
     /** Returns the keys that the group served before this transfer, given those after. */
-    public KeyRanges before(KeyRanges held) {
-      return came ? held.without(range) : with(held);
+    public KeyRanges before(KeyRanges ownedRanges) {
+      return incoming ? ownedRanges.without(range) : with(ownedRanges);
     }
 
-    private KeyRanges with(KeyRanges held) {
-      return held.or(KeyRanges.of(List.of(range)));
+    private KeyRanges with(KeyRanges ownedRanges) {
+      return ownedRanges.or(KeyRanges.of(List.of(range)));
     }
 
     private boolean touches(KeyRange other) {
@@ -59,20 +59,20 @@ public final class TransferJournal {
   }
 
   @DomainOnly
-  public void took(RangeTransfer move, KeyRange range, long revision) {
-    add(move, range, true, revision);
+  public void acquired(RangeTransfer transfer, KeyRange range, long revision) {
+    add(transfer, range, true, revision);
   }
 
   @DomainOnly
-  public void released(RangeTransfer move, KeyRange range, long revision) {
-    add(move, range, false, revision + 1); // the group leaves the next revision out
+  public void released(RangeTransfer transfer, KeyRange range, long revision) {
+    add(transfer, range, false, revision + 1); // the group leaves the next revision out
   }
 
-  private void add(RangeTransfer move, KeyRange range, boolean came, long revision) {
+  private void add(RangeTransfer transfer, KeyRange range, boolean incoming, long revision) {
     Entries before = entries;
     long position = before.count() + 1;
     List<Entry> next = new ArrayList<>(before.latest());
-    next.add(new Entry(move, range, came, revision));
+    next.add(new Entry(transfer, range, incoming, revision));
     long forgotten = before.forgotten();
     if (next.size() > ENTRIES_MAX) {
       forgotten = next.removeFirst().revision();
@@ -99,10 +99,10 @@ public final class TransferJournal {
   /**
    * Returns the keys that the group served at a revision.
    *
-   * @param held the keys that the group served at any later moment before this call
+   * @param ownedRanges the keys that the group served at any later moment before this call
    */
-  public KeyRanges heldAt(long revision, KeyRanges held) {
-    KeyRanges then = held;
+  public KeyRanges ownedAt(long revision, KeyRanges ownedRanges) {
+    KeyRanges then = ownedRanges;
     for (Entry entry : after(revision, KeyRange.ALL).reversed()) {
       then = entry.before(then);
     }

@@ -36,12 +36,12 @@ public sealed interface Mutation {
   record Delete(KeyRange range) implements Mutation {}
 
   /** Returns the approximate size of the mutations in memory and in the log, in bytes. */
-  static int approximateBytes(List<Mutation> edits) {
+  static int approximateBytes(List<Mutation> mutations) {
     int sum = 16;
-    for (Mutation edit : edits) {
+    for (Mutation mutation : mutations) {
       sum +=
           32
-              + switch (edit) {
+              + switch (mutation) {
                 case Put(Key key, Value value, long _, long _) ->
                     key.size() + (value == null ? 0 : value.size());
                 case Delete(KeyRange range) -> range.boundBytes();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id a positive number, which no other shard ever has
  * @param range the keys of the shard; not empty
- * @param attempt the latest epoch of a transfer of the keys; 0 before the first
+ * @param epoch the latest epoch of a transfer of the keys; 0 before the first
  * @param sinceMillis the replicated time at which this stage began, in milliseconds since the epoch
  * @param replicas the addresses of the nodes that are to hold the keys, by name. The first ones
  *     create the shard's group, which has to follow each later change; empty on a standalone server
@@ -26,7 +26,7 @@ public record Shard(
     long id,
     KeyRange range,
     Stage stage,
-    long attempt,
+    long epoch,
     long sinceMillis,
     Map<String, String> replicas,
     long partner,
@@ -61,12 +61,7 @@ public record Shard(
   /** Sorts the replicas. Rejects impossible values. */
   public Shard {
     replicas = Collections.unmodifiableSortedMap(new TreeMap<>(replicas));
-    if (id < 1
-        || attempt < 0
-        || sinceMillis < 0
-        || range.isEmpty()
-        || partner < 0
-        || partner == id) {
+    if (id < 1 || epoch < 0 || sinceMillis < 0 || range.isEmpty() || partner < 0 || partner == id) {
       throw new IllegalArgumentException("an impossible shard");
     }
   }
@@ -76,22 +71,22 @@ public record Shard(
       long id,
       KeyRange range,
       Stage stage,
-      long attempt,
+      long epoch,
       long sinceMillis,
       Map<String, String> replicas) {
-    this(id, range, stage, attempt, sinceMillis, replicas, 0, false);
+    this(id, range, stage, epoch, sinceMillis, replicas, 0, false);
   }
 
   /** Returns the same shard in another stage. */
-  public Shard in(Stage next, long nowMillis) {
+  public Shard withStage(Stage next, long nowMillis) {
     return next == stage
         ? this
-        : new Shard(id, range, next, attempt, nowMillis, replicas, partner, automatic);
+        : new Shard(id, range, next, epoch, nowMillis, replicas, partner, automatic);
   }
 
   /** Returns the same shard on other nodes. */
-  public Shard on(Map<String, String> nodes) {
-    return new Shard(id, range, stage, attempt, sinceMillis, nodes, partner, automatic);
+  public Shard withReplicas(Map<String, String> nodes) {
+    return new Shard(id, range, stage, epoch, sinceMillis, nodes, partner, automatic);
   }
 
   /** Returns whether the keys are in the shard's group, or on their way from it or to it. */
@@ -100,23 +95,23 @@ public record Shard(
   }
 
   /** Returns the transfer that is under way, or the last one. */
-  public RangeTransfer move() {
+  public RangeTransfer transfer() {
     return new RangeTransfer(id, stage.compareTo(Stage.RETURNING) >= 0);
   }
 
   /** Returns the same shard in a later epoch. */
-  public Shard withAttempt(long next) {
+  public Shard withEpoch(long next) {
     return new Shard(id, range, stage, next, sinceMillis, replicas, partner, automatic);
   }
 
   /** Returns the same shard with more or fewer keys. */
-  public Shard over(KeyRange keys) {
-    return new Shard(id, keys, stage, attempt, sinceMillis, replicas, partner, automatic);
+  public Shard withRange(KeyRange keys) {
+    return new Shard(id, keys, stage, epoch, sinceMillis, replicas, partner, automatic);
   }
 
   /** Returns the same shard as it begins to give its keys to another group. */
   public Shard mergingInto(long group, long nowMillis) {
-    return new Shard(id, range, Stage.RETURNING, attempt, nowMillis, replicas, group, automatic);
+    return new Shard(id, range, Stage.RETURNING, epoch, nowMillis, replicas, group, automatic);
   }
 
   /** Returns whether the keys are on their way between two groups. */
@@ -128,12 +123,12 @@ public record Shard(
    * Returns the group that gives the keys away in the current transfer, or did so in the last one.
    */
   public long source() {
-    return move().back() ? id : partner;
+    return transfer().back() ? id : partner;
   }
 
   /** Returns the group that takes the keys in the current transfer, or did so in the last one. */
   public long target() {
-    return move().back() ? partner : id;
+    return transfer().back() ? partner : id;
   }
 
   /** Returns whether the keys are on their way from this group or to it. */

@@ -42,7 +42,7 @@ public sealed interface ShardCommand {
   }
 
   /** Begins another epoch of the transfer of a shard's keys, or continues in another stage. */
-  record SetStage(long id, Shard.Stage stage, boolean nextAttempt) implements MapCommand {}
+  record SetStage(long id, Shard.Stage stage, boolean nextEpoch) implements MapCommand {}
 
   /**
    * Gives a shard to other nodes. It is refused until the first ones have created the group.
@@ -78,20 +78,20 @@ public sealed interface ShardCommand {
    * Gives the present epoch of a transfer a higher number, which is the outcome. It is refused if
    * another epoch has begun since.
    */
-  record Renumber(long id, long attempt) implements MapCommand {}
+  record Renumber(long id, long epoch) implements MapCommand {}
 
   /**
    * Ends a transfer whose source still serves the keys, and refuses to release them in this epoch.
    * A new shard is removed, and a merging one serves again. It is refused if another epoch has
    * begun since.
    */
-  record Cancel(long id, long attempt) implements MapCommand {}
+  record Cancel(long id, long epoch) implements MapCommand {}
 
   /**
    * The group no longer serves the keys of the range. While some of them have intents, the step
    * only pauses further intents, and must be repeated.
    */
-  record Release(long attempt, RangeTransfer move, KeyRange range) implements ShardCommand {}
+  record Release(long epoch, RangeTransfer transfer, KeyRange range) implements ShardCommand {}
 
   /**
    * Takes keys that the group does not serve yet.
@@ -100,14 +100,14 @@ public sealed interface ShardCommand {
    * @param revision a revision of the source that is not before any of the keys
    */
   record Ingest(
-      long attempt,
+      long epoch,
       List<TransferredKey.LeaseCopy> leases,
-      List<TransferredKey> arrivals,
+      List<TransferredKey> transferredKeys,
       long revision)
       implements ShardCommand {
     public Ingest {
       leases = List.copyOf(leases);
-      arrivals = List.copyOf(arrivals);
+      transferredKeys = List.copyOf(transferredKeys);
     }
   }
 
@@ -116,7 +116,7 @@ public sealed interface ShardCommand {
    *
    * @param offset the size of the value before this part
    */
-  record Append(long attempt, Key key, int offset, Value part) implements ShardCommand {}
+  record Append(long epoch, Key key, int offset, Value part) implements ShardCommand {}
 
   /**
    * The group serves the keys of the range from now on.
@@ -124,7 +124,7 @@ public sealed interface ShardCommand {
    * @param revision a revision of the source that is not before any of the keys. That of the group
    *     is not lower afterwards
    */
-  record Acquire(long attempt, RangeTransfer move, KeyRange range, long revision)
+  record Acquire(long epoch, RangeTransfer transfer, KeyRange range, long revision)
       implements ShardCommand {}
 
   /**
@@ -132,7 +132,7 @@ public sealed interface ShardCommand {
    *
    * @param keysAtMost the greatest number of keys to delete at once, at least 1
    */
-  record Discard(long attempt, KeyRange range, int keysAtMost) implements ShardCommand {}
+  record Discard(long epoch, KeyRange range, int keysAtMost) implements ShardCommand {}
 
   /**
    * Grants a copy of a lease, if the group has none. A copy of an earlier lease with the same id
@@ -198,24 +198,24 @@ public sealed interface ShardCommand {
   default int approximateBytes() {
     return switch (this) {
       case KeepTogether keep -> 64 + keep.keys().range().boundBytes();
-      case AllowSplit let -> 64 + let.range().boundBytes();
+      case AllowSplit allow -> 64 + allow.range().boundBytes();
       case Add(KeyRange range, var replicas, _) -> 64 + range.boundBytes() + 128 * replicas.size();
-      case SetReplicas place -> 64 + 128 * place.replicas().size();
+      case SetReplicas setReplicas -> 64 + 128 * setReplicas.replicas().size();
       case Release release -> 64 + release.range().boundBytes();
-      case Acquire hold -> 64 + hold.range().boundBytes();
+      case Acquire acquire -> 64 + acquire.range().boundBytes();
       case Discard discard -> 64 + discard.range().boundBytes();
-      case Ingest adopt -> {
-        int sum = 64 + 16 * adopt.leases().size();
-        for (TransferredKey arrival : adopt.arrivals()) {
-          sum += arrival.approximateBytes();
+      case Ingest ingest -> {
+        int sum = 64 + 16 * ingest.leases().size();
+        for (TransferredKey transferredKey : ingest.transferredKeys()) {
+          sum += transferredKey.approximateBytes();
         }
         yield sum;
       }
       case KeepExpired _, RequireFences _ -> 64;
       case Append append -> 64 + append.key().size() + append.part().size();
-      case InstallAuthState directory -> 64 + bytes(directory.entries());
+      case InstallAuthState install -> 64 + bytes(install.entries());
       case AmendAuthState amend -> 64 + bytes(amend.removed()) + bytes(amend.added());
-      case RegisterLeases lend -> 64 + 8 * lend.leases().size();
+      case RegisterLeases register -> 64 + 8 * register.leases().size();
       case EndCopies end -> 64 + 16 * end.leases().size();
       case SetStage _, Merge _, Remove _, CopyLease _, Renumber _, Cancel _ -> 64;
     };

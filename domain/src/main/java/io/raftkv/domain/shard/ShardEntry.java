@@ -21,12 +21,12 @@ public sealed interface ShardEntry
   /**
    * The keys that the group serves. A group without this entry serves all keys.
    *
-   * @param attempt the latest epoch of a transfer to this group; 0 if there was none
+   * @param epoch the latest epoch of a transfer to this group; 0 if there was none
    */
-  record OwnedRanges(KeyRanges held, long attempt) implements ShardEntry {
+  record OwnedRanges(KeyRanges ownedRanges, long epoch) implements ShardEntry {
     /** Rejects a negative epoch. */
     public OwnedRanges {
-      if (attempt < 0) {
+      if (epoch < 0) {
         throw new IllegalArgumentException("a negative attempt");
       }
     }
@@ -64,9 +64,9 @@ public sealed interface ShardEntry
    * remembers. A cancelled merge counts as a transfer from the shard to itself.
    *
    * @param source the group that had the keys before
-   * @param attempt the epoch in which the source gave the keys away
+   * @param epoch the epoch in which the source gave the keys away
    */
-  record CompletedTransfer(KeyRange range, long source, long attempt, long atMillis)
+  record CompletedTransfer(KeyRange range, long source, long epoch, long atMillis)
       implements ShardEntry {}
 
   /**

@@ -25,21 +25,21 @@ public final class ShardMap {
   private final List<Shard> all;
   private final List<Shard> live;
   private final Map<Long, Shard> byId = new HashMap<>();
-  private final List<ShardEntry.NoSplitRange> together;
-  private final List<ShardEntry.CompletedTransfer> handovers;
+  private final List<ShardEntry.NoSplitRange> noSplitRanges;
+  private final List<ShardEntry.CompletedTransfer> completedTransfers;
 
   public ShardMap(
       List<Shard> shards,
-      List<ShardEntry.NoSplitRange> together,
-      List<ShardEntry.CompletedTransfer> handovers) {
+      List<ShardEntry.NoSplitRange> noSplitRanges,
+      List<ShardEntry.CompletedTransfer> completedTransfers) {
     this.all = List.copyOf(shards);
     this.live =
         shards.stream()
             .filter(Shard::isLive)
             .sorted((one, other) -> FIRST_TO_LAST.compare(one.range().from(), other.range().from()))
             .toList();
-    this.together = List.copyOf(together);
-    this.handovers = List.copyOf(handovers);
+    this.noSplitRanges = List.copyOf(noSplitRanges);
+    this.completedTransfers = List.copyOf(completedTransfers);
     shards.forEach(shard -> byId.put(shard.id(), shard));
   }
 
@@ -54,13 +54,13 @@ public final class ShardMap {
   }
 
   /** Returns the ranges that no split may cut. */
-  public List<ShardEntry.NoSplitRange> together() {
-    return together;
+  public List<ShardEntry.NoSplitRange> noSplitRanges() {
+    return noSplitRanges;
   }
 
   /** Returns the transfers that ended lately, the oldest first. */
-  public List<ShardEntry.CompletedTransfer> handovers() {
-    return handovers;
+  public List<ShardEntry.CompletedTransfer> completedTransfers() {
+    return completedTransfers;
   }
 
   /** Returns the shard with the id; null if there is none. */
@@ -90,7 +90,10 @@ public final class ShardMap {
 
   /** Returns a no-split range that lies partly in the range; null if there is none. */
   public ShardEntry.@Nullable NoSplitRange cutBy(KeyRange range) {
-    return together.stream().filter(kept -> cuts(range, kept.range())).findFirst().orElse(null);
+    return noSplitRanges.stream()
+        .filter(noSplit -> cuts(range, noSplit.range()))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Returns whether one group has all keys of the range. */
@@ -115,12 +118,12 @@ public final class ShardMap {
     if (touched.isEmpty()) {
       return OptionalLong.of(0);
     }
-    Shard host = touched.getFirst();
+    Shard parent = touched.getFirst();
     boolean can =
-        host.stage() == Shard.Stage.SERVING
-            && KeyRanges.of(List.of(host.range())).without(range).parts().size() == 1
-            && live.stream().noneMatch(other -> other.isMoving() && other.target() == host.id());
-    return can ? OptionalLong.of(host.id()) : OptionalLong.empty();
+        parent.stage() == Shard.Stage.SERVING
+            && KeyRanges.of(List.of(parent.range())).without(range).parts().size() == 1
+            && live.stream().noneMatch(other -> other.isMoving() && other.target() == parent.id());
+    return can ? OptionalLong.of(parent.id()) : OptionalLong.empty();
   }
 
   /** Returns whether keys are on their way from the group or to it. */
@@ -151,7 +154,7 @@ public final class ShardMap {
   }
 
   /** Returns whether the keys of the shard may move now, since it depends on no other split. */
-  public boolean hasTurn(Shard shard) {
+  public boolean mayTransferNow(Shard shard) {
     return shard.isMoving() && live.stream().noneMatch(other -> dependsOn(shard, other));
   }
 
@@ -163,13 +166,13 @@ public final class ShardMap {
   }
 
   private boolean dependsOn(Shard later, Shard earlier) {
-    Shard host = find(earlier.partner());
-    return host != null
+    Shard parent = find(earlier.partner());
+    return parent != null
         && later.id() > earlier.id()
-        && later.partner() == host.id()
+        && later.partner() == parent.id()
         && later.stage() == Shard.Stage.FILLING
         && earlier.stage() == Shard.Stage.FILLING
-        && isBelow(later, host) == isBelow(earlier, host);
+        && isBelow(later, parent) == isBelow(earlier, parent);
   }
 
   private static boolean isBelow(Shard one, Shard other) {
@@ -178,9 +181,9 @@ public final class ShardMap {
 
   /** Returns the memory that the shard may use; 0 if it has no quota of its own. */
   public long quotaOf(Shard shard) {
-    for (ShardEntry.NoSplitRange kept : together()) {
-      if (kept.range().equals(shard.range())) {
-        return kept.quotaBytes();
+    for (ShardEntry.NoSplitRange noSplit : noSplitRanges()) {
+      if (noSplit.range().equals(shard.range())) {
+        return noSplit.quotaBytes();
       }
     }
     return 0;

@@ -11,26 +11,26 @@ import java.util.UUID;
  * commit. Nothing else changes these keys until the intent is resolved.
  *
  * @param id the attempt of the transaction; the same in all groups
- * @param home the primary group, whose log decides whether the transaction is committed
- * @param owed empty at first. In the primary, after the commit, what the other groups still have to
- *     write; the keys of the primary are free again by then
+ * @param primary the primary group, whose log decides whether the transaction is committed
+ * @param secondaryWrites empty at first. In the primary, after the commit, what the other groups
+ *     still have to write; the keys of the primary are free again by then
  */
-public record TxnIntent(UUID id, long home, KeyRanges keys, List<ShardWrites> owed)
+public record TxnIntent(UUID id, long primary, KeyRanges keys, List<ShardWrites> secondaryWrites)
     implements ShardEntry {
   public TxnIntent {
-    owed = List.copyOf(owed);
+    secondaryWrites = List.copyOf(secondaryWrites);
   }
 
   /** The writes of a transaction in one group, in their order. There may be none. */
-  public record ShardWrites(long group, List<Mutation> edits) {
+  public record ShardWrites(long group, List<Mutation> mutations) {
     public ShardWrites {
-      edits = List.copyOf(edits);
+      mutations = List.copyOf(mutations);
     }
   }
 
   /** Returns whether this is the record of a transaction that is committed. */
   public boolean isCommitted() {
-    return !owed.isEmpty();
+    return !secondaryWrites.isEmpty();
   }
 
   /** Returns whether the intent keeps others from some key of the range. */

@@ -33,7 +33,7 @@ public final class MergedState implements StateSource {
   private static final Comparator<Key> FIRST_TO_LAST =
       Comparator.nullsFirst(Comparator.naturalOrder());
 
-  private final StateMetadata frame;
+  private final StateMetadata metadata;
   private final List<Part> parts;
   private final Map<Long, Lease> leases = new TreeMap<>();
   private final AppliedState view;
@@ -42,8 +42,8 @@ public final class MergedState implements StateSource {
   private record Part(KeyRange range, OwnedKeys image) {}
 
   /** Merges images that share no key, and must stay open meanwhile. Reads all keys once. */
-  public MergedState(StateMetadata frame, List<? extends OwnedKeys> images) {
-    this(frame, images, Map.of());
+  public MergedState(StateMetadata metadata, List<? extends OwnedKeys> images) {
+    this(metadata, images, Map.of());
   }
 
   /**
@@ -53,14 +53,15 @@ public final class MergedState implements StateSource {
    *     kept
    */
   public MergedState(
-      StateMetadata frame, List<? extends OwnedKeys> images, Map<Long, Lease> ended) {
-    this.frame = frame;
+      StateMetadata metadata, List<? extends OwnedKeys> images, Map<Long, Lease> ended) {
+    this.metadata = metadata;
     this.parts =
         images.stream()
-            .flatMap(image -> image.held().parts().stream().map(range -> new Part(range, image)))
+            .flatMap(
+                image -> image.ownedRanges().parts().stream().map(range -> new Part(range, image)))
             .sorted(Comparator.comparing(part -> part.range().from(), FIRST_TO_LAST))
             .toList();
-    frame.leases().forEach(lease -> leases.put(lease.id(), lease));
+    metadata.leases().forEach(lease -> leases.put(lease.id(), lease));
     this.view = measure(ended);
   }
 
@@ -68,10 +69,10 @@ public final class MergedState implements StateSource {
   public static boolean isWhole(List<? extends OwnedKeys> images) {
     KeyRanges known = KeyRanges.NONE;
     for (OwnedKeys image : images) {
-      if (!known.and(image.held()).isEmpty()) {
+      if (!known.and(image.ownedRanges()).isEmpty()) {
         return false;
       }
-      known = known.or(image.held());
+      known = known.or(image.ownedRanges());
     }
     return known.isAll();
   }
@@ -102,9 +103,9 @@ public final class MergedState implements StateSource {
               versioned.lease());
           return true;
         });
-    directory().forEach(check::add);
+    authEntries().forEach(check::add);
     clients().forEach(check::add);
-    AppliedState from = frame.view();
+    AppliedState from = metadata.view();
     long revision = from.revision();
     for (Part part : parts) {
       revision = Math.max(revision, part.image().revision());
@@ -121,7 +122,7 @@ public final class MergedState implements StateSource {
   }
 
   private Lease unknownLease(long id) {
-    return new Lease(id, UNKNOWN_LEASE_MILLIS, Math.max(1, frame.view().appliedIndex()));
+    return new Lease(id, UNKNOWN_LEASE_MILLIS, Math.max(1, metadata.view().appliedIndex()));
   }
 
   @Override
@@ -131,7 +132,7 @@ public final class MergedState implements StateSource {
 
   @Override
   public long compacted() {
-    return frame.compacted();
+    return metadata.compacted();
   }
 
   @Override
@@ -146,7 +147,7 @@ public final class MergedState implements StateSource {
 
   @Override
   public List<ShardEntry> shards() {
-    return frame.shards();
+    return metadata.shards();
   }
 
   @Override
@@ -172,12 +173,12 @@ public final class MergedState implements StateSource {
   }
 
   @Override
-  public List<AuthEntry> directory() {
-    return frame.directory();
+  public List<AuthEntry> authEntries() {
+    return metadata.authEntries();
   }
 
   @Override
   public List<ClientSession> clients() {
-    return frame.clients();
+    return metadata.clients();
   }
 }

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateCheck implements StateSink {
   final StateHash hash = new StateHash();
-  final AuthState directory = new AuthState(hash);
-  final ClientTable requests;
+  final AuthState authState = new AuthState(hash);
+  final ClientTable clientTable;
   final LeaseTable leases = new LeaseTable();
-  final ShardOwnership territory = new ShardOwnership(hash);
+  final ShardOwnership ownership = new ShardOwnership(hash);
   private long keys;
   private long compacted = Command.Compact.NEVER;
   private @Nullable Key last;
@@ -36,7 +36,7 @@ public final class StateCheck implements StateSink {
   }
 
   StateCheck(RequestLimits limits) {
-    requests = new ClientTable(limits, hash);
+    clientTable = new ClientTable(limits, hash);
   }
 
   @Override
@@ -79,22 +79,22 @@ public final class StateCheck implements StateSink {
 
   @Override
   public void add(AuthEntry entry) {
-    directory.load(entry);
+    authState.load(entry);
   }
 
   @Override
   public void add(ClientSession client) {
-    requests.load(client);
+    clientTable.load(client);
   }
 
   @Override
   public void add(ShardEntry entry) {
-    territory.load(entry);
+    ownership.load(entry);
   }
 
   /** Returns the users and API keys that have been added so far. */
-  public AuthState directory() {
-    return directory;
+  public AuthState authState() {
+    return authState;
   }
 
   /** Checks and counts the key, and returns the version that a state stores for it. */

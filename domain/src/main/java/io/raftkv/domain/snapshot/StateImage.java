@@ -31,11 +31,11 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
   private final List<Lease> leases;
   private final long compacted;
   private final int longestKeyBytes;
-  private final List<AuthEntry> directory;
+  private final List<AuthEntry> authEntries;
   private final List<ClientSession> clients;
   private final List<ShardEntry> shards;
   private volatile boolean spoiled;
-  private volatile boolean onlyHeld;
+  private volatile boolean onlyOwned;
 
   @DomainOnly
   public StateImage(
@@ -43,7 +43,7 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
       AppliedState view,
       List<Lease> leases,
       long compacted,
-      List<AuthEntry> directory,
+      List<AuthEntry> authEntries,
       List<ClientSession> clients,
       List<ShardEntry> shards) {
     this.keySpace = keySpace;
@@ -51,7 +51,7 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
     this.leases = leases;
     this.compacted = compacted;
     this.longestKeyBytes = keySpace.longestKeyBytes();
-    this.directory = directory;
+    this.authEntries = authEntries;
     this.clients = clients;
     this.shards = shards;
     keySpace.retain(this);
@@ -78,11 +78,11 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
   }
 
   /**
-   * Says that only the {@linkplain #held owned} keys will be read. The image then stays good while
-   * other keys arrive, and while the group gives keys away.
+   * Says that only the {@linkplain #ownedRanges owned} keys will be read. The image then stays good
+   * while other keys arrive, and while the group gives keys away.
    */
-  public StateImage forHeldKeys() {
-    onlyHeld = true;
+  public StateImage forOwnedKeys() {
+    onlyOwned = true;
     return this;
   }
 
@@ -90,7 +90,7 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
   @DomainOnly
   public boolean spoil(Key key, VersionedValue next) {
     boolean keepsPast = next.previous() != null && next.modRevision() > view.revision();
-    if (!onlyHeld || (!keepsPast && held().contains(key))) {
+    if (!onlyOwned || (!keepsPast && ownedRanges().contains(key))) {
       spoiled = true;
     }
     return spoiled;
@@ -117,10 +117,10 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
   }
 
   @Override
-  public KeyRanges held() {
+  public KeyRanges ownedRanges() {
     for (ShardEntry entry : shards) {
-      if (entry instanceof ShardEntry.OwnedRanges(KeyRanges held, long _)) {
-        return held;
+      if (entry instanceof ShardEntry.OwnedRanges(KeyRanges ownedRanges, long _)) {
+        return ownedRanges;
       }
     }
     return KeyRanges.ALL;
@@ -137,8 +137,8 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
   }
 
   @Override
-  public List<AuthEntry> directory() {
-    return directory;
+  public List<AuthEntry> authEntries() {
+    return authEntries;
   }
 
   @Override

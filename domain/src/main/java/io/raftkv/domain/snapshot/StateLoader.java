@@ -29,10 +29,10 @@ public final class StateLoader implements StateSink {
   @DomainOnly public final DeadlineIndex deadlines = new DeadlineIndex();
   private final StateCheck check;
   @DomainOnly public final StateHash hash;
-  @DomainOnly public final AuthState directory;
-  @DomainOnly public final ClientTable requests;
+  @DomainOnly public final AuthState authState;
+  @DomainOnly public final ClientTable clientTable;
   @DomainOnly public final LeaseTable leases;
-  @DomainOnly public final ShardOwnership territory;
+  @DomainOnly public final ShardOwnership ownership;
   private long bytes;
   private IntConsumer onKey = _ -> {};
 
@@ -41,10 +41,10 @@ public final class StateLoader implements StateSink {
     keySpace = new KeySpace(retention);
     check = new StateCheck(limits);
     hash = check.hash;
-    directory = check.directory;
-    requests = check.requests;
+    authState = check.authState;
+    clientTable = check.clientTable;
     leases = check.leases;
-    territory = check.territory;
+    ownership = check.ownership;
   }
 
   /** Sets the listener that gets the size of each key with its value, before the key is added. */

@@ -15,12 +15,12 @@ public record StateMetadata(
     long compacted,
     List<ShardEntry> shards,
     List<Lease> leases,
-    List<AuthEntry> directory,
+    List<AuthEntry> authEntries,
     List<ClientSession> clients) {
   public StateMetadata {
     shards = List.copyOf(shards);
     leases = List.copyOf(leases);
-    directory = List.copyOf(directory);
+    authEntries = List.copyOf(authEntries);
     clients = List.copyOf(clients);
   }
 
@@ -29,14 +29,14 @@ public record StateMetadata(
     return new StateMetadata(
         first.view(),
         first.compacted(),
-        SnapshotShards.of(first.shards()).tableAtRest(Shard::replicas),
+        SnapshotShards.of(first.shards()).mapWithoutTransfers(Shard::replicas),
         first.leases(),
-        first.directory(),
+        first.authEntries(),
         first.clients());
   }
 
   /** Returns the same metadata with other entries about shards. */
   public StateMetadata with(List<? extends ShardEntry> entries) {
-    return new StateMetadata(view, compacted, List.copyOf(entries), leases, directory, clients);
+    return new StateMetadata(view, compacted, List.copyOf(entries), leases, authEntries, clients);
   }
 }

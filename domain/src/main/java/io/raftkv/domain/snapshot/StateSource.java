@@ -46,7 +46,7 @@ public interface StateSource {
    * Returns the entries of the {@link AuthState}, in the order in which a {@link StateSink} takes
    * them.
    */
-  List<AuthEntry> directory();
+  List<AuthEntry> authEntries();
 
   /** Returns the remembered requests, in the order of the clients' last requests. */
   List<ClientSession> clients();

@@ -20,22 +20,22 @@ final class DeleteRangeApplier {
     this.command = command;
   }
 
-  static Outcome apply(KeyApplier writer, Command.DeleteRange command) {
-    DeleteRangeApplier removal = new DeleteRangeApplier(command);
+  static Outcome apply(KeyApplier keyApplier, Command.DeleteRange command) {
+    DeleteRangeApplier applier = new DeleteRangeApplier(command);
     for (KeyRange range : command.ranges()) {
-      if (removal.next == null) {
-        writer.keySpace().scan(range, writer.revision(), false, removal::take);
+      if (applier.next == null) {
+        keyApplier.keySpace().scan(range, keyApplier.revision(), false, applier::take);
       }
     }
-    if (command.whole() && removal.next != null) {
+    if (command.whole() && applier.next != null) {
       return new Outcome.TooManyKeys();
     }
-    if (!removal.found.isEmpty()) {
-      writer.beginRevision();
-      removal.found.forEach(writer::delete);
+    if (!applier.found.isEmpty()) {
+      keyApplier.beginRevision();
+      applier.found.forEach(keyApplier::delete);
     }
     return new Outcome.RangeDeleted(
-        writer.revision(), command.deletedBefore() + removal.found.size(), removal.next);
+        keyApplier.revision(), command.deletedBefore() + applier.found.size(), applier.next);
   }
 
   private boolean take(KeyEntry entry) {

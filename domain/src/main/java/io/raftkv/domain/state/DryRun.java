@@ -103,18 +103,19 @@ public final class DryRun {
   }
 
   /** Returns the mutations that have the command's effect on these keys. */
-  public List<Mutation> edits(KeyRanges keys) {
-    return edits()
+  public List<Mutation> mutations(KeyRanges keys) {
+    return mutations()
         .<Mutation>mapMulti(
-            (edit, here) -> {
-              for (KeyRange part : keys.intersect(edit.range())) {
-                here.accept(edit instanceof Mutation.Delete ? new Mutation.Delete(part) : edit);
+            (mutation, here) -> {
+              for (KeyRange part : keys.intersect(mutation.range())) {
+                here.accept(
+                    mutation instanceof Mutation.Delete ? new Mutation.Delete(part) : mutation);
               }
             })
         .toList();
   }
 
-  private Stream<Mutation> edits() {
+  private Stream<Mutation> mutations() {
     return switch (command) {
       case Command.Batch batch when outcome instanceof Outcome.BatchApplied ->
           batch.changes().stream().map(DryRun::ofChange);

@@ -22,43 +22,43 @@ import java.util.UUID;
  */
 final class IntentApplier {
   /** The greatest number of open intents. Every write of the group is compared with them. */
-  private static final int CLAIMS_MAX = 1_000;
+  private static final int INTENTS_MAX = 1_000;
 
   /** The longest pause. One that seems longer began by a wrong clock, and does not count. */
   private static final long PAUSE_MILLIS_MAX = 60_000;
 
   private static final Outcome REFUSED = new Outcome.ShardCommandRejected();
 
-  private final ShardOwnership territory;
-  private final IntentTable claims;
+  private final ShardOwnership ownership;
+  private final IntentTable intents;
   private final KeyApplier keys;
-  private final ClientTable requests;
+  private final ClientTable clientTable;
   private boolean hasRevision;
 
-  IntentApplier(ShardOwnership territory, KeyApplier keys, ClientTable requests) {
-    this.territory = territory;
-    this.claims = territory.claims();
+  IntentApplier(ShardOwnership ownership, KeyApplier keys, ClientTable clientTable) {
+    this.ownership = ownership;
+    this.intents = ownership.intents();
     this.keys = keys;
-    this.requests = requests;
+    this.clientTable = clientTable;
   }
 
   Outcome apply(TwoPhaseCommand step) {
     return switch (step) {
-      case TwoPhaseCommand.Prepare take -> take(take);
+      case TwoPhaseCommand.Prepare prepare -> prepare(prepare);
       case TwoPhaseCommand.Commit commit -> commit(commit);
-      case TwoPhaseCommand.Resolve settle -> settle(settle);
-      case TwoPhaseCommand.RecordOutcome remember -> remember(remember);
+      case TwoPhaseCommand.Resolve resolve -> resolve(resolve);
+      case TwoPhaseCommand.RecordOutcome recordOutcome -> recordOutcome(recordOutcome);
       case TwoPhaseCommand.Forget(UUID id) -> {
-        TxnIntent claim = claims.find(id);
-        if (claim != null && claim.isCommitted()) {
-          claims.remove(claim);
+        TxnIntent intent = intents.find(id);
+        if (intent != null && intent.isCommitted()) {
+          intents.remove(intent);
         }
         yield done();
       }
       case TwoPhaseCommand.PausePrepares(long millis) -> {
-        claims.pauseUntil(
-            millis <= 0 ? 0 : requests.nowMillis() + Math.min(millis, PAUSE_MILLIS_MAX));
-        yield new Outcome.ShardCommandApplied(claims.gate().granted(), !claims.open().isEmpty());
+        intents.pauseUntil(
+            millis <= 0 ? 0 : clientTable.nowMillis() + Math.min(millis, PAUSE_MILLIS_MAX));
+        yield new Outcome.ShardCommandApplied(intents.gate().granted(), !intents.open().isEmpty());
       }
     };
   }
@@ -67,75 +67,77 @@ final class IntentApplier {
     return new Outcome.ShardCommandApplied(keys.revision(), false);
   }
 
-  private Outcome take(TwoPhaseCommand.Prepare take) {
-    long pauseLeft = claims.gate().pausedUntilMillis() - requests.nowMillis();
-    if (territory.isUndivided() // the group of a new shard has no keys yet
+  private Outcome prepare(TwoPhaseCommand.Prepare prepare) {
+    long pauseLeft = intents.gate().pausedUntilMillis() - clientTable.nowMillis();
+    if (ownership.isUndivided() // the group of a new shard has no keys yet
         || (pauseLeft > 0 && pauseLeft <= PAUSE_MILLIS_MAX)
-        || claims.open().size() >= CLAIMS_MAX
-        || claims.find(take.id()) != null
-        || !take.keys().parts().stream().allMatch(territory::isFree)) {
+        || intents.open().size() >= INTENTS_MAX
+        || intents.find(prepare.id()) != null
+        || !prepare.keys().parts().stream().allMatch(ownership::isFree)) {
       return new Outcome.WrongShard();
     }
-    claims.add(new TxnIntent(take.id(), take.home(), take.keys(), List.of()));
-    claims.replace(new ShardEntry.PrepareGate(claims.gate().granted() + 1, 0));
+    intents.add(new TxnIntent(prepare.id(), prepare.primary(), prepare.keys(), List.of()));
+    intents.replace(new ShardEntry.PrepareGate(intents.gate().granted() + 1, 0));
     return done();
   }
 
   private Outcome commit(TwoPhaseCommand.Commit commit) {
-    TxnIntent claim = claims.find(commit.id());
-    if (claim == null || claim.isCommitted()) {
+    TxnIntent intent = intents.find(commit.id());
+    if (intent == null || intent.isCommitted()) {
       return REFUSED;
     }
-    TwoPhaseCommand.RecordedOutcome answer = commit.answer();
-    if (answer != null && requests.recall(answer.client(), answer.sequence()) != null) {
+    TwoPhaseCommand.RecordedOutcome recorded = commit.recorded();
+    if (recorded != null && clientTable.recall(recorded.client(), recorded.sequence()) != null) {
       return REFUSED; // another request has used the id meanwhile
     }
-    if (answer != null && !requests.hasRoomFor(answer.client())) {
+    if (recorded != null && !clientTable.hasRoomFor(recorded.client())) {
       return new Outcome.TooManyClients();
     }
-    commit.own().forEach(this::make);
-    claims.remove(claim);
-    if (!commit.owed().isEmpty()) {
-      claims.add(new TxnIntent(claim.id(), claim.home(), claim.keys(), commit.owed()));
+    commit.primaryWrites().forEach(this::applyMutation);
+    intents.remove(intent);
+    if (!commit.secondaryWrites().isEmpty()) {
+      intents.add(
+          new TxnIntent(intent.id(), intent.primary(), intent.keys(), commit.secondaryWrites()));
     }
-    if (answer != null) {
-      requests.remember(answer.client(), answer.sequence(), answer.outcome().at(keys.revision()));
+    if (recorded != null) {
+      clientTable.remember(
+          recorded.client(), recorded.sequence(), recorded.outcome().at(keys.revision()));
     }
     return done();
   }
 
-  private Outcome settle(TwoPhaseCommand.Resolve settle) {
-    TxnIntent claim = claims.find(settle.id());
-    if (claim == null) {
+  private Outcome resolve(TwoPhaseCommand.Resolve resolve) {
+    TxnIntent intent = intents.find(resolve.id());
+    if (intent == null) {
       return new Outcome.ShardCommandApplied(0, false);
     }
-    if (claim.isCommitted()) {
+    if (intent.isCommitted()) {
       return REFUSED;
     }
-    settle.edits().forEach(this::make);
-    claims.remove(claim);
+    resolve.mutations().forEach(this::applyMutation);
+    intents.remove(intent);
     return done();
   }
 
-  private Outcome remember(TwoPhaseCommand.RecordOutcome step) {
-    TwoPhaseCommand.RecordedOutcome answer = step.answer();
-    if (!territory.holds(step.keys().parts())) {
+  private Outcome recordOutcome(TwoPhaseCommand.RecordOutcome step) {
+    TwoPhaseCommand.RecordedOutcome recorded = step.recorded();
+    if (!ownership.owns(step.keys().parts())) {
       return new Outcome.WrongShard();
     }
-    if (!requests.hasRoomFor(answer.client())) {
+    if (!clientTable.hasRoomFor(recorded.client())) {
       return new Outcome.TooManyClients();
     }
-    if (requests.recall(answer.client(), answer.sequence()) == null) {
-      requests.remember(answer.client(), answer.sequence(), answer.outcome());
+    if (clientTable.recall(recorded.client(), recorded.sequence()) == null) {
+      clientTable.remember(recorded.client(), recorded.sequence(), recorded.outcome());
     }
     return done();
   }
 
   /** Applies a mutation. A key whose lease has ended since the decision has left with the lease. */
-  private void make(Mutation edit) {
+  private void applyMutation(Mutation mutation) {
     List<KeyEntry> found = new ArrayList<>();
-    keys.keySpace().scan(edit.range(), Long.MAX_VALUE, false, found::add);
-    if (edit instanceof Mutation.Put(Key key, Value value, long deadlineMillis, long lease)
+    keys.keySpace().scan(mutation.range(), Long.MAX_VALUE, false, found::add);
+    if (mutation instanceof Mutation.Put(Key key, Value value, long deadlineMillis, long lease)
         && !keys.lacksLease(lease)) {
       Value kept = found.isEmpty() ? Value.EMPTY : found.getFirst().versioned().value();
       beginRevision();

@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyApplier {
   private final KeySpace keySpace;
-  private final LiveKeyIndexes living;
+  private final LiveKeyIndexes indexes;
   private final TransferApplier transfer;
   private final StateHash hash;
   private final ChangeListener listener;
-  private final ShardOwnership territory;
+  private final ShardOwnership ownership;
   private final ChangeHistory history;
   private final KeyCounter counter;
   private final Map<Key, KeyChange> changed = new LinkedHashMap<>(); // by the current command
@@ -54,29 +54,29 @@ final class KeyApplier {
   KeyApplier(
       Supplier<Retention> retention,
       StateHash hash,
-      ShardOwnership territory,
+      ShardOwnership ownership,
       ChangeListener listener) {
-    this.territory = territory;
+    this.ownership = ownership;
     this.keySpace = new KeySpace(retention);
-    this.living = new LiveKeyIndexes(hash, new DeadlineIndex(), new LeaseTable(), 0, 0);
+    this.indexes = new LiveKeyIndexes(hash, new DeadlineIndex(), new LeaseTable(), 0, 0);
     this.hash = hash;
     this.listener = listener;
     this.history = new ChangeHistory(retention, 0);
-    this.transfer = new TransferApplier(keySpace, history, living, territory, listener);
+    this.transfer = new TransferApplier(keySpace, history, indexes, ownership, listener);
     this.counter = new KeyCounter(keySpace, history);
   }
 
   /** Creates an applier for a loaded state with this view. */
   KeyApplier(
       Supplier<Retention> retention, StateLoader loaded, ChangeListener listener, AppliedState at) {
-    this.territory = loaded.territory;
+    this.ownership = loaded.ownership;
     this.keySpace = loaded.keySpace;
-    this.living =
+    this.indexes =
         new LiveKeyIndexes(loaded.hash, loaded.deadlines, loaded.leases, at.keys(), loaded.bytes());
     this.hash = loaded.hash;
     this.listener = listener;
     this.history = new ChangeHistory(retention, at.revision());
-    this.transfer = new TransferApplier(keySpace, history, living, territory, listener);
+    this.transfer = new TransferApplier(keySpace, history, indexes, ownership, listener);
     this.counter = new KeyCounter(keySpace, history);
     keySpace.publishCounts(at.revision());
     this.revision = at.revision();
@@ -88,19 +88,19 @@ final class KeyApplier {
   }
 
   DeadlineIndex deadlines() {
-    return living.deadlines();
+    return indexes.deadlines();
   }
 
   LeaseTable leases() {
-    return living.leases();
+    return indexes.leases();
   }
 
   ChangeHistory history() {
     return history;
   }
 
-  ShardOwnership territory() {
-    return territory;
+  ShardOwnership ownership() {
+    return ownership;
   }
 
   KeyCounter counter() {
@@ -164,12 +164,12 @@ final class KeyApplier {
 
   /** Returns the number of keys that exist. */
   long count() {
-    return living.count();
+    return indexes.count();
   }
 
   /** Returns the {@link MemoryEstimate} of the existing keys. */
   long bytes() {
-    return living.bytes();
+    return indexes.bytes();
   }
 
   Outcome put(Command.Put put) {
@@ -288,17 +288,17 @@ final class KeyApplier {
 
   Outcome expire(Command.Expire expire) {
     int expired = 0;
-    for (Command.ExpiredKey lapsed : expire.lapsed()) {
-      VersionedValue current = live(keySpace.newest(lapsed.key()));
+    for (Command.ExpiredKey expiredKey : expire.expired()) {
+      VersionedValue current = live(keySpace.newest(expiredKey.key()));
       if (current != null
-          && current.modRevision() == lapsed.revision()
-          && territory.holds(lapsed.key())
-          && !territory.claims().block(KeyRange.of(lapsed.key()))) {
+          && current.modRevision() == expiredKey.revision()
+          && ownership.owns(expiredKey.key())
+          && !ownership.intents().blocks(KeyRange.of(expiredKey.key()))) {
         if (expired == 0) {
           revision++;
         }
         expired++;
-        remove(KeyChange.Kind.EXPIRE, lapsed.key(), current);
+        remove(KeyChange.Kind.EXPIRE, expiredKey.key(), current);
       }
     }
     return new Outcome.Expired(revision, expired);
@@ -309,7 +309,7 @@ final class KeyApplier {
     int removed = 0;
     for (Lease lease : ended) {
       for (Key key : leases().keys(lease.id())) {
-        if (!territory.holds(key)) { // another group serves it, or soon will
+        if (!ownership.owns(key)) { // another group serves it, or soon will
           transfer.endLease(key, revision);
           continue;
         }
@@ -335,7 +335,7 @@ final class KeyApplier {
   void reach(long least) {
     if (least > revision) {
       revision = least;
-      history.leapTo(least);
+      history.bumpTo(least);
       keySpace.beginHistoryAt(least);
     }
   }
@@ -343,7 +343,7 @@ final class KeyApplier {
   /** Leaves out one revision, at which nothing changes. */
   void leaveOut() {
     revision++;
-    history.leapTo(revision);
+    history.bumpTo(revision);
   }
 
   private long write(Command.Put put, @Nullable VersionedValue newest) {
@@ -368,16 +368,16 @@ final class KeyApplier {
     Key key = change.key();
     VersionedValue next = change.now();
     if (current != null) {
-      living.remove(key, current);
+      indexes.remove(key, current);
     }
-    living.add(key, next);
+    indexes.add(key, next);
     keySpace.add(key, next);
     changed.put(key, change);
     listener.changed(key, next);
   }
 
   private void remove(KeyChange.Kind kind, Key key, VersionedValue current) {
-    living.remove(key, current);
+    indexes.remove(key, current);
     VersionedValue tombstone = VersionedValue.tombstone(revision, predecessor(current));
     keySpace.add(key, tombstone);
     changed.put(key, new KeyChange(kind, key, tombstone, false));

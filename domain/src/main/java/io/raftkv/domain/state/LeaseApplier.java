@@ -58,7 +58,7 @@ final class LeaseApplier {
   }
 
   /** Takes over a lease of another group, unless a lease has its id already. */
-  void adopt(TransferredKey.LeaseCopy copy) {
+  void grantCopy(TransferredKey.LeaseCopy copy) {
     var _ = grant(new Command.GrantLease(copy.id(), copy.timeToLiveMillis()));
   }
 
@@ -88,7 +88,7 @@ final class LeaseApplier {
 
   Outcome revoke(Command.RevokeLease revoke) {
     Lease lease = leases.get(revoke.id());
-    if (lease != null && isClaimed(lease)) {
+    if (lease != null && hasIntent(lease)) {
       return new Outcome.WrongShard();
     }
     return lease == null ? new Outcome.LeaseNotFound() : end(List.of(lease), KeyChange.Kind.DELETE);
@@ -108,18 +108,18 @@ final class LeaseApplier {
     return end(overdue, KeyChange.Kind.EXPIRE);
   }
 
-  private boolean isClaimed(Lease lease) {
-    return keys.territory().claims().blockAny(leases.keys(lease.id()));
+  private boolean hasIntent(Lease lease) {
+    return keys.ownership().intents().blocksAny(leases.keys(lease.id()));
   }
 
   /** Ends the leases. A lease stays while a transaction relies on one of its keys. */
   private Outcome end(Collection<Lease> due, KeyChange.Kind kind) {
-    List<Lease> ended = due.stream().filter(lease -> !isClaimed(lease)).toList();
+    List<Lease> ended = due.stream().filter(lease -> !hasIntent(lease)).toList();
     ended.forEach(leases::remove); // first, so that nobody finds a lease that has lost its keys
     int removed = keys.removeKeysOf(ended, kind);
     for (Lease lease : ended) {
       hash.remove(lease);
-      keys.territory().loans().end(lease.id());
+      keys.ownership().leaseShards().end(lease.id());
       count--;
       listener.leaseEnded(lease);
     }

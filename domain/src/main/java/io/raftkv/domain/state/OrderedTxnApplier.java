@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
  * something only if nothing can fail any more.
  */
 final class OrderedTxnApplier {
-  private final KeyApplier writer;
+  private final KeyApplier keyApplier;
 
-  private OrderedTxnApplier(KeyApplier writer) {
-    this.writer = writer;
+  private OrderedTxnApplier(KeyApplier keyApplier) {
+    this.keyApplier = keyApplier;
   }
 
-  static Outcome apply(KeyApplier writer, Command.OrderedTxn txn) {
-    OrderedTxnApplier run = new OrderedTxnApplier(writer);
+  static Outcome apply(KeyApplier keyApplier, Command.OrderedTxn txn) {
+    OrderedTxnApplier applier = new OrderedTxnApplier(keyApplier);
     TxnPath path =
-        TxnPath.of(txn.branches(), writer.keySpace(), writer.revision(), txn.keysAtMost());
+        TxnPath.of(txn.branches(), keyApplier.keySpace(), keyApplier.revision(), txn.keysAtMost());
     List<List<KeyEntry>> found = new ArrayList<>();
     boolean changes = false;
     boolean lacksKey = false;
@@ -36,7 +36,7 @@ final class OrderedTxnApplier {
       List<KeyEntry> keys = path.find(write.range());
       changes |= write instanceof TxnTree.Write.Put || !keys.isEmpty();
       lacksKey |= write instanceof TxnTree.Write.Rewrite && keys.isEmpty();
-      lacksLease |= writer.lacksLease(lease(write));
+      lacksLease |= keyApplier.lacksLease(lease(write));
       found.add(keys);
     }
     if (path.hasTooManyKeys()) {
@@ -49,13 +49,13 @@ final class OrderedTxnApplier {
       return new Outcome.LeaseNotFound();
     }
     if (changes) {
-      writer.beginRevision();
+      keyApplier.beginRevision();
     }
     List<Long> effects = new ArrayList<>();
     for (int i = 0; i < found.size(); i++) {
-      effects.add(run.apply(path.writes().get(i), found.get(i)));
+      effects.add(applier.apply(path.writes().get(i), found.get(i)));
     }
-    return new Outcome.OrderedTxnApplied(writer.revision(), path.decisions(), effects);
+    return new Outcome.OrderedTxnApplied(keyApplier.revision(), path.decisions(), effects);
   }
 
   private static long lease(TxnTree.Write write) {
@@ -80,21 +80,21 @@ final class OrderedTxnApplier {
   }
 
   private @Nullable VersionedValue current(Key key) {
-    VersionedValue newest = writer.keySpace().newest(key);
+    VersionedValue newest = keyApplier.keySpace().newest(key);
     return newest == null || newest.isTombstone() ? null : newest;
   }
 
   private long apply(TxnTree.Write write, List<KeyEntry> found) {
     return switch (write) {
-      case TxnTree.Write.Put(Command.Put put) -> writer.write(put);
+      case TxnTree.Write.Put(Command.Put put) -> keyApplier.write(put);
       case TxnTree.Write.Rewrite rewrite ->
-          writer.write(put(rewrite, found.getFirst().versioned()));
+          keyApplier.write(put(rewrite, found.getFirst().versioned()));
       case TxnTree.Write.Delete _ -> {
         long deleted = 0;
         for (KeyEntry entry : found) {
           VersionedValue current = current(entry.key());
           if (current != null) { // an earlier deletion of the same command may have taken it
-            writer.delete(new KeyEntry(entry.key(), current));
+            keyApplier.delete(new KeyEntry(entry.key(), current));
             deleted++;
           }
         }

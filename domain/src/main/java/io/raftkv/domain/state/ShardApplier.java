@@ -20,14 +20,14 @@ final class ShardApplier {
   /** The time without new intents, in which the open ones can end before a release. */
   private static final long PAUSE_MILLIS = 500;
 
-  private final ShardOwnership territory;
+  private final ShardOwnership ownership;
   private final KeyApplier keys;
   private final LeaseApplier leases;
   private final long nowMillis;
 
-  ShardApplier(ShardOwnership territory, KeyApplier keys, LeaseApplier leases, long nowMillis) {
+  ShardApplier(ShardOwnership ownership, KeyApplier keys, LeaseApplier leases, long nowMillis) {
     this.nowMillis = nowMillis;
-    this.territory = territory;
+    this.ownership = ownership;
     this.keys = keys;
     this.leases = leases;
   }
@@ -35,33 +35,33 @@ final class ShardApplier {
   /** Applies a step that does not concern the auth state. */
   Outcome apply(ShardCommand step) {
     return switch (step) {
-      case ShardCommand.MapCommand change -> ShardMapApplier.apply(change, territory, nowMillis);
+      case ShardCommand.MapCommand change -> ShardMapApplier.apply(change, ownership, nowMillis);
       case ShardCommand.Release release -> release(release);
-      case ShardCommand.Ingest adopt -> adopt(adopt);
+      case ShardCommand.Ingest ingest -> ingest(ingest);
       case ShardCommand.Append append -> append(append);
-      case ShardCommand.Acquire hold -> hold(hold);
+      case ShardCommand.Acquire acquire -> acquire(acquire);
       case ShardCommand.Discard discard -> discard(discard);
       case ShardCommand.CopyLease(TransferredKey.LeaseCopy lease) -> {
         if (leases.endOutdated(List.of(lease)) && keys.leases().get(lease.id()) != null) {
           yield new Outcome.WrongShard(); // keys of the earlier lease have intents
         }
-        leases.adopt(lease);
+        leases.grantCopy(lease);
         yield done(keys.revision());
       }
       case ShardCommand.RegisterLeases(long shard, List<Long> ids) -> {
         ids.stream()
             .filter(id -> keys.leases().get(id) != null)
-            .forEach(id -> territory.loans().add(new ShardEntry.LeaseShard(id, shard)));
+            .forEach(id -> ownership.leaseShards().add(new ShardEntry.LeaseShard(id, shard)));
         yield done(shard);
       }
       case ShardCommand.EndCopies(List<TransferredKey.LeaseCopy> copies) ->
           leases.endCopies(copies);
       case ShardCommand.KeepExpired _ -> {
-        territory.keepLapsed();
+        ownership.keepExpired();
         yield done(keys.revision());
       }
       case ShardCommand.RequireFences _ -> {
-        territory.requireFences();
+        ownership.requireFences();
         yield done(keys.revision());
       }
       case ShardCommand.InstallAuthState _, ShardCommand.AmendAuthState _ ->
@@ -74,66 +74,68 @@ final class ShardApplier {
   }
 
   private Outcome release(ShardCommand.Release release) {
-    if (release.attempt() < territory.attempt()) {
+    if (release.epoch() < ownership.epoch()) {
       return REFUSED;
     }
     KeyRange range = release.range();
-    if (territory.claims().touch(range)) {
-      territory.claims().pauseUntil(nowMillis + PAUSE_MILLIS);
+    if (ownership.intents().touches(range)) {
+      ownership.intents().pauseUntil(nowMillis + PAUSE_MILLIS);
       return new Outcome.ShardCommandApplied(0, true);
     }
-    if (territory.held().covers(range)) {
-      territory.claims().pauseUntil(0);
-      territory.journal().released(release.move(), range, keys.revision());
+    if (ownership.ownedRanges().covers(range)) {
+      ownership.intents().pauseUntil(0);
+      ownership.journal().released(release.transfer(), range, keys.revision());
       keys.leaveOut(); // so that keys can be discarded at a revision after their last one
     }
-    territory.hold(territory.held().without(range), release.attempt());
+    ownership.setOwnedRanges(ownership.ownedRanges().without(range), release.epoch());
     return done(keys.revision());
   }
 
-  private Outcome hold(ShardCommand.Acquire hold) {
-    if (!territory.isLatest(hold.attempt())) {
+  private Outcome acquire(ShardCommand.Acquire acquire) {
+    if (!ownership.isLatest(acquire.epoch())) {
       return REFUSED;
     }
-    KeyRange range = hold.range();
-    if (!territory.held().covers(range)) {
+    KeyRange range = acquire.range();
+    if (!ownership.ownedRanges().covers(range)) {
       // Earlier revisions of the arrived keys are unknown here, so nobody may read them.
-      keys.reach(Math.max(hold.revision(), keys.revision() + 1));
-      territory.journal().took(hold.move(), range, keys.revision());
-      territory.hold(territory.held().or(KeyRanges.of(List.of(range))), hold.attempt());
-      removeLapsed();
+      keys.reach(Math.max(acquire.revision(), keys.revision() + 1));
+      ownership.journal().acquired(acquire.transfer(), range, keys.revision());
+      ownership.setOwnedRanges(
+          ownership.ownedRanges().or(KeyRanges.of(List.of(range))), acquire.epoch());
+      removeExpired();
     }
     return done(keys.revision());
   }
 
   /** Removes the keys whose lease has ended on their way here, before anybody can read them. */
-  private void removeLapsed() {
-    List<Command.ExpiredKey> lapsed =
+  private void removeExpired() {
+    List<Command.ExpiredKey> expired =
         keys.deadlines().due(VersionedValue.LEASE_ENDED_MILLIS, Integer.MAX_VALUE);
-    if (territory.keepsLapsed() && !lapsed.isEmpty()) {
-      var _ = keys.expire(new Command.Expire(lapsed));
+    if (ownership.keepsExpired() && !expired.isEmpty()) {
+      var _ = keys.expire(new Command.Expire(expired));
     }
   }
 
-  private Outcome adopt(ShardCommand.Ingest adopt) {
-    if (!territory.isLatest(adopt.attempt())
-        || adopt.arrivals().stream().anyMatch(arrival -> territory.holds(arrival.key()))) {
+  private Outcome ingest(ShardCommand.Ingest ingest) {
+    if (!ownership.isLatest(ingest.epoch())
+        || ingest.transferredKeys().stream()
+            .anyMatch(transferredKey -> ownership.owns(transferredKey.key()))) {
       return REFUSED;
     }
 
-    if (leases.endOutdated(adopt.leases())) {
+    if (leases.endOutdated(ingest.leases())) {
       return new Outcome.WrongShard(); // that takes a revision, so the step must come again
     }
-    adopt.leases().forEach(leases::adopt);
-    keys.reach(adopt.revision());
-    for (TransferredKey arrival : adopt.arrivals()) {
-      keys.transfer().adopt(arrival, keys.revision());
+    ingest.leases().forEach(leases::grantCopy);
+    keys.reach(ingest.revision());
+    for (TransferredKey transferredKey : ingest.transferredKeys()) {
+      keys.transfer().ingest(transferredKey, keys.revision());
     }
     return done(keys.revision());
   }
 
   private Outcome append(ShardCommand.Append append) {
-    if (!territory.isLatest(append.attempt()) || territory.holds(append.key())) {
+    if (!ownership.isLatest(append.epoch()) || ownership.owns(append.key())) {
       return REFUSED;
     }
     keys.transfer().append(append.key(), append.offset(), append.part(), keys.revision());
@@ -141,8 +143,8 @@ final class ShardApplier {
   }
 
   private Outcome discard(ShardCommand.Discard discard) {
-    if (!territory.isLatest(discard.attempt())
-        || !territory.held().intersect(discard.range()).isEmpty()) {
+    if (!ownership.isLatest(discard.epoch())
+        || !ownership.ownedRanges().intersect(discard.range()).isEmpty()) {
       return REFUSED;
     }
     List<KeyEntry> found = new ArrayList<>();

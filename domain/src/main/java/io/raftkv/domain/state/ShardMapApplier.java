@@ -19,30 +19,31 @@ import org.jspecify.annotations.Nullable;
 final class ShardMapApplier {
   private static final Outcome REFUSED = new Outcome.ShardCommandRejected();
 
-  private final ShardOwnership territory;
+  private final ShardOwnership ownership;
   private final ShardMap before;
   private final List<Shard> shards;
-  private final List<ShardEntry.NoSplitRange> together;
-  private final List<ShardEntry.CompletedTransfer> handovers;
+  private final List<ShardEntry.NoSplitRange> noSplitRanges;
+  private final List<ShardEntry.CompletedTransfer> completedTransfers;
   private final long nowMillis;
 
-  private ShardMapApplier(ShardOwnership territory, long nowMillis) {
-    this.territory = territory;
+  private ShardMapApplier(ShardOwnership ownership, long nowMillis) {
+    this.ownership = ownership;
     this.nowMillis = nowMillis;
-    this.before = territory.map();
+    this.before = ownership.map();
     this.shards = new ArrayList<>(before.all());
-    this.together = new ArrayList<>(before.together());
-    this.handovers = new ArrayList<>(before.handovers());
+    this.noSplitRanges = new ArrayList<>(before.noSplitRanges());
+    this.completedTransfers = new ArrayList<>(before.completedTransfers());
   }
 
   /** Applies a step. Readers of the shard map see all of it or nothing. */
-  static Outcome apply(ShardCommand.MapCommand step, ShardOwnership territory, long nowMillis) {
-    ShardMapApplier writer = new ShardMapApplier(territory, nowMillis);
-    Outcome outcome = writer.apply(step);
+  static Outcome apply(ShardCommand.MapCommand step, ShardOwnership ownership, long nowMillis) {
+    ShardMapApplier applier = new ShardMapApplier(ownership, nowMillis);
+    Outcome outcome = applier.apply(step);
     if (outcome instanceof Outcome.ShardCommandApplied) {
-      writer.handovers.removeIf(
+      applier.completedTransfers.removeIf(
           old -> nowMillis - old.atMillis() > RequestLimits.STANDARD.idleMillis());
-      territory.replace(new ShardMap(writer.shards, writer.together, writer.handovers));
+      ownership.replace(
+          new ShardMap(applier.shards, applier.noSplitRanges, applier.completedTransfers));
     }
     return outcome;
   }
@@ -50,33 +51,37 @@ final class ShardMapApplier {
   private Outcome apply(ShardCommand.MapCommand step) {
     return switch (step) {
       case ShardCommand.Add add -> add(add);
-      case ShardCommand.SetStage advance -> advance(advance);
+      case ShardCommand.SetStage setStage -> setStage(setStage);
       case ShardCommand.Merge(long id, long into) -> merge(id, into);
       case ShardCommand.SetReplicas(long id, Map<String, String> replicas) -> {
         Shard shard = before.find(id);
-        if (shard == null || shard.attempt() == 0 || replicas.isEmpty()) {
+        if (shard == null || shard.epoch() == 0 || replicas.isEmpty()) {
           yield REFUSED;
         }
-        put(shard.on(replicas));
+        put(shard.withReplicas(replicas));
         yield done(id);
       }
       case ShardCommand.Remove(long id) -> remove(id);
-      case ShardCommand.Renumber(long id, long attempt) -> {
-        Shard shard = moving(id, attempt);
-        yield shard == null ? REFUSED : advance(new ShardCommand.SetStage(id, shard.stage(), true));
+      case ShardCommand.Renumber(long id, long epoch) -> {
+        Shard shard = moving(id, epoch);
+        yield shard == null
+            ? REFUSED
+            : setStage(new ShardCommand.SetStage(id, shard.stage(), true));
       }
-      case ShardCommand.Cancel(long id, long attempt) -> {
-        Shard shard = moving(id, attempt);
+      case ShardCommand.Cancel(long id, long epoch) -> {
+        Shard shard = moving(id, epoch);
         yield shard == null ? REFUSED : cancel(shard);
       }
       case ShardCommand.KeepTogether(ShardEntry.NoSplitRange keys) -> {
-        together.removeIf(other -> other.range().equals(keys.range()));
-        together.add(keys);
+        noSplitRanges.removeIf(other -> other.range().equals(keys.range()));
+        noSplitRanges.add(keys);
         yield before.isInOneGroup(keys.range()) ? done(0) : REFUSED;
       }
       case ShardCommand.AllowSplit(KeyRange range) -> {
-        List<KeyRange> usual = KeyRanges.of(List.of(range)).parts();
-        yield together.removeIf(kept -> usual.contains(kept.range())) ? done(0) : REFUSED;
+        List<KeyRange> normalized = KeyRanges.of(List.of(range)).parts();
+        yield noSplitRanges.removeIf(noSplit -> normalized.contains(noSplit.range()))
+            ? done(0)
+            : REFUSED;
       }
     };
   }
@@ -95,11 +100,13 @@ final class ShardMapApplier {
       return REFUSED;
     }
     KeyRange range = KeyRanges.of(List.of(add.range())).parts().getFirst();
-    Shard host = before.find(source.getAsLong());
-    if (host != null) {
-      put(host.over(KeyRanges.of(List.of(host.range())).without(range).parts().getFirst()));
+    Shard parent = before.find(source.getAsLong());
+    if (parent != null) {
+      put(
+          parent.withRange(
+              KeyRanges.of(List.of(parent.range())).without(range).parts().getFirst()));
     }
-    long id = territory.nextId();
+    long id = ownership.nextId();
     shards.add(
         new Shard(
             id,
@@ -125,29 +132,29 @@ final class ShardMapApplier {
     return done(id);
   }
 
-  private Outcome advance(ShardCommand.SetStage advance) {
-    Shard shard = before.find(advance.id());
-    int ahead = shard == null ? -1 : advance.stage().code() - shard.stage().code();
+  private Outcome setStage(ShardCommand.SetStage setStage) {
+    Shard shard = before.find(setStage.id());
+    int ahead = shard == null ? -1 : setStage.stage().code() - shard.stage().code();
     if (shard == null || ahead < 0 || ahead > 1) {
       return REFUSED;
     }
     if (ahead == 1 && !shard.isMoving()) {
-      return handovers.stream().anyMatch(move -> isCancelOf(shard, move))
+      return completedTransfers.stream().anyMatch(transfer -> isCancelOf(shard, transfer))
           ? REFUSED
           : merge(shard.id(), 0);
     }
     if (ahead == 1) {
-      handovers.add(
+      completedTransfers.add(
           new ShardEntry.CompletedTransfer(
-              shard.range(), shard.source(), shard.attempt(), nowMillis));
-      if (advance.stage() == Shard.Stage.ENDED && !joinPartner(shard)) {
+              shard.range(), shard.source(), shard.epoch(), nowMillis));
+      if (setStage.stage() == Shard.Stage.ENDED && !joinPartner(shard)) {
         return REFUSED;
       }
     }
-    Shard now = shard.in(advance.stage(), nowMillis);
-    Shard next = advance.nextAttempt() ? now.withAttempt(territory.nextAttempt()) : now;
+    Shard now = shard.withStage(setStage.stage(), nowMillis);
+    Shard next = setStage.nextEpoch() ? now.withEpoch(ownership.nextEpoch()) : now;
     put(next);
-    return done(next.attempt());
+    return done(next.epoch());
   }
 
   /**
@@ -158,22 +165,22 @@ final class ShardMapApplier {
     Shard partner = before.find(shard.partner());
     KeyRange both = partner == null ? null : partner.joined(shard);
     if (partner != null && both != null) {
-      put(partner.over(both).withAttempt(Math.max(partner.attempt(), shard.attempt())));
+      put(partner.withRange(both).withEpoch(Math.max(partner.epoch(), shard.epoch())));
     }
     return partner == null || both != null;
   }
 
   /** Returns the shard if its keys move in this epoch, and null otherwise. */
-  private @Nullable Shard moving(long id, long attempt) {
+  private @Nullable Shard moving(long id, long epoch) {
     Shard shard = before.find(id);
-    return shard != null && shard.isMoving() && shard.attempt() == attempt ? shard : null;
+    return shard != null && shard.isMoving() && shard.epoch() == epoch ? shard : null;
   }
 
   private Outcome cancel(Shard shard) {
     if (shard.stage() == Shard.Stage.RETURNING) {
-      put(shard.in(Shard.Stage.SERVING, nowMillis));
-      handovers.add(
-          new ShardEntry.CompletedTransfer(shard.range(), shard.id(), shard.attempt(), nowMillis));
+      put(shard.withStage(Shard.Stage.SERVING, nowMillis));
+      completedTransfers.add(
+          new ShardEntry.CompletedTransfer(shard.range(), shard.id(), shard.epoch(), nowMillis));
     } else if (joinPartner(shard)) {
       shards.remove(shard);
     } else {
@@ -186,15 +193,15 @@ final class ShardMapApplier {
    * Returns whether the transfer is that of a cancelled merge, from the shard to itself. A late
    * step of that merge would otherwise begin another one.
    */
-  private static boolean isCancelOf(Shard shard, ShardEntry.CompletedTransfer move) {
-    return shard.isLive() && move.source() == shard.id() && move.attempt() == shard.attempt();
+  private static boolean isCancelOf(Shard shard, ShardEntry.CompletedTransfer transfer) {
+    return shard.isLive() && transfer.source() == shard.id() && transfer.epoch() == shard.epoch();
   }
 
   private Outcome remove(long id) {
     Shard shard = before.find(id);
     if (shard != null
         && shard.isLive()
-        && (shard.stage() != Shard.Stage.FILLING || shard.attempt() > 0 || !joinPartner(shard))) {
+        && (shard.stage() != Shard.Stage.FILLING || shard.epoch() > 0 || !joinPartner(shard))) {
       return REFUSED;
     }
     shards.removeIf(other -> other.id() == id);

@@ -49,18 +49,18 @@ public final class StateMachine {
    */
   private static final long BEHIND_MILLIS = 2 * CommandBatch.CLOCKS_APART_MILLIS;
 
-  private static final Outcome ELSEWHERE = new Outcome.WrongShard();
+  private static final Outcome WRONG_SHARD = new Outcome.WrongShard();
   private static final Outcome DENIED_ANONYMOUS = new Outcome.Denied(Denial.NO_CREDENTIAL);
 
   private volatile Retention retention;
   private final RequestLimits limits;
   private final ChangeListener listener;
   private StateHash hash = new StateHash();
-  private volatile ShardOwnership territory = new ShardOwnership(hash);
+  private volatile ShardOwnership ownership = new ShardOwnership(hash);
   private volatile KeyApplier keys;
   private LeaseApplier leases; // apply thread only
-  private volatile AuthState directory = new AuthState(hash);
-  private volatile ClientTable requests; // others may only recall
+  private volatile AuthState authState = new AuthState(hash);
+  private volatile ClientTable clientTable; // others may only recall
   private long storeId = Command.NO_STORE_ID; // apply thread only; others read it from the view
   private volatile long bytes; // not part of the view, because snapshots store views
   private volatile long requestBytes;
@@ -75,8 +75,8 @@ public final class StateMachine {
   public StateMachine(Retention retention, RequestLimits limits, ChangeListener listener) {
     this.retention = retention;
     this.limits = limits;
-    this.requests = new ClientTable(limits, hash);
-    this.keys = new KeyApplier(() -> this.retention, hash, territory, listener);
+    this.clientTable = new ClientTable(limits, hash);
+    this.keys = new KeyApplier(() -> this.retention, hash, ownership, listener);
     this.leases = new LeaseApplier(keys, hash, listener);
     this.listener = listener;
   }
@@ -114,8 +114,8 @@ public final class StateMachine {
   }
 
   /** Returns the users, API keys and revoked tokens. */
-  public AuthState directory() {
-    return directory;
+  public AuthState authState() {
+    return authState;
   }
 
   /**
@@ -131,8 +131,8 @@ public final class StateMachine {
   }
 
   /** Returns which keys the group serves, and the shard map. */
-  public ShardOwnership territory() {
-    return territory;
+  public ShardOwnership ownership() {
+    return ownership;
   }
 
   /** Returns the leases and their keys. */
@@ -169,10 +169,10 @@ public final class StateMachine {
     List<Outcome> outcomes = new ArrayList<>(commands.size());
     for (Command command : commands) {
       outcomes.add(isAnonymous(command) ? DENIED_ANONYMOUS : apply(command));
-      keys.endCommand(entry, requests.nowMillis());
+      keys.endCommand(entry, clientTable.nowMillis());
     }
     bytes = keys.bytes() + leases.bytes();
-    requestBytes = requests.bytes();
+    requestBytes = clientTable.bytes();
     keys.keySpace().publishCounts(keys.revision());
     view =
         new AppliedState(
@@ -180,11 +180,11 @@ public final class StateMachine {
             entry.index(),
             keys.revision(),
             keys.count(),
-            requests.nowMillis(),
+            clientTable.nowMillis(),
             hash.current(),
             storeId,
             false);
-    territory.claims().publish();
+    ownership.intents().publish();
     keys.keySpace().compact(keys.revision());
     listener.published(view);
     return outcomes;
@@ -197,7 +197,7 @@ public final class StateMachine {
   private void beginAfterRestore(long proposedAtMillis) {
     long from = RevisionBump.after(keys.revision(), proposedAtMillis);
     keys.skipTo(from);
-    directory.endTokens(from);
+    authState.endTokens(from);
   }
 
   /**
@@ -207,14 +207,14 @@ public final class StateMachine {
    * ahead.
    */
   private void updateTime(long proposedAtMillis) {
-    long before = requests.nowMillis();
+    long before = clientTable.nowMillis();
     long proposed = Math.max(0, proposedAtMillis);
     boolean wasWrong = before - proposed > BEHIND_MILLIS;
-    requests.setTime(wasWrong ? proposed : Math.max(before, proposed));
+    clientTable.setTime(wasWrong ? proposed : Math.max(before, proposed));
     if (wasWrong) {
-      directory.turnBack(proposed, before - proposed);
+      authState.turnBack(proposed, before - proposed);
     }
-    directory.forgetExpired(requests.nowMillis());
+    authState.forgetExpired(clientTable.nowMillis());
   }
 
   /**
@@ -227,9 +227,9 @@ public final class StateMachine {
         view,
         leases().all(),
         keys.compacted(),
-        directory.entries(),
-        requests.clients(),
-        territory.entries());
+        authState.entries(),
+        clientTable.clients(),
+        ownership.entries());
   }
 
   /** Returns an empty state to fill from a snapshot and then to {@link #install}. */
@@ -257,16 +257,16 @@ public final class StateMachine {
       throw new IllegalArgumentException("the loaded state is not that of " + at);
     }
     loaded.keySpace.beginHistoryAt(at.revision());
-    loaded.requests.setTime(at.clockMillis());
+    loaded.clientTable.setTime(at.clockMillis());
     hash = loaded.hash;
     keys = new KeyApplier(() -> retention, loaded, listener, at);
     leases = new LeaseApplier(keys, hash, listener);
-    directory = loaded.directory;
-    requests = loaded.requests; // first, since a reader of the new epoch relies on them
-    territory = loaded.territory;
+    authState = loaded.authState;
+    clientTable = loaded.clientTable; // first, since a reader of the new epoch relies on them
+    ownership = loaded.ownership;
     storeId = at.storeId();
     bytes = keys.bytes() + leases.bytes();
-    requestBytes = requests.bytes();
+    requestBytes = clientTable.bytes();
     listener.replaced();
     view = at;
     listener.published(at);
@@ -275,8 +275,8 @@ public final class StateMachine {
   private Outcome apply(Command command) {
     boolean isWrapped =
         command instanceof Command.Idempotent || command instanceof Command.Authenticated;
-    if (!isWrapped && !territory.admits(command)) {
-      return ELSEWHERE;
+    if (!isWrapped && !ownership.admits(command)) {
+      return WRONG_SHARD;
     }
     return switch (command) {
       case Command.Put put -> keys.put(put);
@@ -284,8 +284,8 @@ public final class StateMachine {
       case Command.Batch batch -> keys.batch(batch);
       case Command.Txn txn -> keys.txn(txn);
       case Command.SetDeadline set -> keys.setDeadline(set);
-      case Command.Idempotent once -> once(once, null);
-      case Command.Authenticated sent -> sentBy(sent);
+      case Command.Idempotent idempotent -> idempotent(idempotent, null);
+      case Command.Authenticated authenticated -> applyAuthenticated(authenticated);
       case Command.ChangeAccess(AccessChange change) -> changeAccess(change, false);
       case Command.Expire expire -> keys.expire(expire);
       case Command.SetStoreId(long id) -> {
@@ -297,50 +297,50 @@ public final class StateMachine {
       case Command.EndLeases end -> leases.end(end);
       case Command.ShardOp(ShardCommand step) -> apply(step);
       case Command.TwoPhaseOp(TwoPhaseCommand step) ->
-          new IntentApplier(territory, keys, requests).apply(step);
+          new IntentApplier(ownership, keys, clientTable).apply(step);
       case Command.DeleteRange delete -> DeleteRangeApplier.apply(keys, delete);
       case Command.OrderedTxn txn -> OrderedTxnApplier.apply(keys, txn);
       case Command.Compact compact -> keys.compact(compact);
-      case Command.BumpRevision(long above) -> leapAhead(above);
+      case Command.BumpRevision(long above) -> bumpRevision(above);
     };
   }
 
   /** Returns the outcome of a client's request as far as this replica knows it, or null. */
   public @Nullable Outcome recall(String client, long sequence) {
-    return requests.recall(client, sequence);
+    return clientTable.recall(client, sequence);
   }
 
   /** Returns whether the users of a root leave enough room to remember the requests of others. */
   public boolean leavesRoomForRequests(Key root, String client, long bytesMax) {
-    return requests.leavesRoom(user -> root.equals(directory.rootOf(user)), client, bytesMax);
+    return clientTable.leavesRoom(user -> root.equals(authState.rootOf(user)), client, bytesMax);
   }
 
   /** Returns why a client's command would be denied now, or null if it would not. */
-  public @Nullable Denial judge(Command command) {
-    if (command instanceof Command.Authenticated sent) {
-      return denial(sent, view.clockMillis());
+  public @Nullable Denial authorize(Command command) {
+    if (command instanceof Command.Authenticated authenticated) {
+      return denial(authenticated, view.clockMillis());
     }
     return isAnonymous(command) ? Denial.NO_CREDENTIAL : null;
   }
 
   private Outcome apply(ShardCommand step) {
-    if (step instanceof ShardCommand.InstallAuthState adopt) {
-      directory = AuthStateCopy.newer(directory, adopt, hash);
+    if (step instanceof ShardCommand.InstallAuthState install) {
+      authState = AuthStateCopy.newer(authState, install, hash);
     } else if (step instanceof ShardCommand.AmendAuthState amend) {
-      directory = AuthStateCopy.amended(directory, amend, hash);
+      authState = AuthStateCopy.amended(authState, amend, hash);
     } else {
-      return new ShardApplier(territory, keys, leases, requests.nowMillis()).apply(step);
+      return new ShardApplier(ownership, keys, leases, clientTable.nowMillis()).apply(step);
     }
-    return new Outcome.ShardCommandApplied(directory.revision(), false);
+    return new Outcome.ShardCommandApplied(authState.revision(), false);
   }
 
-  private Outcome sentBy(Command.Authenticated sent) {
-    Denial denial = denial(sent, requests.nowMillis());
+  private Outcome applyAuthenticated(Command.Authenticated authenticated) {
+    Denial denial = denial(authenticated, clientTable.nowMillis());
     if (denial != null) {
       return new Outcome.Denied(denial);
     }
-    return switch (sent.command()) {
-      case Command.Idempotent once -> once(once, sent.authority());
+    return switch (authenticated.command()) {
+      case Command.Idempotent idempotent -> idempotent(idempotent, authenticated.authContext());
       case Command.ChangeAccess(AccessChange change) -> changeAccess(change, true);
       case Command other -> apply(other);
     };
@@ -351,7 +351,7 @@ public final class StateMachine {
    * is enabled. The command was then proposed before its node knew of that.
    */
   private boolean isAnonymous(Command command) {
-    return directory.demandsCredentials() && CommandPolicy.needsSender(command);
+    return authState.isAuthEnabled() && CommandPolicy.needsSender(command);
   }
 
   /**
@@ -360,28 +360,28 @@ public final class StateMachine {
    * state itself is always checked again, and so is a revocation, since the keys of the lease may
    * have changed.
    */
-  private @Nullable Denial denial(Command.Authenticated sent, long nowMillis) {
-    if (sent.authority().directoryRevision() == directory.revision()
-        && !(sent.command() instanceof Command.ChangeAccess)
-        && !(sent.command() instanceof Command.RevokeLease)) {
+  private @Nullable Denial denial(Command.Authenticated authenticated, long nowMillis) {
+    if (authenticated.authContext().authRevision() == authState.revision()
+        && !(authenticated.command() instanceof Command.ChangeAccess)
+        && !(authenticated.command() instanceof Command.RevokeLease)) {
       return null;
     }
-    return switch (directory.resolve(sent.authority().actor(), nowMillis)) {
+    return switch (authState.resolve(authenticated.authContext().actor(), nowMillis)) {
       case Resolution.Rejected(Denial why) -> why;
       case Resolution.Known(Principal caller)
-          when leases().revokesForeign(sent.command(), caller) ->
+          when leases().revokesForeign(authenticated.command(), caller) ->
           Denial.SCOPE;
       case Resolution.Known(Principal caller) ->
-          CommandPolicy.decide(caller, sent.command(), directory, leases()::keys)
+          CommandPolicy.decide(caller, authenticated.command(), authState, leases()::keys)
                   instanceof Decision.Denied(Denial why)
               ? why
               : null;
     };
   }
 
-  private Outcome leapAhead(long above) {
+  private Outcome bumpRevision(long above) {
     if (!RevisionBump.isFarAbove(keys.revision(), above)) {
-      keys.skipTo(RevisionBump.after(Math.max(keys.revision(), above), requests.nowMillis()));
+      keys.skipTo(RevisionBump.after(Math.max(keys.revision(), above), clientTable.nowMillis()));
     }
     return new Outcome.Compacted(keys.revision());
   }
@@ -392,21 +392,24 @@ public final class StateMachine {
    * @param keepsAdmin whether an admin must remain, because callers need credentials
    */
   private Outcome changeAccess(AccessChange change, boolean keepsAdmin) {
-    AccessRefusal refusal = directory.apply(change, keepsAdmin);
+    AccessRefusal refusal = authState.apply(change, keepsAdmin);
     return refusal == null
-        ? new Outcome.AccessChanged(directory.revision())
+        ? new Outcome.AccessChanged(authState.revision())
         : new Outcome.AccessRefused(refusal);
   }
 
-  private Outcome once(Command.Idempotent once, @Nullable AuthContext sender) {
+  private Outcome idempotent(Command.Idempotent idempotent, @Nullable AuthContext sender) {
     Outcome known =
-        territory.hasMovedPast(once.fence()) ? ELSEWHERE : requests.answer(sender, once);
+        ownership.isFenceStale(idempotent.fence())
+            ? WRONG_SHARD
+            : clientTable.knownOutcome(sender, idempotent);
     if (known != null) {
       return known;
     }
-    Outcome outcome = apply(once.command());
+    Outcome outcome = apply(idempotent.command());
     if (DedupRules.isFinal(outcome)) {
-      requests.remember(DedupRules.clientOf(sender, once.id()), once.id().sequence(), outcome);
+      clientTable.remember(
+          DedupRules.clientOf(sender, idempotent.id()), idempotent.id().sequence(), outcome);
     }
     return outcome;
   }

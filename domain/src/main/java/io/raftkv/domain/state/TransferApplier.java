@@ -20,27 +20,27 @@ final class TransferApplier {
 
   private final KeySpace keySpace;
   private final ChangeHistory history;
-  private final LiveKeyIndexes living;
-  private final ShardOwnership territory;
+  private final LiveKeyIndexes indexes;
+  private final ShardOwnership ownership;
   private final ChangeListener listener;
 
   TransferApplier(
       KeySpace keySpace,
       ChangeHistory history,
-      LiveKeyIndexes living,
-      ShardOwnership territory,
+      LiveKeyIndexes indexes,
+      ShardOwnership ownership,
       ChangeListener listener) {
-    this.territory = territory;
+    this.ownership = ownership;
     this.keySpace = keySpace;
     this.history = history;
-    this.living = living;
+    this.indexes = indexes;
     this.listener = listener;
   }
 
   /** Takes a key as it is in the other group, or deletes it. */
-  void adopt(TransferredKey arrival, long revision) {
-    Key key = arrival.key();
-    TransferredKey.Content content = arrival.content();
+  void ingest(TransferredKey transferredKey, long revision) {
+    Key key = transferredKey.key();
+    TransferredKey.Content content = transferredKey.content();
     discard(key, revision);
     if (content == null) {
       return;
@@ -54,26 +54,26 @@ final class TransferApplier {
             content.deadlineMillis(),
             content.lease(),
             null);
-    if (content.lease() == Command.NO_LEASE || living.leases().get(content.lease()) != null) {
+    if (content.lease() == Command.NO_LEASE || indexes.leases().get(content.lease()) != null) {
       add(key, next);
-    } else if (territory.keepsLapsed()) {
-      add(key, lapsed(next, revision));
+    } else if (ownership.keepsExpired()) {
+      add(key, expiredVersion(next, revision));
     }
   }
 
   /** Handles the end of the lease of a key that exists. */
   void endLease(Key key, long revision) {
-    if (territory.keepsLapsed()) {
+    if (ownership.keepsExpired()) {
       VersionedValue current = Objects.requireNonNull(keySpace.newest(key));
-      living.remove(key, current);
-      add(key, lapsed(current, revision));
+      indexes.remove(key, current);
+      add(key, expiredVersion(current, revision));
     } else {
       discard(key, revision);
     }
   }
 
   /** Returns the version that waits for its removal by the group that serves the key next. */
-  private static VersionedValue lapsed(VersionedValue leased, long revision) {
+  private static VersionedValue expiredVersion(VersionedValue leased, long revision) {
     return VersionedValue.of(
         leased.value(),
         leased.version(),
@@ -87,7 +87,7 @@ final class TransferApplier {
   }
 
   private void add(Key key, VersionedValue next) {
-    living.add(key, next);
+    indexes.add(key, next);
     replace(key, next);
   }
 
@@ -101,7 +101,7 @@ final class TransferApplier {
       ByteBuffer whole = ByteBuffer.allocate(size + part.size());
       current.value().writeTo(whole);
       part.writeTo(whole);
-      adopt(new TransferredKey(key, current.content().with(Value.wrap(whole.array()))), revision);
+      ingest(new TransferredKey(key, current.content().with(Value.wrap(whole.array()))), revision);
     }
   }
 
@@ -109,7 +109,7 @@ final class TransferApplier {
   void discard(Key key, long revision) {
     @Nullable VersionedValue current = keySpace.newest(key);
     if (current != null && !current.isTombstone()) {
-      living.remove(key, current);
+      indexes.remove(key, current);
       history.countMoved(current);
       boolean isSeen = current.modRevision() < revision; // by those who read the past
       replace(key, VersionedValue.tombstone(revision, isSeen ? current : null));

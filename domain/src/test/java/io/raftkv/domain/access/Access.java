@@ -10,7 +10,7 @@ public final class Access {
   public static final User ADMIN = user(1, "admin", Role.ADMIN);
 
   /** The switch that enables authentication. */
-  public static final AuthEnabled DEMAND =
+  public static final AuthEnabled AUTH_ENABLED =
       new AuthEnabled("x".repeat(AuthEnabled.SECRET_CHARS_MIN));
 
   /** A listener that does nothing. */
@@ -68,19 +68,19 @@ public final class Access {
   }
 
   /** Returns the principal to which the auth state resolves the actor. */
-  public static Principal principal(AuthState directory, Actor actor) {
-    if (directory.resolve(actor, 2_000) instanceof Resolution.Known(Principal principal)) {
+  public static Principal principal(AuthState authState, Actor actor) {
+    if (authState.resolve(actor, 2_000) instanceof Resolution.Known(Principal principal)) {
       return principal;
     }
-    throw new AssertionError("not known: " + directory.resolve(actor, 2_000));
+    throw new AssertionError("not known: " + authState.resolve(actor, 2_000));
   }
 
   /** Returns an auth state with these users. The first one must be an admin. */
-  public static AuthState directory(User... users) {
-    AuthState directory = new AuthState(IGNORING);
+  public static AuthState authState(User... users) {
+    AuthState authState = new AuthState(IGNORING);
     List<User> all = List.of(users);
-    directory.apply(new AccessChange.CreateFirstAdmin(all.getFirst(), null));
-    all.stream().skip(1).forEach(user -> directory.apply(new AccessChange.AddUser(user)));
-    return directory;
+    authState.apply(new AccessChange.CreateFirstAdmin(all.getFirst(), null));
+    all.stream().skip(1).forEach(user -> authState.apply(new AccessChange.AddUser(user)));
+    return authState;
   }
 }

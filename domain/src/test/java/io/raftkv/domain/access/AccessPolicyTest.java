@@ -1,9 +1,9 @@
 package io.raftkv.domain.access;
 
 import static io.raftkv.domain.access.Access.apiKey;
+import static io.raftkv.domain.access.Access.authState;
 import static io.raftkv.domain.access.Access.byKey;
 import static io.raftkv.domain.access.Access.byToken;
-import static io.raftkv.domain.access.Access.directory;
 import static io.raftkv.domain.access.Access.id;
 import static io.raftkv.domain.access.Access.principal;
 import static io.raftkv.domain.access.Access.user;
@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class AccessPolicyTest {
   private final User writer = user(2, "writer", Role.WRITE, "app/");
   private final User other = user(3, "other", Role.READ);
-  private final AuthState directory = directory(Access.ADMIN, writer, other);
-  private final Principal admin = principal(directory, byToken(Access.ADMIN));
-  private final Principal scoped = principal(directory, byToken(writer));
+  private final AuthState authState = authState(Access.ADMIN, writer, other);
+  private final Principal admin = principal(authState, byToken(Access.ADMIN));
+  private final Principal scoped = principal(authState, byToken(writer));
 
   private static void assertDenied(Denial why, Decision decision) {
     assertEquals(new Decision.Denied(why), decision);
@@ -74,13 +74,13 @@ final class AccessPolicyTest {
   @Test
   void anApiKeyAllowsWhatBothItAndItsOwnerMayDo() {
     ApiKey key = apiKey(10, writer, Role.READ, "app/x", "zoo/");
-    directory.apply(new AccessChange.AddKey(key));
-    Principal byKey = principal(directory, byKey(key));
+    authState.apply(new AccessChange.AddKey(key));
+    Principal byKey = principal(authState, byKey(key));
     assertEquals(Role.READ, byKey.role());
     assertEquals(Access.scope("app/x"), byKey.scope());
     ApiKey above = apiKey(11, other, Role.ADMIN);
-    directory.apply(new AccessChange.AddKey(above));
-    assertEquals(Role.READ, principal(directory, byKey(above)).role());
+    authState.apply(new AccessChange.AddKey(above));
+    assertEquals(Role.READ, principal(authState, byKey(above)).role());
   }
 
   @Test
@@ -95,8 +95,8 @@ final class AccessPolicyTest {
 
   @Test
   void anApiKeyCannotCreateOneThatExpiresLater() {
-    directory.apply(new AccessChange.AddKey(expiringAt(10, 9_000)));
-    Principal byBrief = principal(directory, byKey(expiringAt(10, 9_000)));
+    authState.apply(new AccessChange.AddKey(expiringAt(10, 9_000)));
+    Principal byBrief = principal(authState, byKey(expiringAt(10, 9_000)));
     assertDenied(Denial.ABOVE_OWN, decide(byBrief, expiringAt(11, ApiKey.NEVER)));
     assertDenied(Denial.ABOVE_OWN, decide(byBrief, expiringAt(11, 9_001)));
     assertEquals(Decision.ALLOWED, decide(byBrief, expiringAt(11, 9_000)));
@@ -117,22 +117,22 @@ final class AccessPolicyTest {
   }
 
   private Decision decide(Principal caller, ApiKey wanted) {
-    return AccessPolicy.decide(caller, new AccessChange.AddKey(wanted), directory);
+    return AccessPolicy.decide(caller, new AccessChange.AddKey(wanted), authState);
   }
 
   @Test
   void anApiKeyCannotDeleteOneWithMoreRights() {
     ApiKey strong = apiKey(10, writer, Role.WRITE, "app/");
     ApiKey weak = apiKey(11, writer, Role.READ, "app/");
-    directory.apply(new AccessChange.AddKey(strong));
-    directory.apply(new AccessChange.AddKey(weak));
-    Principal byWeak = principal(directory, byKey(weak));
+    authState.apply(new AccessChange.AddKey(strong));
+    authState.apply(new AccessChange.AddKey(weak));
+    Principal byWeak = principal(authState, byKey(weak));
     AccessChange delete = new AccessChange.DeleteKey(strong.id());
-    assertDenied(Denial.ABOVE_OWN, AccessPolicy.decide(byWeak, delete, directory));
-    assertEquals(Decision.ALLOWED, AccessPolicy.decide(scoped, delete, directory));
-    assertEquals(Decision.ALLOWED, AccessPolicy.decide(admin, delete, directory));
+    assertDenied(Denial.ABOVE_OWN, AccessPolicy.decide(byWeak, delete, authState));
+    assertEquals(Decision.ALLOWED, AccessPolicy.decide(scoped, delete, authState));
+    assertEquals(Decision.ALLOWED, AccessPolicy.decide(admin, delete, authState));
     assertDenied(
-        Denial.OWNER, AccessPolicy.decide(principal(directory, byToken(other)), delete, directory));
+        Denial.OWNER, AccessPolicy.decide(principal(authState, byToken(other)), delete, authState));
   }
 
   @ParameterizedTest
@@ -152,9 +152,9 @@ final class AccessPolicyTest {
             new AccessChange.DeleteRole("app"),
             new AccessChange.GrantRole(other.id(), NamedRole.ROOT, 1),
             new AccessChange.RevokeRole(writer.id(), "app", 1),
-            new AccessChange.EnableAuth(Access.DEMAND),
+            new AccessChange.EnableAuth(Access.AUTH_ENABLED),
             new AccessChange.DisableAuth())) {
-      Decision decision = AccessPolicy.decide(caller, change, directory);
+      Decision decision = AccessPolicy.decide(caller, change, authState);
       if (role == Role.ADMIN) {
         assertEquals(Decision.ALLOWED, decision, change.toString());
       } else {
@@ -166,11 +166,11 @@ final class AccessPolicyTest {
   @Test
   void onlyTheOwnerChangesItsPasswordAndRevokesItsTokens() {
     AccessChange own = new AccessChange.SetPassword(writer.id(), "h", 0, 1);
-    assertEquals(Decision.ALLOWED, AccessPolicy.decide(scoped, own, directory));
-    assertDenied(Denial.OWNER, AccessPolicy.decide(admin, own, directory));
+    assertEquals(Decision.ALLOWED, AccessPolicy.decide(scoped, own, authState));
+    assertDenied(Denial.OWNER, AccessPolicy.decide(admin, own, authState));
     AccessChange revoke = new AccessChange.Revoke(new RevokedToken(id(5), writer.id(), 9));
-    assertEquals(Decision.ALLOWED, AccessPolicy.decide(scoped, revoke, directory));
-    assertDenied(Denial.OWNER, AccessPolicy.decide(admin, revoke, directory));
+    assertEquals(Decision.ALLOWED, AccessPolicy.decide(scoped, revoke, authState));
+    assertDenied(Denial.OWNER, AccessPolicy.decide(admin, revoke, authState));
   }
 
   @Test
@@ -178,9 +178,9 @@ final class AccessPolicyTest {
     assertInstanceOf(
         Decision.Denied.class,
         AccessPolicy.decide(
-            admin, new AccessChange.CreateFirstAdmin(Access.ADMIN, null), directory));
+            admin, new AccessChange.CreateFirstAdmin(Access.ADMIN, null), authState));
     assertInstanceOf(
         Decision.Denied.class,
-        AccessPolicy.decide(admin, new AccessChange.RecordKeyUse(List.of()), directory));
+        AccessPolicy.decide(admin, new AccessChange.RecordKeyUse(List.of()), authState));
   }
 }

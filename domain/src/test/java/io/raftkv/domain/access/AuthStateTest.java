@@ -1,9 +1,9 @@
 package io.raftkv.domain.access;
 
 import static io.raftkv.domain.access.Access.apiKey;
+import static io.raftkv.domain.access.Access.authState;
 import static io.raftkv.domain.access.Access.byKey;
 import static io.raftkv.domain.access.Access.byToken;
-import static io.raftkv.domain.access.Access.directory;
 import static io.raftkv.domain.access.Access.id;
 import static io.raftkv.domain.access.Access.user;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -22,28 +22,28 @@ import org.junit.jupiter.api.Test;
 
 final class AuthStateTest {
   private final User writer = user(2, "writer", Role.WRITE);
-  private final AuthState directory = directory(Access.ADMIN, writer);
+  private final AuthState authState = authState(Access.ADMIN, writer);
 
   private void assertRefused(AccessRefusal why, AccessChange change) {
-    long before = directory.revision();
-    List<AuthEntry> entries = directory.entries();
-    assertEquals(why, directory.apply(change));
-    assertEquals(before, directory.revision());
-    assertEquals(entries, directory.entries());
+    long before = authState.revision();
+    List<AuthEntry> entries = authState.entries();
+    assertEquals(why, authState.apply(change));
+    assertEquals(before, authState.revision());
+    assertEquals(entries, authState.entries());
   }
 
   private void assertApplied(AccessChange change) {
-    long before = directory.revision();
-    assertNull(directory.apply(change));
-    assertEquals(before + 1, directory.revision());
+    long before = authState.revision();
+    assertNull(authState.apply(change));
+    assertEquals(before + 1, authState.revision());
   }
 
   private void assertRejected(Denial why, Actor actor) {
-    assertEquals(new Resolution.Rejected(why), directory.resolve(actor, 2_000));
+    assertEquals(new Resolution.Rejected(why), authState.resolve(actor, 2_000));
   }
 
   private void assertAccepted(Actor actor) {
-    assertInstanceOf(Resolution.Known.class, directory.resolve(actor, 2_000));
+    assertInstanceOf(Resolution.Known.class, authState.resolve(actor, 2_000));
   }
 
   @Test
@@ -79,7 +79,7 @@ final class AuthStateTest {
     assertApplied(new AccessChange.SetRole(writer.id(), Role.ADMIN, 2));
     assertApplied(new AccessChange.SetDisabled(Access.ADMIN.id(), true, 2));
     assertApplied(new AccessChange.ResetAdmin(user(50, "admin", Role.ADMIN)));
-    User admin = directory.user("admin");
+    User admin = authState.user("admin");
     assertNotNull(admin);
     assertEquals(Access.ADMIN.id(), admin.id());
     assertEquals("$hash50", admin.passwordHash());
@@ -87,7 +87,7 @@ final class AuthStateTest {
     assertRejected(Denial.TOKEN_REVOKED, byToken(Access.ADMIN));
     assertApplied(new AccessChange.DeleteUser(Access.ADMIN.id()));
     assertApplied(new AccessChange.ResetAdmin(user(50, "admin", Role.ADMIN)));
-    assertNotNull(directory.user(id(50)));
+    assertNotNull(authState.user(id(50)));
   }
 
   @Test
@@ -114,8 +114,8 @@ final class AuthStateTest {
     assertApplied(new AccessChange.DeleteUser(writer.id()));
     assertRejected(Denial.NO_USER, byToken(writer));
     assertRejected(Denial.NO_USER, byKey(key));
-    assertNull(directory.key(key.digest()));
-    assertNull(directory.key(key.id()));
+    assertNull(authState.key(key.digest()));
+    assertNull(authState.key(key.id()));
   }
 
   @Test
@@ -125,7 +125,7 @@ final class AuthStateTest {
     assertApplied(new AccessChange.SetPassword(writer.id(), "new", 0, 2));
     assertRejected(Denial.TOKEN_REVOKED, byToken(writer));
     assertAccepted(byKey(key));
-    assertAccepted(byToken(directory.users().get(1)));
+    assertAccepted(byToken(authState.users().get(1)));
     assertRefused(
         AccessRefusal.PASSWORD_CHANGED, new AccessChange.SetPassword(writer.id(), "late", 0, 2));
     assertApplied(
@@ -136,11 +136,11 @@ final class AuthStateTest {
   void aRevokedTokenIsRejectedUntilItExpires() {
     assertApplied(new AccessChange.Revoke(new RevokedToken(id(900), writer.id(), 5_000)));
     assertRejected(Denial.TOKEN_REVOKED, byToken(writer));
-    int entries = directory.entries().size();
-    directory.forgetExpired(4_999);
+    int entries = authState.entries().size();
+    authState.forgetExpired(4_999);
     assertRejected(Denial.TOKEN_REVOKED, byToken(writer));
-    directory.forgetExpired(5_000);
-    assertEquals(entries - 1, directory.entries().size());
+    authState.forgetExpired(5_000);
+    assertEquals(entries - 1, authState.entries().size());
   }
 
   @Test
@@ -159,7 +159,7 @@ final class AuthStateTest {
         new ApiKey(
             id(10), Access.digest(10), writer.id(), "k", Role.READ, Scope.ALL, 1_000, 2_000, 0);
     assertApplied(new AccessChange.AddKey(brief));
-    assertInstanceOf(Resolution.Known.class, directory.resolve(byKey(brief), 1_999));
+    assertInstanceOf(Resolution.Known.class, authState.resolve(byKey(brief), 1_999));
     assertRejected(Denial.KEY_EXPIRED, byKey(brief));
     assertApplied(new AccessChange.DeleteKey(brief.id()));
     assertRejected(Denial.NO_KEY, byKey(brief));
@@ -188,14 +188,14 @@ final class AuthStateTest {
   void recordsTheUseOfAnApiKeyWithoutANewRevision() {
     ApiKey key = apiKey(10, writer, Role.READ);
     assertApplied(new AccessChange.AddKey(key));
-    long before = directory.revision();
+    long before = authState.revision();
     assertNull(
-        directory.apply(
+        authState.apply(
             new AccessChange.RecordKeyUse(
                 List.of(
                     new AccessChange.Use(key.id(), 5_000), new AccessChange.Use(id(99), 5_000)))));
-    assertEquals(before, directory.revision());
-    ApiKey used = directory.key(key.digest());
+    assertEquals(before, authState.revision());
+    ApiKey used = authState.key(key.digest());
     assertNotNull(used);
     assertEquals(5_000, used.lastUsedMillis());
   }
@@ -204,7 +204,7 @@ final class AuthStateTest {
   void tokensFromADefaultPasswordAreForLoopbackOnly() {
     User founder =
         new User(id(1), "admin", "h", Role.ADMIN, Scope.ALL, false, true, 0, 1_000, 1_000);
-    AuthState fresh = directory(founder);
+    AuthState fresh = authState(founder);
     ApiKey key = apiKey(10, founder, Role.ADMIN);
     fresh.apply(new AccessChange.AddKey(key));
     assertEquals(true, Access.principal(fresh, byToken(founder)).loopbackOnly());
@@ -280,7 +280,7 @@ final class AuthStateTest {
       case 12 -> new AccessChange.RevokeRole(id(number), "r" + random.nextInt(1, 8), 1);
       case 13 ->
           random.nextBoolean()
-              ? new AccessChange.EnableAuth(Access.DEMAND)
+              ? new AccessChange.EnableAuth(Access.AUTH_ENABLED)
               : new AccessChange.DisableAuth();
       default -> new AccessChange.AddUser(user);
     };

@@ -1,9 +1,9 @@
 package io.raftkv.domain.access;
 
 import static io.raftkv.domain.access.Access.ADMIN;
-import static io.raftkv.domain.access.Access.DEMAND;
+import static io.raftkv.domain.access.Access.AUTH_ENABLED;
+import static io.raftkv.domain.access.Access.authState;
 import static io.raftkv.domain.access.Access.byToken;
-import static io.raftkv.domain.access.Access.directory;
 import static io.raftkv.domain.access.Access.id;
 import static io.raftkv.domain.access.Access.principal;
 import static io.raftkv.domain.access.Access.user;
@@ -26,26 +26,26 @@ final class NamedRolesTest {
 
   private final User ann = user(2, "ann", Role.READ, "none/");
   private final User root = user(3, "root", Role.READ);
-  private final AuthState directory = directory(ADMIN, ann, root);
+  private final AuthState authState = authState(ADMIN, ann, root);
 
   private void apply(AccessChange change) {
-    assertNull(directory.apply(change), change::toString);
+    assertNull(authState.apply(change), change::toString);
   }
 
   private void refuse(AccessRefusal why, AccessChange change) {
-    long before = directory.revision();
-    assertEquals(why, directory.apply(change));
-    assertEquals(before, directory.revision());
+    long before = authState.revision();
+    assertEquals(why, authState.apply(change));
+    assertEquals(before, authState.revision());
   }
 
   private boolean mayWrite(User user, String key) {
     return AccessPolicy.decide(
-            principal(directory, byToken(user)).rights(), Action.WRITE_KEYS, Key.of(key))
+            principal(authState, byToken(user)).rights(), Action.WRITE_KEYS, Key.of(key))
         instanceof Decision.Allowed;
   }
 
   private List<String> roles(User user) {
-    User now = directory.user(user.id());
+    User now = authState.user(user.id());
     assertNotNull(now);
     return now.roles();
   }
@@ -117,29 +117,30 @@ final class NamedRolesTest {
   @Test
   void theRoleRootMakesAnAdminWhoMustRemain() {
     apply(new AccessChange.GrantRole(ann.id(), NamedRole.ROOT, 1)); // needs no entry, as in etcd
-    assertEquals(Rights.ADMIN, principal(directory, byToken(ann)).rights());
+    assertEquals(Rights.ADMIN, principal(authState, byToken(ann)).rights());
     apply(new AccessChange.DeleteUser(ADMIN.id()));
     refuse(AccessRefusal.LAST_ADMIN, new AccessChange.RevokeRole(ann.id(), NamedRole.ROOT, 1));
     apply(new AccessChange.AddRole(new NamedRole(NamedRole.ROOT, List.of())));
     refuse(AccessRefusal.LAST_ADMIN, new AccessChange.DeleteRole(NamedRole.ROOT));
     refuse(AccessRefusal.LAST_ADMIN, new AccessChange.DeleteUser(ann.id()));
-    assertNull(directory.apply(new AccessChange.DeleteUser(ann.id()), false));
-    assertEquals(false, directory.hasAdmin());
+    assertNull(authState.apply(new AccessChange.DeleteUser(ann.id()), false));
+    assertEquals(false, authState.hasAdmin());
   }
 
   @Test
   void authCanBeEnabledOnlyWithRoot() {
-    AccessChange demand = new AccessChange.EnableAuth(DEMAND);
-    refuse(AccessRefusal.ROOT_IS_NO_ADMIN, demand);
+    AccessChange authEnabled = new AccessChange.EnableAuth(AUTH_ENABLED);
+    refuse(AccessRefusal.ROOT_IS_NO_ADMIN, authEnabled);
     apply(new AccessChange.SetDisabled(root.id(), true, 1));
-    refuse(AccessRefusal.NO_ROOT_USER, demand);
+    refuse(AccessRefusal.NO_ROOT_USER, authEnabled);
     apply(new AccessChange.SetDisabled(root.id(), false, 1));
     apply(new AccessChange.AddRole(new NamedRole(NamedRole.ROOT, List.of())));
     apply(new AccessChange.GrantRole(root.id(), NamedRole.ROOT, 1));
-    apply(demand);
-    assertEquals(true, directory.demandsCredentials());
+    apply(authEnabled);
+    assertEquals(true, authState.isAuthEnabled());
     apply(new AccessChange.EnableAuth(new AuthEnabled("y".repeat(43))));
-    assertEquals(DEMAND, directory.demand(), "the tokens of the first demand stay valid");
+    assertEquals(
+        AUTH_ENABLED, authState.authEnabled(), "the tokens of the first demand stay valid");
     refuse(AccessRefusal.ROOT_IS_NEEDED, new AccessChange.DeleteUser(root.id()));
     refuse(AccessRefusal.ROOT_IS_NEEDED, new AccessChange.DeleteRole(NamedRole.ROOT));
     refuse(AccessRefusal.ROOT_IS_NEEDED, new AccessChange.RevokeRole(root.id(), NamedRole.ROOT, 1));

@@ -60,25 +60,25 @@ final class RightsTest {
     User user = Access.user(2, "ann", Role.READ);
     int allowed = 0;
     for (int i = 0; i < 1_000; i++) {
-      AuthState directory = Access.directory(Access.ADMIN, user);
+      AuthState authState = Access.authState(Access.ADMIN, user);
       Scope scope = scope();
       Role role = scope.isAll() ? Role.ofLevel(random.nextInt(1, 4)) : Role.WRITE;
-      directory.apply(new AccessChange.SetScope(user.id(), scope, 1));
-      directory.apply(new AccessChange.SetRole(user.id(), role, 1));
+      authState.apply(new AccessChange.SetScope(user.id(), scope, 1));
+      authState.apply(new AccessChange.SetRole(user.id(), role, 1));
       List<NamedRole> roles =
           List.of(new NamedRole("one", permissions()), new NamedRole("two", permissions()));
       for (NamedRole named : roles) {
-        directory.apply(new AccessChange.AddRole(named));
-        directory.apply(new AccessChange.GrantRole(user.id(), named.name(), 1));
+        authState.apply(new AccessChange.AddRole(named));
+        authState.apply(new AccessChange.GrantRole(user.id(), named.name(), 1));
       }
       if (random.nextInt(20) == 0) {
-        directory.apply(new AccessChange.GrantRole(user.id(), NamedRole.ROOT, 1));
+        authState.apply(new AccessChange.GrantRole(user.id(), NamedRole.ROOT, 1));
       }
       ApiKey key = key(user, scope());
-      directory.apply(new AccessChange.AddKey(key));
-      Principal caller = Access.principal(directory, Access.byToken(user));
-      Principal byKey = Access.principal(directory, Access.byKey(key));
-      User now = directory.users().getLast();
+      authState.apply(new AccessChange.AddKey(key));
+      Principal caller = Access.principal(authState, Access.byToken(user));
+      Principal byKey = Access.principal(authState, Access.byKey(key));
+      User now = authState.users().getLast();
       for (Action action : List.of(Action.READ_KEYS, Action.WRITE_KEYS)) {
         for (Key one : ShortKeys.all()) {
           boolean expected = model(now, roles, action, one);

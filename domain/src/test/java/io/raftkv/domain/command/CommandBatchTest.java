@@ -61,7 +61,7 @@ final class CommandBatchTest {
    * much.
    */
   private static List<Command> commandsOfAClockAheadBy(long by) {
-    AuthContext authority = new AuthContext(Access.byToken(Access.ADMIN), 1);
+    AuthContext authContext = new AuthContext(Access.byToken(Access.ADMIN), 1);
     long at = NOW + by;
     User user = Access.user(2, "user", Role.READ).withTimes(at, at);
     ApiKey key = Access.apiKey(3, user, Role.READ).withTimes(at, at + 90 * DAY, at);
@@ -76,7 +76,7 @@ final class CommandBatchTest {
         new Command.Batch(List.of(forAMinute, delete)),
         new Command.Txn(List.of(), List.of(forAMinute), List.of(delete, forAMinute)),
         new Command.Authenticated(
-            authority, new Command.Idempotent(new RequestId("c", 1), forAMinute)),
+            authContext, new Command.Idempotent(new RequestId("c", 1), forAMinute)),
         new Command.ChangeAccess(new AccessChange.CreateFirstAdmin(user, key)),
         new Command.ChangeAccess(new AccessChange.CreateFirstAdmin(user, null)),
         new Command.ChangeAccess(new AccessChange.ResetAdmin(user)),

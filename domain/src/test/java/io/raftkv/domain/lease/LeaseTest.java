@@ -264,15 +264,14 @@ final class LeaseTest {
     assertEquals(GRANTED, apply(by(scoped, 0, new Command.GrantLease(7, 5_000))));
     apply(put("app/a", 7));
     apply(put("other", 7));
-    long now = machine.directory().revision();
+    long now = machine.authState().revision();
     Command revocation = by(scoped, now, new Command.RevokeLease(7));
     assertEquals(new Outcome.Denied(Denial.SCOPE), apply(revocation));
     apply(put("other", 0));
     assertEquals(new Outcome.LeasesEnded(4, 1, 1), apply(revocation));
   }
 
-  private static Command by(User user, long directoryRevision, Command command) {
-    return new Command.Authenticated(
-        new AuthContext(Access.byToken(user), directoryRevision), command);
+  private static Command by(User user, long authRevision, Command command) {
+    return new Command.Authenticated(new AuthContext(Access.byToken(user), authRevision), command);
   }
 }

@@ -29,7 +29,7 @@ final class ChangeHistoryTest {
     for (int i = 0; i < 20_000; i++) {
       if (random.nextInt(50) == 0) {
         newest += random.nextLong(1, 3_000);
-        history.leapTo(newest);
+        history.bumpTo(newest);
       } else {
         newest++;
         add(history, newest);
@@ -38,7 +38,7 @@ final class ChangeHistoryTest {
     long found = history.floor();
     int read = 0;
     while (found < added.last()) {
-      found = history.afterLeap(found + 1);
+      found = history.afterBump(found + 1);
       assertEquals(found, added.ceiling(found), "this revision exists");
       assertEquals(found, Objects.requireNonNull(history.at(found)).revision());
       read++;

@@ -41,29 +41,29 @@ final class LeaseEndDuringMoveTest {
     }
 
     void step(int number, boolean isRepeated) {
-      long attempt = isRepeated && number >= 3 ? 2 : 1;
+      long epoch = isRepeated && number >= 3 ? 2 : 1;
       switch (number) {
-        case 0 -> copy(attempt);
-        case 1 -> from.apply(new ShardCommand.Release(attempt, MOVE, MOVED));
+        case 0 -> copy(epoch);
+        case 1 -> from.apply(new ShardCommand.Release(epoch, MOVE, MOVED));
         case 2 -> {
           if (from.content(MOVED).isEmpty()) { // the last change before the release follows
-            copy(attempt);
+            copy(epoch);
           }
         }
         case 3, 4 -> {
           if (isRepeated && number == 3) {
-            to.apply(new ShardCommand.Discard(attempt, MOVED, 10));
+            to.apply(new ShardCommand.Discard(epoch, MOVED, 10));
           } else if (isRepeated) {
-            copy(attempt);
+            copy(epoch);
           }
         }
-        default -> to.apply(new ShardCommand.Acquire(attempt, MOVE, MOVED, revision(from)));
+        default -> to.apply(new ShardCommand.Acquire(epoch, MOVE, MOVED, revision(from)));
       }
       from.checkImage();
       to.checkImage();
     }
 
-    private void copy(long attempt) {
+    private void copy(long epoch) {
       VersionedValue now = Objects.requireNonNull(from.machine.keySpace().newest(KEY));
       TransferredKey.Content content =
           now.isTombstone()
@@ -77,7 +77,7 @@ final class LeaseEndDuringMoveTest {
                   now.lease());
       to.apply(
           new ShardCommand.Ingest(
-              attempt, List.of(), List.of(new TransferredKey(KEY, content)), revision(from)));
+              epoch, List.of(), List.of(new TransferredKey(KEY, content)), revision(from)));
     }
 
     List<KeyChange> removals() {

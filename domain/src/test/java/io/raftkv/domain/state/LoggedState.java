@@ -92,7 +92,7 @@ final class LoggedState {
                 v.lease());
             return true;
           });
-      image.directory().forEach(loader::add);
+      image.authEntries().forEach(loader::add);
       image.clients().forEach(loader::add);
       assertEquals(image.view().hash(), loader.hash());
       assertEquals(image.view().keys(), loader.keys());

@@ -79,7 +79,7 @@ final class RestoredStateTest {
                 v.lease());
             return true;
           });
-      image.directory().forEach(loader::add);
+      image.authEntries().forEach(loader::add);
       image.clients().forEach(loader::add);
       copy.install(loader, restored ? image.view().asRestored() : image.view());
     }
@@ -188,28 +188,28 @@ final class RestoredStateTest {
         old,
         TAKEN,
         new Command.ChangeAccess(new AccessChange.SetPassword(admin.id(), "$new", -1, TAKEN)));
-    User changed = old.directory().user(admin.id());
+    User changed = old.authState().user(admin.id());
     assertNotNull(changed);
 
-    long directory = restored.directory().revision();
+    long authState = restored.authState().revision();
     apply(restored, TAKEN, NOTHING);
     assertTrue(
-        restored.directory().revision() > directory,
+        restored.authState().revision() > authState,
         "otherwise the rights of pending writes are not checked again");
     for (int i = 0; i < 1_000; i++) {
       for (Actor stolen : List.of(before, Access.byToken(changed))) {
         assertInstanceOf(
-            Resolution.Rejected.class, restored.directory().resolve(stolen, TAKEN), "change " + i);
+            Resolution.Rejected.class, restored.authState().resolve(stolen, TAKEN), "change " + i);
       }
       apply(
           restored,
           TAKEN,
           new Command.ChangeAccess(new AccessChange.SetPassword(admin.id(), "$x", -1, TAKEN)));
     }
-    User now = restored.directory().user(admin.id());
+    User now = restored.authState().user(admin.id());
     assertNotNull(now);
     assertInstanceOf(
-        Resolution.Known.class, restored.directory().resolve(Access.byToken(now), TAKEN));
+        Resolution.Known.class, restored.authState().resolve(Access.byToken(now), TAKEN));
   }
 
   /**

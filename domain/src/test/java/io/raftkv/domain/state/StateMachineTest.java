@@ -272,11 +272,11 @@ final class StateMachineTest {
       apply(new Command.Batch(puts));
     }
     assertTrue(machine.keySpace().floor() >= 89, () -> "floor " + machine.keySpace().floor());
-    List<Command.ExpiredKey> lapsed = new ArrayList<>();
+    List<Command.ExpiredKey> expired = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
-      lapsed.add(new Command.ExpiredKey(Key.of("k" + i), 100));
+      expired.add(new Command.ExpiredKey(Key.of("k" + i), 100));
     }
-    apply(new Command.Expire(lapsed));
+    apply(new Command.Expire(expired));
     assertEquals(0, machine.view().keys());
     for (int i = 0; i < 1_000; i++) {
       apply(put(A, "v"));

@@ -78,7 +78,7 @@ final class WrongClockTest {
 
   private Command by(Actor actor, AccessChange change) {
     return new Command.Authenticated(
-        new AuthContext(actor, machine.directory().revision()), new Command.ChangeAccess(change));
+        new AuthContext(actor, machine.authState().revision()), new Command.ChangeAccess(change));
   }
 
   private static AccessChange revoke(UUID token, long until) {
@@ -124,27 +124,27 @@ final class WrongClockTest {
         Denial.TOKEN_REVOKED,
         assertInstanceOf(
                 Resolution.Rejected.class,
-                machine.directory().resolve(byToken(before), START + MINUTE))
+                machine.authState().resolve(byToken(before), START + MINUTE))
             .why(),
         "although the revocation itself was forgotten");
     apply(START + MINUTE, new Command.ChangeAccess(revoke(after, START + DAY)));
     apply(START + HOUR, put("c"));
     assertEquals(
-        1, machine.directory().entries().stream().filter(RevokedToken.class::isInstance).count());
+        1, machine.authState().entries().stream().filter(RevokedToken.class::isInstance).count());
   }
 
   @Test
   void correctsTheLastUseOfAnApiKey() {
-    apply(START, noteUse(START));
-    apply(WRONG, noteUse(WRONG));
+    apply(START, recordKeyUse(START));
+    apply(WRONG, recordKeyUse(WRONG));
     apply(START + HOUR, put("c"));
     assertEquals(
-        KEY.withTimes(START, START + 90 * DAY, START + HOUR), machine.directory().key(KEY.id()));
-    apply(START + DAY, noteUse(START + DAY));
-    assertEquals(KEY.usedAt(START + DAY), machine.directory().key(KEY.id()));
+        KEY.withTimes(START, START + 90 * DAY, START + HOUR), machine.authState().key(KEY.id()));
+    apply(START + DAY, recordKeyUse(START + DAY));
+    assertEquals(KEY.usedAt(START + DAY), machine.authState().key(KEY.id()));
   }
 
-  private static Command noteUse(long at) {
+  private static Command recordKeyUse(long at) {
     return new Command.ChangeAccess(
         new AccessChange.RecordKeyUse(List.of(new AccessChange.Use(KEY.id(), at))));
   }
@@ -190,7 +190,7 @@ final class WrongClockTest {
         LogEntry entry = entry(machine, time + wrong, random(random, time + wrong));
         assertEquals(machine.apply(entry), replica.apply(entry));
         assertEquals(machine.view(), replica.view());
-        assertEquals(machine.directory().entries(), replica.directory().entries());
+        assertEquals(machine.authState().entries(), replica.authState().entries());
       }
       assertEquals(copy(machine).view(), machine.view(), "the updated hash equals a computed one");
     }
@@ -229,7 +229,7 @@ final class WrongClockTest {
                 v.lease());
             return true;
           });
-      image.directory().forEach(loader::add);
+      image.authEntries().forEach(loader::add);
       image.clients().forEach(loader::add);
       copy.install(loader, image.view());
     }

@@ -108,9 +108,9 @@ public final class MicrometerObserver implements ClientObserver {
     }
 
     @Override
-    public void failed(RaftKvException fault) {
-      String outcome = fault.outcome().name().toLowerCase(Locale.ROOT);
-      end(calls(meters.tags(), outcome, bounded(fault.code())));
+    public void failed(RaftKvException failure) {
+      String outcome = failure.outcome().name().toLowerCase(Locale.ROOT);
+      end(calls(meters.tags(), outcome, bounded(failure.code())));
     }
 
     @Override

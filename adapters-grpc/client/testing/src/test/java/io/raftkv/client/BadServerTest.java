@@ -100,7 +100,7 @@ final class BadServerTest {
       names = {"UNAVAILABLE", "UNIMPLEMENTED", "UNAUTHENTICATED", "PERMISSION_DENIED", "UNKNOWN"})
   void aServerThatIsNoRaftKvIsLeft(Status.Code code) throws Exception {
     String name = "stranger-" + UUID.randomUUID();
-    Server stranger = stranger(name, code);
+    Server foreignServer = foreignServer(name, code);
     try (FakeRaftKv healthy = FakeRaftKv.start()) {
       for (int i = 0; i < CLIENTS; i++) {
         try (RaftKvClient client =
@@ -114,21 +114,21 @@ final class BadServerTest {
         }
       }
     } finally {
-      var _ = stranger.shutdownNow();
+      var _ = foreignServer.shutdownNow();
     }
   }
 
   @Test
   void aClientWithOnlyForeignServersFailsAtOnce() throws Exception {
     String name = "stranger-" + UUID.randomUUID();
-    Server stranger = stranger(name, Status.Code.UNIMPLEMENTED);
+    Server foreignServer = foreignServer(name, Status.Code.UNIMPLEMENTED);
     try (RaftKvClient client = RaftKvClient.connect(Channels.IN_PROCESS + name)) {
-      RaftKvException fault = assertThrows(RaftKvException.class, () -> client.put("a", "1"));
-      assertEquals("unimplemented", fault.code());
-      assertEquals(Outcome.NOT_DONE, fault.outcome());
-      assertEquals(1, fault.attempts().size());
+      RaftKvException failure = assertThrows(RaftKvException.class, () -> client.put("a", "1"));
+      assertEquals("unimplemented", failure.code());
+      assertEquals(Outcome.NOT_DONE, failure.outcome());
+      assertEquals(1, failure.attempts().size());
     } finally {
-      var _ = stranger.shutdownNow();
+      var _ = foreignServer.shutdownNow();
     }
   }
 
@@ -137,17 +137,17 @@ final class BadServerTest {
     String name = "old-" + UUID.randomUUID();
     Server old = InProcessServerBuilder.forName(name).directExecutor().build().start();
     try (RaftKvClient client = RaftKvClient.connect(Channels.IN_PROCESS + name)) {
-      RaftKvException fault = assertThrows(RaftKvException.class, () -> client.deletePrefix("a"));
-      assertEquals("unimplemented", fault.code());
-      assertEquals(Outcome.NOT_DONE, fault.outcome());
-      assertTrue(fault.getMessage().contains("needs RaftKV 1.0.0 or newer"), fault::getMessage);
+      RaftKvException failure = assertThrows(RaftKvException.class, () -> client.deletePrefix("a"));
+      assertEquals("unimplemented", failure.code());
+      assertEquals(Outcome.NOT_DONE, failure.outcome());
+      assertTrue(failure.getMessage().contains("needs RaftKV 1.0.0 or newer"), failure::getMessage);
     } finally {
       var _ = old.shutdownNow();
     }
   }
 
   /** Starts a server that ends each call with this status, without the details of RaftKV. */
-  private static Server stranger(String name, Status.Code code) throws IOException {
+  private static Server foreignServer(String name, Status.Code code) throws IOException {
     return InProcessServerBuilder.forName(name)
         .directExecutor()
         .fallbackHandlerRegistry(

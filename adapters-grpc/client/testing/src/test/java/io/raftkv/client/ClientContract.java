@@ -204,9 +204,9 @@ abstract class ClientContract extends LeaseContract {
   void aFutureFailsWithTheSameException() throws Exception {
     RaftKvClient client = client();
     CompletableFuture<Written> refused = client.async().put(ByteSequence.EMPTY, bytes("x"));
-    assertEquals("invalid_key", Faults.of(refused).code());
+    assertEquals("invalid_key", FutureFailures.of(refused).code());
     List<Throwable> seen = new ArrayList<>();
-    refused.whenComplete((_, fault) -> seen.add(fault)).handle((_, _) -> 0).get();
+    refused.whenComplete((_, failure) -> seen.add(failure)).handle((_, _) -> 0).get();
     assertInstanceOf(RaftKvException.class, seen.getFirst());
   }
 

@@ -76,7 +76,7 @@ final class DirectRoutingTest {
                 null,
                 members.stream().map(Cluster.Member::id).toList(),
                 Shards.Detail.NONE));
-    endpoints.forEach(GrpcEndpoint::look);
+    endpoints.forEach(GrpcEndpoint::tick);
   }
 
   private RaftKvClientBuilder client() throws IOException {

@@ -113,10 +113,10 @@ final class FailoverTest {
       client.put("a", "1");
       close(only);
       CompletableFuture<Written> write = client.async().put("a", "2");
-      RaftKvException fault =
+      RaftKvException failure =
           assertThrows(
               RaftKvException.class, () -> client.withDeadline(Duration.ofMillis(300)).get("a"));
-      assertEquals(RaftKvException.UNREACHABLE, fault.code(), fault::getMessage);
+      assertEquals(RaftKvException.UNREACHABLE, failure.code(), failure::getMessage);
       opened.add(server.open(port, null));
       assertEquals(2, write.get().version());
     }
@@ -127,12 +127,12 @@ final class FailoverTest {
     String gone = "127.0.0.1:" + LoopbackPort.next();
     try (RaftKvClient client =
         RaftKvClient.builder().endpoints(gone).retry(RetryPolicy.DEFAULT.maxAttempts(2)).build()) {
-      RaftKvException fault = assertThrows(RaftKvException.class, () -> client.put("a", "1"));
-      assertEquals(RaftKvException.UNREACHABLE, fault.code());
-      assertEquals(Outcome.NOT_DONE, fault.outcome());
-      assertTrue(fault.getMessage().contains(gone), fault.getMessage());
-      assertTrue(fault.getMessage().contains("Connection refused"), fault.getMessage());
-      assertTrue(fault.getMessage().contains("nothing was done"), fault.getMessage());
+      RaftKvException failure = assertThrows(RaftKvException.class, () -> client.put("a", "1"));
+      assertEquals(RaftKvException.UNREACHABLE, failure.code());
+      assertEquals(Outcome.NOT_DONE, failure.outcome());
+      assertTrue(failure.getMessage().contains(gone), failure.getMessage());
+      assertTrue(failure.getMessage().contains("Connection refused"), failure.getMessage());
+      assertTrue(failure.getMessage().contains("nothing was done"), failure.getMessage());
     }
   }
 
@@ -148,9 +148,9 @@ final class FailoverTest {
           RaftKvException.class, () -> client.withDeadline(Duration.ofSeconds(1)).get("a"));
       for (int i = 0; i < 300; i++) {
         Duration deadline = Duration.ofNanos(5_000_000 + 10_007 * i);
-        RaftKvException fault =
+        RaftKvException failure =
             assertThrows(RaftKvException.class, () -> client.withDeadline(deadline).get("a"));
-        assertEquals(fault.attempts().getFirst().code(), fault.code(), fault::getMessage);
+        assertEquals(failure.attempts().getFirst().code(), failure.code(), failure::getMessage);
       }
     }
   }
@@ -159,12 +159,12 @@ final class FailoverTest {
   void theOutcomeIsUnknownIfTheServerDoesNotKnowIt() throws Exception {
     try (RaftKvClient client = RaftKvClient.connect(RealServer.name(open()))) {
       server.log.answer = new AppendReply.Unknown("the test says so");
-      RaftKvException fault =
+      RaftKvException failure =
           assertThrows(
               RaftKvException.class,
               () -> client.withDeadline(Duration.ofMillis(300)).put("a", "1"));
-      assertEquals(Outcome.UNKNOWN, fault.outcome());
-      assertTrue(fault.attempts().size() > 1, "it was sent again with its request id");
+      assertEquals(Outcome.UNKNOWN, failure.outcome());
+      assertTrue(failure.attempts().size() > 1, "it was sent again with its request id");
       server.log.answer = null;
       assertEquals(new Written(1, 1), client.put("a", "2"));
     }
@@ -177,10 +177,10 @@ final class FailoverTest {
       opened.add(endpoint);
       try (RaftKvClient client =
           RaftKvClient.builder().endpoints(RealServer.name(endpoint)).apiKey("rftkv_no").build()) {
-        RaftKvException fault = assertThrows(RaftKvException.class, () -> client.put("a", "1"));
-        assertEquals("unauthenticated", fault.code());
-        assertEquals(Outcome.NOT_DONE, fault.outcome());
-        assertEquals(1, fault.attempts().size(), "the call is not retried");
+        RaftKvException failure = assertThrows(RaftKvException.class, () -> client.put("a", "1"));
+        assertEquals("unauthenticated", failure.code());
+        assertEquals(Outcome.NOT_DONE, failure.outcome());
+        assertEquals(1, failure.attempts().size(), "the call is not retried");
       }
     }
   }
@@ -208,9 +208,9 @@ final class FailoverTest {
     }
     Path other = Files.writeString(folder.resolve("other.pem"), TestCa.named("other").text());
     try (RaftKvClient client = builder.tls(TlsOptions.trusting(other)).build()) {
-      RaftKvException fault = assertThrows(RaftKvException.class, () -> client.put("a", "2"));
-      assertEquals(RaftKvException.UNREACHABLE, fault.code(), fault::getMessage);
-      assertEquals(Outcome.NOT_DONE, fault.outcome());
+      RaftKvException failure = assertThrows(RaftKvException.class, () -> client.put("a", "2"));
+      assertEquals(RaftKvException.UNREACHABLE, failure.code(), failure::getMessage);
+      assertEquals(Outcome.NOT_DONE, failure.outcome());
     }
   }
 }

@@ -119,11 +119,12 @@ final class InterceptorsTest {
   })
   void anInterceptorThatThrowsEndsTheCall(String step, Outcome outcome) {
     try (RaftKvClient client = failingAt(step)) {
-      RaftKvException fault = assertThrows(RaftKvException.class, () -> client.put("a", "1"));
-      assertEquals(RaftKvException.INTERCEPTOR_FAILED, fault.code());
-      assertTrue(fault.getMessage().contains("IllegalStateException: broken"), fault::getMessage);
-      assertTrue(outcome == null || outcome == fault.outcome(), fault::getMessage);
-      assertEquals(1, fault.attempts().size());
+      RaftKvException failure = assertThrows(RaftKvException.class, () -> client.put("a", "1"));
+      assertEquals(RaftKvException.INTERCEPTOR_FAILED, failure.code());
+      assertTrue(
+          failure.getMessage().contains("IllegalStateException: broken"), failure::getMessage);
+      assertTrue(outcome == null || outcome == failure.outcome(), failure::getMessage);
+      assertEquals(1, failure.attempts().size());
       assertEquals(outcome == Outcome.UNKNOWN ? 1 : 0, fake.revision());
     }
   }
@@ -132,10 +133,10 @@ final class InterceptorsTest {
   void anInterceptorThatThrowsEndsAWatch() {
     try (RaftKvClient client = failingAt("Watch")) {
       WatchHandle watch = client.watch(WatchQuery.key("a"), changes -> {});
-      Throwable fault = assertThrows(CompletionException.class, watch.done()::join).getCause();
+      Throwable failure = assertThrows(CompletionException.class, watch.done()::join).getCause();
       assertEquals(
           RaftKvException.INTERCEPTOR_FAILED,
-          assertInstanceOf(RaftKvException.class, fault).code());
+          assertInstanceOf(RaftKvException.class, failure).code());
     }
   }
 

@@ -49,10 +49,10 @@ final class RealContractTest extends ClientContract {
     assertEquals(
         List.of("join n2 n2:7000", "remove n2", "stepdown", "transfer n2"),
         List.copyOf(server.cluster.asked));
-    RaftKvException fault =
+    RaftKvException failure =
         assertThrows(
             RaftKvException.class,
             () -> client.withDeadline(java.time.Duration.ofMillis(300)).cluster().takeSnapshot());
-    assertEquals(Outcome.NOT_DONE, fault.outcome(), fault::getMessage);
+    assertEquals(Outcome.NOT_DONE, failure.outcome(), failure::getMessage);
   }
 }

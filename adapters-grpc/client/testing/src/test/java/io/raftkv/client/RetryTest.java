@@ -109,9 +109,9 @@ final class RetryTest {
           client.async().withDeadline(Duration.ofSeconds(8)).put("a", "1");
       Polling.await(() -> fake.revision() == 1, "the write is applied");
       fake.failNext(10);
-      RaftKvException fault = Faults.of(write);
-      assertEquals("shutting_down", fault.code());
-      assertEquals(Outcome.UNKNOWN, fault.outcome(), "the first attempt was applied");
+      RaftKvException failure = FutureFailures.of(write);
+      assertEquals("shutting_down", failure.code());
+      assertEquals(Outcome.UNKNOWN, failure.outcome(), "the first attempt was applied");
     }
   }
 
@@ -120,12 +120,12 @@ final class RetryTest {
     try (RaftKvClient client = client(RetryPolicy.DEFAULT.maxAttempts(1_000_000))) {
       fake.failNext(Integer.MAX_VALUE);
       long began = System.nanoTime();
-      RaftKvException fault =
+      RaftKvException failure =
           assertThrows(
               RaftKvException.class,
               () -> client.withDeadline(Duration.ofMillis(400)).put("a", "1"));
       long millis = (System.nanoTime() - began) / 1_000_000;
-      assertEquals(Outcome.NOT_DONE, fault.outcome());
+      assertEquals(Outcome.NOT_DONE, failure.outcome());
       assertTrue(millis < 2_000, "it took " + millis + " ms");
       assertTrue(fake.calls() > 1 && fake.calls() < 25, fake.calls() + " calls");
     }
@@ -135,10 +135,10 @@ final class RetryTest {
   void attemptsAreLimitedAndReported() {
     try (RaftKvClient client = client(RetryPolicy.DEFAULT.maxAttempts(4))) {
       fake.failNext(Integer.MAX_VALUE);
-      RaftKvException fault = assertThrows(RaftKvException.class, () -> client.get("a"));
+      RaftKvException failure = assertThrows(RaftKvException.class, () -> client.get("a"));
       assertEquals(4, fake.calls());
-      assertEquals(4, fault.attempts().size());
-      assertEquals(fake.endpoint(), fault.attempts().getFirst().endpoint());
+      assertEquals(4, failure.attempts().size());
+      assertEquals(fake.endpoint(), failure.attempts().getFirst().endpoint());
     }
   }
 
@@ -174,10 +174,12 @@ final class RetryTest {
           Thread.ofVirtual()
               .start(
                   () -> {
-                    RaftKvException fault =
+                    RaftKvException failure =
                         assertThrows(RaftKvException.class, () -> client.put("a", "1"));
                     seen.set(
-                        fault.code() + fault.outcome() + Thread.currentThread().isInterrupted());
+                        failure.code()
+                            + failure.outcome()
+                            + Thread.currentThread().isInterrupted());
                   });
       Polling.await(() -> fake.revision() == 1, "the write is applied");
       waiting.interrupt();
@@ -196,14 +198,14 @@ final class RetryTest {
     watch.opened().join();
     client.close();
     client.close();
-    RaftKvException underWay = Faults.of(write);
+    RaftKvException underWay = FutureFailures.of(write);
     assertEquals(RaftKvException.CLOSED, underWay.code());
     assertEquals(Outcome.UNKNOWN, underWay.outcome());
     watch.done().join();
     RaftKvException after = assertThrows(RaftKvException.class, () -> client.put("a", "2"));
     assertEquals(RaftKvException.CLOSED, after.code());
     assertEquals(Outcome.NOT_DONE, after.outcome());
-    RaftKvException late = Faults.of(client.watch(WatchQuery.key("a"), _ -> {}).done());
+    RaftKvException late = FutureFailures.of(client.watch(WatchQuery.key("a"), _ -> {}).done());
     assertEquals(RaftKvException.CLOSED, late.code());
     Polling.await(() -> fake.watches() == 0, "the watch is gone");
     Polling.await(() -> !isThreadLeft("raftkv-java-timer"), "the threads have ended");
@@ -216,12 +218,12 @@ final class RetryTest {
 
   @Test
   void theTokenSupplierIsAskedForEachAttemptAndItsFailureIsReported() {
-    AtomicInteger asked = new AtomicInteger();
+    AtomicInteger target = new AtomicInteger();
     try (RaftKvClient client =
-        fake.clientBuilder().bearerToken(() -> "t" + asked.incrementAndGet()).build()) {
+        fake.clientBuilder().bearerToken(() -> "t" + target.incrementAndGet()).build()) {
       fake.failNext(2);
       client.put("a", "1");
-      assertEquals(3, asked.get());
+      assertEquals(3, target.get());
     }
     try (RaftKvClient client =
         fake.clientBuilder()
@@ -230,10 +232,10 @@ final class RetryTest {
                   throw new IllegalArgumentException("no vault");
                 })
             .build()) {
-      RaftKvException fault = assertThrows(RaftKvException.class, () -> client.put("a", "2"));
-      assertEquals(RaftKvException.CREDENTIALS_FAILED, fault.code());
-      assertEquals(Outcome.NOT_DONE, fault.outcome());
-      assertTrue(fault.getMessage().contains("no vault"), fault.getMessage());
+      RaftKvException failure = assertThrows(RaftKvException.class, () -> client.put("a", "2"));
+      assertEquals(RaftKvException.CREDENTIALS_FAILED, failure.code());
+      assertEquals(Outcome.NOT_DONE, failure.outcome());
+      assertTrue(failure.getMessage().contains("no vault"), failure.getMessage());
     }
   }
 

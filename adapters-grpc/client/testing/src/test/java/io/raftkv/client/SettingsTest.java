@@ -102,17 +102,17 @@ final class SettingsTest {
   void theWindowCountsFinishedWritesAfterTheOldestOpenOne() {
     WriteWindow window = new WriteWindow(2);
     List<Long> admitted = new ArrayList<>();
-    WriteWindow.Place oldest = window.place(100, () -> admitted.add(0L));
-    WriteWindow.Place second = window.place(28, () -> admitted.add(1L));
+    WriteWindow.Slot oldest = window.slot(100, () -> admitted.add(0L));
+    WriteWindow.Slot second = window.slot(28, () -> admitted.add(1L));
     assertEquals(WriteWindow.Admission.NOW, window.enter(oldest));
     assertEquals(WriteWindow.Admission.NOW, window.enter(second));
     second.leave();
-    WriteWindow.Place third = window.place(1, () -> admitted.add(3L));
-    WriteWindow.Place fourth = window.place(128, () -> admitted.add(4L));
+    WriteWindow.Slot third = window.slot(1, () -> admitted.add(3L));
+    WriteWindow.Slot fourth = window.slot(128, () -> admitted.add(4L));
     assertEquals(WriteWindow.Admission.LATER, window.enter(third), "the oldest would be forgotten");
     assertEquals(WriteWindow.Admission.LATER, window.enter(fourth));
     assertEquals(
-        WriteWindow.Admission.REFUSED, window.enter(window.place(1, () -> admitted.add(5L))));
+        WriteWindow.Admission.REFUSED, window.enter(window.slot(1, () -> admitted.add(5L))));
     oldest.leave();
     assertEquals(List.of(3L), admitted);
     assertEquals(3, third.number());

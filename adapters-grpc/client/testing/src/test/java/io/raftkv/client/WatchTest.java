@@ -142,9 +142,9 @@ final class WatchTest {
   void lostChangesAreReportedAndEndTheWatch() {
     Recorder recorder = new Recorder();
     WatchHandle watch = watchWithLostChanges(WatchQuery.prefix(""), recorder);
-    RaftKvException fault = Faults.of(watch.done());
-    assertEquals("compacted", fault.code());
-    assertEquals("4", fault.details().get("oldest_revision"));
+    RaftKvException failure = FutureFailures.of(watch.done());
+    assertEquals("compacted", failure.code());
+    assertEquals("4", failure.details().get("oldest_revision"));
     assertEquals(List.of("compacted 2 4"), List.copyOf(recorder.signals));
     assertEquals(List.of(1L), List.copyOf(recorder.revisions));
   }
@@ -172,9 +172,9 @@ final class WatchTest {
             });
     watch.opened().join();
     client.put("a", "1");
-    RaftKvException fault = Faults.of(watch.done());
-    assertEquals(RaftKvException.LISTENER_FAILED, fault.code());
-    assertEquals(thrown, fault.getCause());
+    RaftKvException failure = FutureFailures.of(watch.done());
+    assertEquals(RaftKvException.LISTENER_FAILED, failure.code());
+    assertEquals(thrown, failure.getCause());
     Polling.await(() -> fake.watches() == 0, "the watch is gone");
   }
 
@@ -198,7 +198,7 @@ final class WatchTest {
     fake.cutWatches(); // a new stream must read the rest from the history
     fake.compact(10);
     released.complete(null);
-    assertEquals("compacted", Faults.of(watch.done()).code());
+    assertEquals("compacted", FutureFailures.of(watch.done()).code());
     assertTrue(signals.get() < 10, signals + " revisions were read ahead");
   }
 

@@ -30,10 +30,10 @@ public final class AuthInterceptor implements ServerInterceptor {
   /** The origin of a call. Set for each call except health checks and reflection. */
   public static final Context.Key<CallOrigin> ORIGIN = Context.key("origin");
 
-  private final AdmissionControl entrance;
+  private final AdmissionControl admissionControl;
 
-  public AuthInterceptor(AdmissionControl entrance) {
-    this.entrance = entrance;
+  public AuthInterceptor(AdmissionControl admissionControl) {
+    this.admissionControl = admissionControl;
   }
 
   @Override
@@ -45,7 +45,7 @@ public final class AuthInterceptor implements ServerInterceptor {
     CallOrigin origin = CallOrigin.of(call, headers, MetricsInterceptor.TRACE.get());
     String method = call.getMethodDescriptor().getFullMethodName();
     if (MethodRules.TABLE.isOpen(method)) {
-      Problem excess = entrance.count(origin);
+      Problem excess = admissionControl.count(origin);
       return excess == null
           ? Contexts.interceptCall(Context.current().withValue(ORIGIN, origin), call, headers, next)
           : refuse(call, excess);
@@ -55,7 +55,7 @@ public final class AuthInterceptor implements ServerInterceptor {
       return refuse(call, Problems.of(Denial.ROLE));
     }
     return CallAdmission.whenDecided(
-        entrance.identify(credentials(call, headers), origin, action, method),
+        admissionControl.identify(credentials(call, headers), origin, action, method),
         call,
         granted -> {
           Context context = context(granted, headers, origin);

@@ -50,18 +50,18 @@ final class ReauthorizingListener<Q, R> extends ServerCall.Listener<Q> {
   @Override
   public void onHalfClose() {
     Admission admission = AuthInterceptor.ADMISSION.get(context).confirm();
-    if (admission instanceof Admission.Later(var reply, var answer)) {
+    if (admission instanceof Admission.Later(var reply, var next)) {
       DeferredListener<Q> deferred = new DeferredListener<>(call);
       listener = deferred;
       deferred.onHalfClose();
-      deferred.handOver(reply, settled -> judged(answer.apply(settled)));
+      deferred.handOver(reply, decided -> listenerFor(next.apply(decided)));
     } else {
-      listener = judged(admission);
+      listener = listenerFor(admission);
       listener.onHalfClose();
     }
   }
 
-  private ServerCall.Listener<Q> judged(Admission admission) {
+  private ServerCall.Listener<Q> listenerFor(Admission admission) {
     return switch (admission) {
       case Admission.Granted now ->
           now.equals(AuthInterceptor.ADMISSION.get(context))

@@ -40,8 +40,8 @@ public final class UnaryResponder<R> {
 
   /** Handles a call, and responds with an error if the handler throws. */
   public static <R> void handle(StreamObserver<R> client, Consumer<UnaryResponder<R>> handler) {
-    UnaryResponder<R> answer = new UnaryResponder<>(client);
-    answer.guarded(() -> handler.accept(answer));
+    UnaryResponder<R> responder = new UnaryResponder<>(client);
+    responder.guarded(() -> handler.accept(responder));
   }
 
   /** Waits for the reply, and sends the response that is made from it. */
@@ -73,7 +73,7 @@ public final class UnaryResponder<R> {
       Executor executor, CompletableFuture<T> reply, Function<T, R> response) {
     var _ =
         reply.whenCompleteAsync(
-            (ended, fault) -> settled(ended, fault, it -> send(response.apply(it))), executor);
+            (ended, error) -> completed(ended, error, it -> send(response.apply(it))), executor);
   }
 
   /** Reads a page on another thread, because that may take long, and sends the response. */
@@ -105,30 +105,30 @@ public final class UnaryResponder<R> {
   public static <R> void openStream(StreamObserver<R> client, Runnable start) {
     try {
       start.run();
-    } catch (CallException fault) {
-      client.onError(error(fault.problem()));
+    } catch (CallException error) {
+      client.onError(error(error.problem()));
     }
   }
 
   private <T> void await(CompletableFuture<T> reply, Consumer<T> then) {
-    var _ = reply.whenComplete((ended, fault) -> settled(ended, fault, then));
+    var _ = reply.whenComplete((ended, error) -> completed(ended, error, then));
   }
 
-  private <T> void settled(T ended, @Nullable Throwable fault, Consumer<T> then) {
-    if (fault == null) {
+  private <T> void completed(T ended, @Nullable Throwable error, Consumer<T> then) {
+    if (error == null) {
       guarded(() -> then.accept(ended));
     } else {
-      failInternally(fault);
+      failInternally(error);
     }
   }
 
   private void guarded(Runnable handler) {
     try {
       handler.run();
-    } catch (CallException fault) {
-      fail(fault.problem());
-    } catch (RuntimeException | Error fault) { // nothing else would respond on this thread
-      failInternally(fault);
+    } catch (CallException error) {
+      fail(error.problem());
+    } catch (RuntimeException | Error error) { // nothing else would respond on this thread
+      failInternally(error);
     }
   }
 
@@ -145,7 +145,7 @@ public final class UnaryResponder<R> {
     return Statuses.of(problem).asRuntimeException(Statuses.trailers(problem));
   }
 
-  private void failInternally(Throwable fault) {
-    client.onError(InternalErrors.statusOf(fault).asRuntimeException());
+  private void failInternally(Throwable error) {
+    client.onError(InternalErrors.statusOf(error).asRuntimeException());
   }
 }

@@ -98,9 +98,9 @@ public final class WatchStream<R> implements Watcher {
     }
     try {
       messages.send(signal, after, client::onNext);
-    } catch (CallException fault) {
+    } catch (CallException error) {
       then(watch, Watch::cancel);
-      fail(fault.problem());
+      fail(error.problem());
     }
   }
 

@@ -121,8 +121,8 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
         request.getStale() ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE;
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.read(
+        responder ->
+            responder.read(
                 reading(request.getKey(), consistency),
                 reply -> {
                   GetResponse.Builder response = GetResponse.newBuilder();
@@ -176,8 +176,8 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
       StreamObserver<R> client, String key, Function<@Nullable VersionedValue, R> response) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.read(
+        responder ->
+            responder.read(
                 reading(key, ReadConsistency.LINEARIZABLE), reply -> response.apply(found(reply))));
   }
 
@@ -192,8 +192,8 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
   public void put(PutRequest request, StreamObserver<PutResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 store()
                     .put(
                         key(request.getKey()),
@@ -211,8 +211,8 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
   public void delete(DeleteRequest request, StreamObserver<DeleteResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 store().delete(key(request.getKey()), Precondition.NONE, IdempotencyKey.ofCall()),
                 reply -> {
                   var _ = Fields.applied(reply, Outcome.Deleted.class);
@@ -226,8 +226,8 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
     long expected = request.getExpectedVersion();
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 store()
                     .put(
                         key(request.getKey()),
@@ -267,8 +267,8 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
   public void setTTL(SetTTLRequest request, StreamObserver<SetTTLResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 store()
                     .setTimeToLive(
                         key(request.getKey()),
@@ -284,7 +284,7 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
   public void list(ListRequest request, StreamObserver<ListResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           PageQuery query =
               new PageQuery(
                   range(request),
@@ -293,7 +293,7 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
                   Long.MAX_VALUE,
                   ReadConsistency.LINEARIZABLE);
           KeyValueStore store = store();
-          answer.respond(store, scans, query, page -> listResponse(page, request.getReverse()));
+          responder.respond(store, scans, query, page -> listResponse(page, request.getReverse()));
         });
   }
 
@@ -331,15 +331,15 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
   @Override
   public void getStats(GetStatsRequest request, StreamObserver<GetStatsResponse> client) {
     UnaryResponder.handle(
-        client, answer -> answer.respond(LegacyLeaderMessages.stats(useCases), all -> all));
+        client, responder -> responder.respond(LegacyLeaderMessages.stats(useCases), all -> all));
   }
 
   @Override
   public void getLeader(GetLeaderRequest request, StreamObserver<GetLeaderResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.send(
+        responder ->
+            responder.send(
                 LegacyLeaderMessages.leader(useCases, AuthInterceptor.ORIGIN.get().called())));
   }
 
@@ -348,7 +348,8 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
       GetLeadershipInfoRequest request, StreamObserver<GetLeadershipInfoResponse> client) {
     Leadership leadership =
         AuthInterceptor.ADMISSION.get().figures().of(useCases.cluster().leadership());
-    UnaryResponder.handle(client, answer -> answer.send(LegacyLeaderMessages.info(leadership)));
+    UnaryResponder.handle(
+        client, responder -> responder.send(LegacyLeaderMessages.info(leadership)));
   }
 
   @Override
@@ -356,19 +357,19 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
       GetElectionHistoryRequest request, StreamObserver<GetElectionHistoryResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> answer.send(LegacyLeaderMessages.history(useCases.cluster().elections())));
+        responder -> responder.send(LegacyLeaderMessages.history(useCases.cluster().elections())));
   }
 
   @Override
   public void stepdown(StepdownRequest request, StreamObserver<StepdownResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           // Cluster.stepDown asks the leader, wherever it is. These clients mean the called node.
           if (useCases.cluster().leadership().isLeader()) {
-            answer.respond(useCases.cluster().stepDown(), LegacyLeaderMessages::steppedDown);
+            responder.respond(useCases.cluster().stepDown(), LegacyLeaderMessages::steppedDown);
           } else {
-            answer.send(LegacyLeaderMessages.NOT_THE_LEADER);
+            responder.send(LegacyLeaderMessages.NOT_THE_LEADER);
           }
         });
   }
@@ -378,14 +379,15 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
       TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           String target = request.getTargetNodeId();
           if (Cluster.isNodeId(target)) {
-            answer.respond(
+            responder.respond(
                 useCases.cluster().transfer(target),
                 reply -> LegacyLeaderMessages.transferred(target, reply));
           } else {
-            answer.send(LegacyLeaderMessages.notTransferred(target, ClusterCalls.INVALID_NODE_ID));
+            responder.send(
+                LegacyLeaderMessages.notTransferred(target, ClusterCalls.INVALID_NODE_ID));
           }
         });
   }

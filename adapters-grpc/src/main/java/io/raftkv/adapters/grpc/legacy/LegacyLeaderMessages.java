@@ -40,10 +40,10 @@ final class LegacyLeaderMessages {
   }
 
   static CompletableFuture<GetStatsResponse> stats(UseCases useCases) {
-    StatusFilter figures = AuthInterceptor.ADMISSION.get().figures();
-    return figures
+    StatusFilter filter = AuthInterceptor.ADMISSION.get().figures();
+    return filter
         .statistics(useCases.node(), useCases.shards())
-        .thenApply(store -> stats(store, figures.of(useCases.cluster().leadership())));
+        .thenApply(store -> stats(store, filter.of(useCases.cluster().leadership())));
   }
 
   private static GetStatsResponse stats(StoreStatistics store, Leadership leadership) {

@@ -13,7 +13,7 @@ import java.util.Set;
  */
 final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
   /** The slot of an admitted connection. */
-  static final AttributeKey<ConnectionLimit.Slot> PLACE = AttributeKey.valueOf("raftkv.place");
+  static final AttributeKey<ConnectionLimit.Slot> SLOT = AttributeKey.valueOf("raftkv.place");
 
   private final ConnectionLimit limit;
   private final Set<Channel> open;
@@ -27,16 +27,16 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object accepted) {
     Channel connection = (Channel) accepted;
-    ConnectionLimit.Slot place = limit.admit(() -> close(connection));
-    if (place == null) {
+    ConnectionLimit.Slot slot = limit.admit(() -> close(connection));
+    if (slot == null) {
       connection.unsafe().closeForcibly();
       return;
     }
-    var _ = connection.closeFuture().addListener(_ -> place.leave());
-    connection.attr(PLACE).set(place);
+    var _ = connection.closeFuture().addListener(_ -> slot.leave());
+    connection.attr(SLOT).set(slot);
     open.add(connection);
     var _ = connection.closeFuture().addListener(_ -> open.remove(connection));
-    connection.pipeline().addLast(new FirstBytes(place));
+    connection.pipeline().addLast(new FirstBytes(slot));
     context.fireChannelRead(accepted);
   }
 
@@ -46,15 +46,15 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
 
   /** Notes the first bytes from the client, then removes itself. */
   private static final class FirstBytes extends ChannelInboundHandlerAdapter {
-    private final ConnectionLimit.Slot place;
+    private final ConnectionLimit.Slot slot;
 
-    FirstBytes(ConnectionLimit.Slot place) {
-      this.place = place;
+    FirstBytes(ConnectionLimit.Slot slot) {
+      this.slot = slot;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
-      place.speaks();
+      slot.speaks();
       context.fireChannelRead(bytes);
       context.pipeline().remove(this);
     }

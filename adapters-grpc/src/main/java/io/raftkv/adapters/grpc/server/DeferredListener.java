@@ -32,19 +32,19 @@ public final class DeferredListener<Q> extends ServerCall.Listener<Q> {
     Context context = Context.current();
     var _ =
         reply
-            .thenAccept(settled -> context.run(() -> handQueuedTo(maker.apply(settled))))
+            .thenAccept(decided -> context.run(() -> handQueuedTo(maker.apply(decided))))
             .exceptionally(
-                fault -> {
-                  context.run(() -> fail(fault));
+                error -> {
+                  context.run(() -> fail(error));
                   return null;
                 });
   }
 
-  private void fail(Throwable fault) {
-    Status answer = InternalErrors.statusOf(fault);
+  private void fail(Throwable error) {
+    Status status = InternalErrors.statusOf(error);
     handQueuedTo(new ServerCall.Listener<>() {}); // so that no more events are queued
     try {
-      call.close(answer, new Metadata());
+      call.close(status, new Metadata());
     } catch (IllegalStateException closed) {
       // The handler has responded already.
     }

@@ -32,7 +32,7 @@ public final class GrpcServer {
   /** The idle time after which the server pings a client, to detect lost connections. */
   private static final Duration KEEPALIVE = Duration.ofSeconds(30);
 
-  private static final Duration KEEPALIVE_ANSWER = Duration.ofSeconds(20);
+  private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(20);
 
   /** The least time between two pings of a client. */
   private static final Duration PINGS_LEAST_APART = Duration.ofSeconds(5);
@@ -73,7 +73,7 @@ public final class GrpcServer {
             .maxInboundMetadataSize(METADATA_BYTES_MAX)
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
             .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
-            .keepAliveTimeout(KEEPALIVE_ANSWER.toMillis(), TimeUnit.MILLISECONDS)
+            .keepAliveTimeout(KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveTime(PINGS_LEAST_APART.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveWithoutCalls(true);
     sockets = new ServerSockets(api.threadName(), options.maxConnections());

@@ -48,7 +48,7 @@ public record GrpcTlsDetection(ProtocolNegotiator tls, ProtocolNegotiator plain)
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
       boolean isTls = in.getByte(in.readerIndex()) == HANDSHAKE;
       if (!isTls) {
-        context.channel().attr(ConnectionLimiter.PLACE).get().markPlain();
+        context.channel().attr(ConnectionLimiter.SLOT).get().markPlain();
       }
       handOver(
           context,

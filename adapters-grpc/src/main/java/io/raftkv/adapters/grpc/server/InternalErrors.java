@@ -22,10 +22,10 @@ public final class InternalErrors {
   }
 
   /** Logs the exception, and returns a status that reveals nothing about it. */
-  public static Status statusOf(Throwable fault) {
+  public static Status statusOf(Throwable error) {
     RequestTrace trace = MetricsInterceptor.TRACE.get();
     try (var _ = CloseableThreadContext.putAll(trace == null ? Map.of() : trace.fields())) {
-      LOG.error("a call failed", unwrap(fault));
+      LOG.error("a call failed", unwrap(error));
     }
     return Status.INTERNAL.withDescription(
         "the server failed; its log has more under this call's x-request-id");

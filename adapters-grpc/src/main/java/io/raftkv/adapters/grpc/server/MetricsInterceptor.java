@@ -40,17 +40,17 @@ public final class MetricsInterceptor implements ServerInterceptor {
 
   private final GrpcObserver observer;
   private final SlowRequests slow;
-  private final Predicate<String> lasting;
+  private final Predicate<String> longLived;
   private final RequestIds ids = new RequestIds(ThreadLocalRandom.current());
 
   /**
    * Creates the interceptor of one server.
    *
-   * @param lasting whether the calls of a method, given by its full name, may take long without
+   * @param longLived whether the calls of a method, given by its full name, may take long without
    *     being slow. Streams always may
    */
-  MetricsInterceptor(GrpcObserver observer, SlowRequests slow, Predicate<String> lasting) {
-    this.lasting = lasting;
+  MetricsInterceptor(GrpcObserver observer, SlowRequests slow, Predicate<String> longLived) {
+    this.longLived = longLived;
     this.observer = observer;
     this.slow = slow;
   }
@@ -112,17 +112,17 @@ public final class MetricsInterceptor implements ServerInterceptor {
       long nanos = System.nanoTime() - began;
       String method = "/" + call.getMethodDescriptor().getFullMethodName();
       observer.call(method, code.name(), nanos);
-      long leftOut = isLasting() ? SlowRequests.SILENT : slow.leftOut(nanos);
+      long leftOut = isLongLived() ? SlowRequests.SILENT : slow.leftOut(nanos);
       if (leftOut != SlowRequests.SILENT || LOG.isDebugEnabled()) {
         log(method, code, nanos, leftOut);
       }
     }
 
     /** Returns whether the call may take long: a stream, a snapshot or a new member. */
-    private boolean isLasting() {
+    private boolean isLongLived() {
       MethodDescriptor<?, ?> method = call.getMethodDescriptor();
       return method.getType() != MethodDescriptor.MethodType.UNARY
-          || lasting.test(method.getFullMethodName());
+          || longLived.test(method.getFullMethodName());
     }
 
     private String peer() {

@@ -35,23 +35,23 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
 
   private final ByteBudget budget;
   private final Duration readTimeout;
-  private final Predicate<String> isLasting;
+  private final Predicate<String> isLongLived;
   private final Function<Problem, StatusRuntimeException> errors;
 
   /**
    * Creates the counter of one server.
    *
-   * @param isLasting selects the methods that may wait for long, by their full names
+   * @param isLongLived selects the methods that may wait for long, by their full names
    * @param errors translates the problem of a refused call
    */
   RequestMemory(
       ByteBudget budget,
       Duration readTimeout,
-      Predicate<String> isLasting,
+      Predicate<String> isLongLived,
       Function<Problem, StatusRuntimeException> errors) {
     this.budget = budget;
     this.readTimeout = readTimeout;
-    this.isLasting = isLasting;
+    this.isLongLived = isLongLived;
     this.errors = errors;
   }
 
@@ -93,7 +93,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
         // Otherwise one client could keep the whole budget for as long as it likes.
         MethodDescriptor<Q, R> method = call.getMethodDescriptor();
         if (!method.getType().serverSendsOneMessage()
-            || isLasting.test(method.getFullMethodName())) {
+            || isLongLived.test(method.getFullMethodName())) {
           request.share.release();
         }
       }

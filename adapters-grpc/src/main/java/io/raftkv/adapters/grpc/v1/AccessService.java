@@ -109,8 +109,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void login(LoginRequest request, StreamObserver<LoginResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 sessions()
                     .login(
                         AuthInterceptor.ORIGIN.get(), request.getUsername(), request.getPassword()),
@@ -129,8 +129,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
       RefreshTokenRequest request, StreamObserver<RefreshTokenResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 sessions().refresh(caller()),
                 reply -> {
                   Sessions.Session session = done(reply);
@@ -146,8 +146,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void logout(LogoutRequest request, StreamObserver<LogoutResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 sessions().logout(caller()),
                 reply -> {
                   var _ = done(reply);
@@ -159,8 +159,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void getSelf(GetSelfRequest request, StreamObserver<GetSelfResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.send(
+        responder ->
+            responder.send(
                 GetSelfResponse.newBuilder()
                     .setUser(AccessMessages.user(done(sessions().me(caller()))))
                     .build()));
@@ -171,8 +171,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
       ChangePasswordRequest request, StreamObserver<ChangePasswordResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 sessions()
                     .changePassword(caller(), request.getOldPassword(), request.getNewPassword()),
                 reply -> {
@@ -185,8 +185,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void listUsers(ListUsersRequest request, StreamObserver<ListUsersResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respondOn(
+        responder ->
+            responder.respondOn(
                 scans,
                 accounts().users(caller()),
                 reply -> {
@@ -209,8 +209,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void getUser(GetUserRequest request, StreamObserver<GetUserResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 accounts().user(caller(), userId(request.getId())),
                 reply ->
                     GetUserResponse.newBuilder()
@@ -222,8 +222,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void addUser(AddUserRequest request, StreamObserver<AddUserResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 accounts().addUser(caller(), AccessMessages.newUser(request, maxKeyBytes)),
                 reply ->
                     AddUserResponse.newBuilder()
@@ -235,8 +235,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void removeUser(RemoveUserRequest request, StreamObserver<RemoveUserResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 accounts().deleteUser(caller(), userId(request.getId())),
                 reply -> {
                   var _ = done(reply);
@@ -248,8 +248,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void setUserRole(SetUserRoleRequest request, StreamObserver<SetUserRoleResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 AccessMessages.removesRole(request)
                     ? accounts().removeRole(caller(), userId(request.getId()))
                     : accounts()
@@ -268,8 +268,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
       SetUserScopesRequest request, StreamObserver<SetUserScopesResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 accounts()
                     .setScope(
                         caller(),
@@ -287,8 +287,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
       SetUserDisabledRequest request, StreamObserver<SetUserDisabledResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 accounts().setDisabled(caller(), userId(request.getId()), request.getDisabled()),
                 reply ->
                     SetUserDisabledResponse.newBuilder()
@@ -301,8 +301,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
       SetUserPasswordRequest request, StreamObserver<SetUserPasswordResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 accounts().setPassword(caller(), userId(request.getId()), request.getNewPassword()),
                 reply -> {
                   var _ = done(reply);
@@ -314,10 +314,10 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void listApiKeys(ListApiKeysRequest request, StreamObserver<ListApiKeysResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           Accounts accounts = accounts();
           ApiKeyCursor after = ApiKeyCursor.parse(request.getPageToken());
-          answer.respondOn(
+          responder.respondOn(
               scans,
               accounts.keys(caller()),
               reply -> {
@@ -341,9 +341,9 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void getApiKey(GetApiKeyRequest request, StreamObserver<GetApiKeyResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           Accounts accounts = accounts();
-          answer.respond(
+          responder.respond(
               accounts.key(caller(), keyId(request.getId())),
               reply -> {
                 ApiKey key = done(reply);
@@ -358,7 +358,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void addApiKey(AddApiKeyRequest request, StreamObserver<AddApiKeyResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           Accounts accounts = accounts();
           CompletableFuture<AccountReply<Accounts.IssuedKey>> added =
               accounts.addKey(
@@ -368,7 +368,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
                       AccessMessages.role(request.getRole()),
                       AccessMessages.scope(request.getScopesList(), maxKeyBytes),
                       Fields.timeToLive(Duration.ofMillis(request.getTtlMillis()))));
-          answer.respond(
+          responder.respond(
               added,
               reply -> {
                 Accounts.IssuedKey issued = done(reply);
@@ -385,8 +385,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
       RemoveApiKeyRequest request, StreamObserver<RemoveApiKeyResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 accounts().deleteKey(caller(), keyId(request.getId())),
                 reply -> {
                   var _ = done(reply);

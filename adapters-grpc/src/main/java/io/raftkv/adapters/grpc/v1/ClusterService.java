@@ -54,8 +54,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     Admission.Granted caller = AuthInterceptor.ADMISSION.get();
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 caller.figures().statistics(useCases.node(), useCases.shards()),
                 store -> status(caller, store)));
   }
@@ -120,8 +120,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     boolean showsHash = AuthInterceptor.ADMISSION.get().reachesAllKeys();
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 useCases
                     .cluster()
                     .members()
@@ -164,14 +164,14 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
               .setNewLeaderId(election.newLeaderId())
               .setTerm(election.term()));
     }
-    UnaryResponder.handle(client, answer -> answer.send(response.build()));
+    UnaryResponder.handle(client, responder -> responder.send(response.build()));
   }
 
   @Override
   public void addMember(AddMemberRequest request, StreamObserver<AddMemberResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           if (!PeerAddress.isValid(request.getAddress())) {
             throw CallException.invalid(
                 "invalid_request",
@@ -179,7 +179,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                     + " node2:7000");
           }
           String nodeId = ClusterCalls.nodeId(request.getNodeId());
-          answer.respond(
+          responder.respond(
               useCases.cluster().join(new JoinRequest(nodeId, request.getAddress())),
               reply -> {
                 var _ = ClusterCalls.done(reply);
@@ -193,8 +193,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
       RemoveMemberRequest request, StreamObserver<RemoveMemberResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 useCases.cluster().remove(ClusterCalls.nodeId(request.getNodeId())),
                 reply -> {
                   var _ = ClusterCalls.done(reply);
@@ -207,8 +207,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
       TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 request.getNodeId().isEmpty()
                     ? useCases.cluster().stepDown()
                     : useCases.cluster().transfer(ClusterCalls.nodeId(request.getNodeId())),
@@ -223,8 +223,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
       TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 useCases.snapshots().take(),
                 reply ->
                     switch (reply) {

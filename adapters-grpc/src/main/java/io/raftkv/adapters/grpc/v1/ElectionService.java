@@ -39,8 +39,8 @@ public final class ElectionService extends LeaderElectionGrpc.LeaderElectionImpl
   public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 messages
                     .locks()
                     .proclaim(
@@ -80,8 +80,8 @@ public final class ElectionService extends LeaderElectionGrpc.LeaderElectionImpl
   public void resign(ResignRequest request, StreamObserver<ResignResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 messages
                     .locks()
                     .release(

@@ -33,7 +33,7 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
   private final ServerCallStreamObserver<KeepAliveResponse> client;
 
   // Guarded by this.
-  private final Queue<CompletableFuture<KeepAliveResponse>> answers = new ArrayDeque<>();
+  private final Queue<CompletableFuture<KeepAliveResponse>> responses = new ArrayDeque<>();
   private Admission.Granted admission;
   private int answered; // since the stream last asked for requests
   private boolean complete; // whether the client sends no more requests
@@ -60,14 +60,14 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
 
   @Override
   public void onNext(KeepAliveRequest request) {
-    CompletableFuture<KeepAliveResponse> answer = answer(request);
+    CompletableFuture<KeepAliveResponse> response = response(request);
     synchronized (this) {
-      answers.add(answer);
+      responses.add(response);
     }
-    var _ = answer.whenComplete((_, _) -> sendAnswers());
+    var _ = response.whenComplete((_, _) -> sendResponses());
   }
 
-  private CompletableFuture<KeepAliveResponse> answer(KeepAliveRequest request) {
+  private CompletableFuture<KeepAliveResponse> response(KeepAliveRequest request) {
     if (request.getIdsCount() > LEASES_MAX) {
       return CompletableFuture.failedFuture(
           CallException.invalid(
@@ -91,7 +91,7 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
       }
       case Admission.Refused(Problem why) -> CompletableFuture.failedFuture(new CallException(why));
       case Admission.Later(var reply, var next) ->
-          reply.thenCompose(settled -> renew(next.apply(settled), ids));
+          reply.thenCompose(decided -> renew(next.apply(decided), ids));
     };
   }
 
@@ -118,9 +118,9 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
             });
   }
 
-  private synchronized void sendAnswers() {
-    while (!ended && !answers.isEmpty() && answers.element().isDone()) {
-      CompletableFuture<KeepAliveResponse> next = answers.remove();
+  private synchronized void sendResponses() {
+    while (!ended && !responses.isEmpty() && responses.element().isDone()) {
+      CompletableFuture<KeepAliveResponse> next = responses.remove();
       if (next.isCompletedExceptionally()) {
         end(next.exceptionNow());
       } else {
@@ -139,10 +139,10 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
     }
   }
 
-  private void end(Throwable fault) {
+  private void end(Throwable error) {
     ended = true;
-    answers.clear();
-    Throwable cause = InternalErrors.unwrap(fault);
+    responses.clear();
+    Throwable cause = InternalErrors.unwrap(error);
     client.onError(
         cause instanceof CallException refused
             ? UnaryResponder.error(refused.problem())
@@ -150,7 +150,7 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
   }
 
   private void completeIfAnswered() {
-    if (complete && !ended && answers.isEmpty()) {
+    if (complete && !ended && responses.isEmpty()) {
       ended = true;
       client.onCompleted();
     }
@@ -169,6 +169,6 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
 
   private synchronized void cancelled() {
     ended = true;
-    answers.clear();
+    responses.clear();
   }
 }

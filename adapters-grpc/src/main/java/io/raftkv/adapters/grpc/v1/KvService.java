@@ -84,12 +84,12 @@ public final class KvService extends KVGrpc.KVImplBase {
   public void get(GetRequest request, StreamObserver<GetResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           KeyValueStore store = store();
           Key key = messages.key(request.getKey());
           ReadConsistency consistency = KvMessages.consistency(request.getConsistency());
           long revision = KvMessages.revision(request.getRevision());
-          answer.read(
+          responder.read(
               () ->
                   revision == 0
                       ? store.get(key, consistency)
@@ -115,7 +115,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   public void range(RangeRequest request, StreamObserver<RangeResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           KeyValueStore store = store();
           PageQuery query =
               new PageQuery(
@@ -126,7 +126,7 @@ public final class KvService extends KVGrpc.KVImplBase {
                   request.getKeysOnly() ? Long.MAX_VALUE : PAGE_BYTES_MAX,
                   KvMessages.consistency(request.getConsistency()),
                   request.getCount());
-          answer.respond(store, scans, query, page -> rangeResponse(page, request));
+          responder.respond(store, scans, query, page -> rangeResponse(page, request));
         });
   }
 
@@ -156,9 +156,9 @@ public final class KvService extends KVGrpc.KVImplBase {
   public void put(PutRequest request, StreamObserver<PutResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           KeyValueStore store = store();
-          answer.respond(
+          responder.respond(
               store.put(
                   new Command.Put(
                       Fields.key(request.getKey(), maxKeyBytes),
@@ -181,8 +181,8 @@ public final class KvService extends KVGrpc.KVImplBase {
   public void delete(DeleteRequest request, StreamObserver<DeleteResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 store()
                     .delete(
                         Fields.key(request.getKey(), maxKeyBytes),
@@ -201,12 +201,12 @@ public final class KvService extends KVGrpc.KVImplBase {
   public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           KeyValueStore store = store();
           RangeDeletion deletion = RangeDeletionMessages.deletion(request, messages);
           RequestId id = KvMessages.id(request.getRequestId());
-          answer.respondGranted(
-              answer
+          responder.respondGranted(
+              responder
                   .reservation()
                   .write(
                       request.getPrevious() ? Long.MAX_VALUE : 0,
@@ -220,8 +220,8 @@ public final class KvService extends KVGrpc.KVImplBase {
   public void setTtl(SetTtlRequest request, StreamObserver<SetTtlResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 store()
                     .setTimeToLive(
                         Fields.key(request.getKey(), maxKeyBytes),
@@ -237,13 +237,13 @@ public final class KvService extends KVGrpc.KVImplBase {
   public void txn(TxnRequest request, StreamObserver<TxnResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           KeyValueStore store = store();
           Fields.checkValues(TxnMessages.valueBytes(request), maxValueBytes);
           Transaction transaction = txnMessages.transaction(request);
           RequestId id = KvMessages.id(request.getRequestId());
-          answer.respondGranted(
-              answer
+          responder.respondGranted(
+              responder
                   .reservation()
                   .write(
                       transaction.readKeysAtMost(),
@@ -257,13 +257,13 @@ public final class KvService extends KVGrpc.KVImplBase {
   public void orderedTxn(OrderedTxnRequest request, StreamObserver<OrderedTxnResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           KeyValueStore store = store();
           Fields.checkValues(OrderedTxnMessages.valueBytes(request.getTxn()), maxValueBytes);
           OrderedTransaction transaction = orderedMessages.transaction(request.getTxn());
           RequestId id = KvMessages.id(request.getRequestId());
-          answer.respondGranted(
-              answer
+          responder.respondGranted(
+              responder
                   .reservation()
                   .run(transaction, () -> store.txn(transaction, id), ResponseSizes::of),
               reply -> orderedMessages.response(transaction, reply));
@@ -274,8 +274,8 @@ public final class KvService extends KVGrpc.KVImplBase {
   public void compact(CompactRequest request, StreamObserver<CompactResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 store().compact(KvMessages.revision(request.getRevision())),
                 reply -> {
                   var _ = Fields.applied(reply, Outcome.Compacted.class);
@@ -301,7 +301,8 @@ public final class KvService extends KVGrpc.KVImplBase {
   public void getRoutes(GetRoutesRequest request, StreamObserver<GetRoutesResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.send(routes.answer(AuthInterceptor.ADMISSION.get(), request.getKnownVersion())));
+        responder ->
+            responder.send(
+                routes.routesFor(AuthInterceptor.ADMISSION.get(), request.getKnownVersion())));
   }
 }

@@ -35,13 +35,13 @@ final class LeaderStream {
   static void open(Locks locks, Key name, StreamObserver<ObserveResponse> client) {
     LeaderStream stream =
         new LeaderStream(locks, name, (ServerCallStreamObserver<ObserveResponse>) client);
-    stream.client.setOnReadyHandler(stream::ask);
+    stream.client.setOnReadyHandler(stream::awaitNext);
     stream.client.setOnCancelHandler(stream::end);
-    stream.ask();
+    stream.awaitNext();
   }
 
   /** Waits for the next leader, unless the client is slow or the stream waits already. */
-  private void ask() {
+  private void awaitNext() {
     Locks.Pending<Locks.Queue> next;
     synchronized (this) {
       if (ended || request != null || !client.isReady()) {
@@ -50,10 +50,10 @@ final class LeaderStream {
       next = locks.awaitChange(name, seen, Locks.UNLIMITED);
       request = next;
     }
-    var _ = next.reply().whenComplete((reply, fault) -> answered(reply, fault));
+    var _ = next.reply().whenComplete((reply, error) -> onReply(reply, error));
   }
 
-  private void answered(@Nullable LockReply<Locks.Queue> reply, @Nullable Throwable fault) {
+  private void onReply(@Nullable LockReply<Locks.Queue> reply, @Nullable Throwable error) {
     synchronized (this) {
       request = null;
       if (ended) {
@@ -70,7 +70,7 @@ final class LeaderStream {
       } else {
         ended = true;
         if (reply == null) {
-          Throwable why = fault == null ? new IllegalStateException("no reply") : fault;
+          Throwable why = error == null ? new IllegalStateException("no reply") : error;
           client.onError(InternalErrors.statusOf(why).asRuntimeException());
         } else {
           Problem problem = LockProblems.of(reply);
@@ -78,7 +78,7 @@ final class LeaderStream {
         }
       }
     }
-    ask();
+    awaitNext();
   }
 
   private void end() {

@@ -69,12 +69,12 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   public void grant(GrantLeaseRequest request, StreamObserver<GrantLeaseResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           Duration timeToLive = Fields.timeToLive(Duration.ofMillis(request.getTtlMillis()));
           if (timeToLive == null) {
             throw CallException.invalid("invalid_ttl", "a lease needs a positive ttl_millis");
           }
-          answer.respond(
+          responder.respond(
               leases().grant(timeToLive, KvMessages.lease(request.getId())),
               reply -> GrantLeaseResponse.newBuilder().setLease(status(done(reply))).build());
         });
@@ -89,24 +89,24 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   public void renew(RenewLeaseRequest request, StreamObserver<RenewLeaseResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 leases().renew(id(request.getId())),
                 reply -> RenewLeaseResponse.newBuilder().setLease(status(done(reply))).build()));
   }
 
   @Override
   public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> client) {
-    StatusFilter figures = AuthInterceptor.ADMISSION.get().figures();
+    StatusFilter filter = AuthInterceptor.ADMISSION.get().figures();
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 leases().revoke(id(request.getId())),
                 reply -> {
                   Leases.Ended ended = done(reply);
                   return RevokeLeaseResponse.newBuilder()
-                      .setRevision(figures.revisionOfFirstGroup(ended.revision()))
+                      .setRevision(filter.revisionOfFirstGroup(ended.revision()))
                       .setDeleted(ended.keys())
                       .build();
                 }));
@@ -116,12 +116,12 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   public void get(GetLeaseRequest request, StreamObserver<GetLeaseResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           int keys = request.getKeyLimit();
           if (keys < 0 || keys > KEYS_MAX) {
             throw CallException.invalid("invalid_limit", "key_limit is at most " + KEYS_MAX);
           }
-          answer.respond(
+          responder.respond(
               leases().show(id(request.getId()), keys),
               reply -> {
                 Leases.LeaseDetails shown = done(reply);
@@ -139,10 +139,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   public void list(ListLeasesRequest request, StreamObserver<ListLeasesResponse> client) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           int size = request.getPageSize();
           int limit = size == 0 ? PAGE_SIZE_DEFAULT : Math.clamp(size, 1, PAGE_SIZE_MAX);
-          answer.respond(
+          responder.respond(
               page(leases(), position(request.getPageToken()), limit), LeaseService::response);
         });
   }

@@ -40,7 +40,7 @@ public record LockMessages(int maxKeyBytes) {
     return Value.wrap(bytes.toByteArray());
   }
 
-  private static Duration patience(long millis) {
+  private static Duration timeout(long millis) {
     if (millis < 0) {
       throw CallException.invalid("invalid_wait", "wait_millis is not negative");
     }
@@ -70,14 +70,14 @@ public record LockMessages(int maxKeyBytes) {
                         lease(lease),
                         Duration.ZERO,
                         value(value),
-                        waitMillis == null ? Locks.UNLIMITED : patience(waitMillis),
+                        waitMillis == null ? Locks.UNLIMITED : timeout(waitMillis),
                         keepsPlace)),
         acquired -> response.apply(message(acquired.contender())));
   }
 
   /** Waits for another leader than the one with this revision. */
   Locks.Pending<Locks.Queue> change(ByteString name, long seen, long waitMillis) {
-    return locks().awaitChange(name(name), seen, patience(waitMillis));
+    return locks().awaitChange(name(name), seen, timeout(waitMillis));
   }
 
   /** Begins a request. */
@@ -89,10 +89,10 @@ public record LockMessages(int maxKeyBytes) {
   static <T, R> void respond(StreamObserver<R> client, Start<T> start, Function<T, R> response) {
     UnaryResponder.handle(
         client,
-        answer -> {
+        responder -> {
           Locks.Pending<T> request = start.begin();
           ((ServerCallStreamObserver<R>) client).setOnCancelHandler(request::cancel);
-          answer.respond(request.reply(), reply -> response.apply(done(reply)));
+          responder.respond(request.reply(), reply -> response.apply(done(reply)));
         });
   }
 

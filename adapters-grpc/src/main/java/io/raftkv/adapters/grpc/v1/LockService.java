@@ -37,8 +37,8 @@ public final class LockService extends LockGrpc.LockImplBase {
   public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 messages
                     .locks()
                     .release(
@@ -53,8 +53,8 @@ public final class LockService extends LockGrpc.LockImplBase {
   public void getQueue(GetQueueRequest request, StreamObserver<GetQueueResponse> client) {
     UnaryResponder.handle(
         client,
-        answer ->
-            answer.respond(
+        responder ->
+            responder.respond(
                 messages.locks().show(messages.name(request.getName())),
                 reply -> response(LockMessages.done(reply))));
   }

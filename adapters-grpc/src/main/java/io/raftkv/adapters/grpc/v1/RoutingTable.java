@@ -51,7 +51,7 @@ public final class RoutingTable implements ServerInterceptor {
   }
 
   /** Reads the shards anew. Call this method at intervals. */
-  public void look() {
+  public void refresh() {
     List<Served> now = new ArrayList<>();
     for (Shards.View shard : shards.list()) {
       KeyRange range = shard.range();
@@ -82,7 +82,7 @@ public final class RoutingTable implements ServerInterceptor {
   }
 
   /** Returns the routes of the keys that the caller may read, as the caller names these keys. */
-  GetRoutesResponse answer(Admission.Granted caller, long knownVersion) {
+  GetRoutesResponse routesFor(Admission.Granted caller, long knownVersion) {
     Map<String, Node> serving = new HashMap<>();
     for (Cluster.Member member : cluster.lastReported()) {
       String address = member.addresses().get(API);

@@ -101,8 +101,8 @@ final class AuthInterceptorTest {
     try {
       keys(channel).get(GetRequest.newBuilder().setKey("a").build());
       return "OK";
-    } catch (StatusRuntimeException fault) {
-      return ServedCalls.codes(fault);
+    } catch (StatusRuntimeException error) {
+      return ServedCalls.codes(error);
     }
   }
 
@@ -135,7 +135,7 @@ final class AuthInterceptorTest {
             .access()
             .authenticate(new Credentials.ApiKey(AccessUseCases.ADMIN_KEY), origin);
     Caller.Known known = (Caller.Known) ((AuthReply.Admitted) admin).caller();
-    User user = Objects.requireNonNull(served.live.machine().directory().user(name));
+    User user = Objects.requireNonNull(served.live.machine().authState().user(name));
     served.live.access().accounts().setDisabled(known, user.id(), true).join();
   }
 
@@ -187,10 +187,10 @@ final class AuthInterceptorTest {
         ClientCalls.blockingUnaryCall(channel, method, options, request);
       }
       return "OK";
-    } catch (StatusRuntimeException fault) {
-      return fault.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
+    } catch (StatusRuntimeException error) {
+      return error.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
           ? "OK, still open"
-          : ServedCalls.codes(fault);
+          : ServedCalls.codes(error);
     }
   }
 
@@ -258,12 +258,12 @@ final class AuthInterceptorTest {
   void rateLimitReturnsTheTimeToWait() {
     assertEquals("OK", get(admin()));
     wait.set(1_500_000_000L);
-    StatusRuntimeException fault =
+    StatusRuntimeException error =
         assertThrows(
             StatusRuntimeException.class,
             () -> keys(admin()).get(GetRequest.newBuilder().setKey("a").build()));
-    assertEquals("RESOURCE_EXHAUSTED rate_limited", ServedCalls.codes(fault));
-    assertEquals("2", ServedCalls.info(fault).getMetadataOrThrow("retry_after_seconds"));
+    assertEquals("RESOURCE_EXHAUSTED rate_limited", ServedCalls.codes(error));
+    assertEquals("2", ServedCalls.info(error).getMetadataOrThrow("retry_after_seconds"));
     assertEquals("RESOURCE_EXHAUSTED rate_limited", get(served.channel));
     synchronized (counted) {
       assertTrue(counted.getFirst().startsWith("user:"), counted::toString);
@@ -285,7 +285,7 @@ final class AuthInterceptorTest {
     served.status =
         new NodeStatus(
             "cluster", "follower", null, new NodeStatus.NotReady("no_leader", "no leader"));
-    served.endpoint.look();
+    served.endpoint.tick();
     assertEquals(ServingStatus.NOT_SERVING, health(""));
     assertEquals(ServingStatus.NOT_SERVING, health("kvstore.KVStore"));
     assertEquals(ServingStatus.SERVING, health("liveness"), "a restart would not help");
@@ -297,7 +297,7 @@ final class AuthInterceptorTest {
             null,
             null,
             new NodeStatus.FatalCondition("log_failed", "restart it"));
-    served.endpoint.look();
+    served.endpoint.tick();
     assertEquals(ServingStatus.NOT_SERVING, health("liveness"));
   }
 
@@ -324,10 +324,10 @@ final class AuthInterceptorTest {
             null,
             null,
             new NodeStatus.FatalCondition("log_failed", "restart it"));
-    served.endpoint.look();
+    served.endpoint.tick();
     assertEquals(ServingStatus.NOT_SERVING, liveness.next().getStatus());
     served.status = well;
-    served.endpoint.look();
+    served.endpoint.tick();
     assertEquals(
         ServingStatus.SERVING, liveness.next().getStatus(), "liveness is reported until the end");
     var _ = served.endpoint.stop(Duration.ZERO);
@@ -349,25 +349,25 @@ final class AuthInterceptorTest {
 
   @Test
   void reflectionListsServicesWithoutCredentials() throws Exception {
-    BlockingQueue<ServerReflectionResponse> answers = new LinkedBlockingQueue<>();
+    BlockingQueue<ServerReflectionResponse> responses = new LinkedBlockingQueue<>();
     StreamObserver<ServerReflectionRequest> asking =
         ServerReflectionGrpc.newStub(served.channel)
             .serverReflectionInfo(
                 new StreamObserver<>() {
                   @Override
                   public void onNext(ServerReflectionResponse response) {
-                    answers.add(response);
+                    responses.add(response);
                   }
 
                   @Override
-                  public void onError(Throwable fault) {}
+                  public void onError(Throwable error) {}
 
                   @Override
                   public void onCompleted() {}
                 });
     asking.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
-    ServerReflectionResponse answer = answers.poll(20, TimeUnit.SECONDS);
-    assertNotNull(answer);
+    ServerReflectionResponse listing = responses.poll(20, TimeUnit.SECONDS);
+    assertNotNull(listing);
     assertEquals(
         List.of(
             "grpc.health.v1.Health",
@@ -380,7 +380,7 @@ final class AuthInterceptorTest {
             "raftkv.v1.LeaderElection",
             "raftkv.v1.Lease",
             "raftkv.v1.Lock"),
-        answer.getListServicesResponse().getServiceList().stream()
+        listing.getListServicesResponse().getServiceList().stream()
             .map(service -> service.getName())
             .sorted()
             .toList());

@@ -73,7 +73,7 @@ final class LegacyKvServiceTest {
     return client.get(GetRequest.newBuilder().setKey(key).build());
   }
 
-  private static StatusRuntimeException fault(Executable call) {
+  private static StatusRuntimeException error(Executable call) {
     return assertThrows(StatusRuntimeException.class, call);
   }
 
@@ -118,19 +118,19 @@ final class LegacyKvServiceTest {
     assertTrue(made.getSuccess());
     assertEquals(1, made.getCurrentVersion());
     assertEquals(2, client.compareAndSwap(make.setExpectedVersion(1).build()).getCurrentVersion());
-    StatusRuntimeException fault =
-        fault(() -> client.compareAndSwap(make.setExpectedVersion(7).build()));
-    assertEquals("ABORTED precondition_failed", ServedCalls.codes(fault));
+    StatusRuntimeException error =
+        error(() -> client.compareAndSwap(make.setExpectedVersion(7).build()));
+    assertEquals("ABORTED precondition_failed", ServedCalls.codes(error));
     assertEquals(
         "version mismatch: expected 7, but the current version is 2",
-        fault.getStatus().getDescription());
-    Metadata trailers = fault.getTrailers();
+        error.getStatus().getDescription());
+    Metadata trailers = error.getTrailers();
     assertNotNull(trailers);
     assertEquals("2", trailers.get(Statuses.CURRENT_VERSION));
-    assertEquals("2", ServedCalls.info(fault).getMetadataOrThrow("current_version"));
+    assertEquals("2", ServedCalls.info(error).getMetadataOrThrow("current_version"));
     assertEquals(
         Status.Code.ABORTED,
-        fault(() -> client.compareAndSwap(make.setExpectedVersion(0).build()))
+        error(() -> client.compareAndSwap(make.setExpectedVersion(0).build()))
             .getStatus()
             .getCode());
   }
@@ -148,7 +148,7 @@ final class LegacyKvServiceTest {
     assertEquals(
         "NOT_FOUND key_not_found",
         ServedCalls.codes(
-            fault(
+            error(
                 () ->
                     client.setTTL(
                         SetTTLRequest.newBuilder().setKey("b").setTtlSeconds(1).build()))));
@@ -180,7 +180,7 @@ final class LegacyKvServiceTest {
     assertEquals(
         "INVALID_ARGUMENT invalid_cursor",
         ServedCalls.codes(
-            fault(
+            error(
                 () ->
                     list(
                         ListRequest.newBuilder()
@@ -208,18 +208,18 @@ final class LegacyKvServiceTest {
 
   @Test
   void invalidRequestsGetTheRightCode() {
-    assertEquals("INVALID_ARGUMENT invalid_key", ServedCalls.codes(fault(() -> get(""))));
+    assertEquals("INVALID_ARGUMENT invalid_key", ServedCalls.codes(error(() -> get(""))));
     assertEquals(
-        "INVALID_ARGUMENT key_too_large", ServedCalls.codes(fault(() -> get("k".repeat(4097)))));
+        "INVALID_ARGUMENT key_too_large", ServedCalls.codes(error(() -> get("k".repeat(4097)))));
     assertEquals(
         "INVALID_ARGUMENT invalid_ttl",
         ServedCalls.codes(
-            fault(
+            error(
                 () -> client.put(PutRequest.newBuilder().setKey("a").setTtlSeconds(-1).build()))));
     assertEquals(
         "INVALID_ARGUMENT invalid_idempotency_key",
         ServedCalls.codes(
-            fault(
+            error(
                 () ->
                     client
                         .withInterceptors(ServedCalls.with("idempotency-key", "none"))
@@ -228,12 +228,12 @@ final class LegacyKvServiceTest {
 
   @Test
   void tooLargeRequestIsRefusedAndTheNextIsServed() {
-    StatusRuntimeException fault = fault(() -> put("a", "v".repeat(2 << 20)));
-    assertEquals(Status.Code.RESOURCE_EXHAUSTED, fault.getStatus().getCode());
+    StatusRuntimeException error = error(() -> put("a", "v".repeat(2 << 20)));
+    assertEquals(Status.Code.RESOURCE_EXHAUSTED, error.getStatus().getCode());
     put("a", "v".repeat(1 << 20));
     assertEquals(
         "RESOURCE_EXHAUSTED request_too_large",
-        ServedCalls.codes(fault(() -> put("a", "v".repeat((1 << 20) + 1)))),
+        ServedCalls.codes(error(() -> put("a", "v".repeat((1 << 20) + 1)))),
         "HTTP has the same limit");
   }
 
@@ -249,20 +249,20 @@ final class LegacyKvServiceTest {
     assertEquals(
         "FAILED_PRECONDITION idempotency_key_reused",
         ServedCalls.codes(
-            fault(() -> once.delete(DeleteRequest.newBuilder().setKey("a").build()))));
+            error(() -> once.delete(DeleteRequest.newBuilder().setKey("a").build()))));
   }
 
   @ParameterizedTest
   @EnumSource
   void refusedWriteGetsTheRightStatusAndRetryAfter(Refusal why) {
     served.log.answer = new AppendReply.Refused(why);
-    StatusRuntimeException fault = fault(() -> put("a", "1"));
+    StatusRuntimeException error = error(() -> put("a", "1"));
     boolean useless = // a retry does not help
         why == Refusal.TOO_LARGE || why == Refusal.STORE_FULL || why == Refusal.OVER_QUOTA;
     assertEquals(
         useless ? Status.Code.RESOURCE_EXHAUSTED : Status.Code.UNAVAILABLE,
-        fault.getStatus().getCode());
-    Metadata trailers = fault.getTrailers();
+        error.getStatus().getCode());
+    Metadata trailers = error.getTrailers();
     assertNotNull(trailers);
     assertEquals(
         useless ? null : "1",
@@ -272,15 +272,15 @@ final class LegacyKvServiceTest {
   @Test
   void unknownOutcomeHasItsOwnCode() {
     served.log.answer = new AppendReply.Unknown("the leader was lost");
-    StatusRuntimeException fault = fault(() -> put("a", "1"));
-    assertEquals("DEADLINE_EXCEEDED outcome_unknown", ServedCalls.codes(fault));
+    StatusRuntimeException error = error(() -> put("a", "1"));
+    assertEquals("DEADLINE_EXCEEDED outcome_unknown", ServedCalls.codes(error));
   }
 
   @Test
   void internalErrorRevealsNoDetails() {
     served.log.broken = true;
-    StatusRuntimeException fault = fault(() -> put("a", "1"));
-    assertFalse(String.valueOf(fault.getMessage()).contains("the test broke the log"));
+    StatusRuntimeException error = error(() -> put("a", "1"));
+    assertFalse(String.valueOf(error.getMessage()).contains("the test broke the log"));
   }
 
   @Test
@@ -289,13 +289,13 @@ final class LegacyKvServiceTest {
     var waiting =
         KVStoreGrpc.newFutureStub(served.channel).put(PutRequest.newBuilder().setKey("a").build());
     assertFalse(get("b").getFound());
-    StatusRuntimeException fault =
-        fault(
+    StatusRuntimeException error =
+        error(
             () ->
                 client
                     .withDeadlineAfter(100, TimeUnit.MILLISECONDS)
                     .put(PutRequest.newBuilder().setKey("c").build()));
-    assertEquals(Status.Code.DEADLINE_EXCEEDED, fault.getStatus().getCode());
+    assertEquals(Status.Code.DEADLINE_EXCEEDED, error.getStatus().getCode());
     assertFalse(waiting.isDone());
     CompletableFuture<Void> gate = served.log.held;
     assertNotNull(gate);

@@ -45,13 +45,13 @@ final class ConnectionLimiterTest {
     return channel;
   }
 
-  private static Status.Code ask(ManagedChannel client) {
+  private static Status.Code call(ManagedChannel client) {
     try {
-      var answer =
+      var response =
           HealthGrpc.newBlockingStub(client)
               .withDeadlineAfter(10, TimeUnit.SECONDS)
               .check(HealthCheckRequest.getDefaultInstance());
-      assertEquals(ServingStatus.SERVING, answer.getStatus());
+      assertEquals(ServingStatus.SERVING, response.getStatus());
       return Status.Code.OK;
     } catch (StatusRuntimeException refused) {
       return refused.getStatus().getCode();
@@ -61,7 +61,7 @@ final class ConnectionLimiterTest {
   @Test
   void idleConnectionsAreLimitedAndKeepNoClientOut() throws IOException {
     ManagedChannel early = client();
-    assertEquals(Status.Code.OK, ask(early));
+    assertEquals(Status.Code.OK, call(early));
     for (int i = 0; i < 20 * ServedCalls.CONNECTIONS_MAX; i++) {
       Socket idle =
           new Socket(server.endpoint.address().getAddress(), server.endpoint.address().getPort());
@@ -69,12 +69,12 @@ final class ConnectionLimiterTest {
     }
     assertTrue(server.endpoint.connections().open() <= ServedCalls.CONNECTIONS_MAX);
     ManagedChannel late = client();
-    Status.Code code = ask(late);
+    Status.Code code = call(late);
     while (code == Status.Code.UNAVAILABLE) { // until the idle connections have timed out
-      code = ask(late);
+      code = call(late);
     }
     assertEquals(Status.Code.OK, code);
-    assertEquals(Status.Code.OK, ask(early), "an open connection still works");
+    assertEquals(Status.Code.OK, call(early), "an open connection still works");
   }
 
   @Test
@@ -82,14 +82,14 @@ final class ConnectionLimiterTest {
     List<ManagedChannel> served = new ArrayList<>();
     for (int i = 0; i < ServedCalls.CONNECTIONS_MAX; i++) {
       served.add(client());
-      assertEquals(Status.Code.OK, ask(served.getLast()));
+      assertEquals(Status.Code.OK, call(served.getLast()));
     }
     ManagedChannel late = client();
-    assertEquals(Status.Code.UNAVAILABLE, ask(late));
+    assertEquals(Status.Code.UNAVAILABLE, call(late));
     served.getFirst().shutdownNow();
-    Status.Code code = ask(late);
+    Status.Code code = call(late);
     while (code == Status.Code.UNAVAILABLE) { // until the server has noticed the closed connection
-      code = ask(late);
+      code = call(late);
     }
     assertEquals(Status.Code.OK, code);
   }

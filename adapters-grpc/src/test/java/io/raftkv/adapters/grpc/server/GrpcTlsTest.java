@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks TLS connections, client certificates, and the renewal of the server's certificate. */
 final class GrpcTlsTest {
-  private static final TestCa AUTHORITY = TestCa.named("authority");
+  private static final TestCa CA = TestCa.named("authority");
   private static final TestCa OTHER = TestCa.named("another authority");
 
   private final List<ManagedChannel> channels = new ArrayList<>();
@@ -52,8 +52,8 @@ final class GrpcTlsTest {
     }
   }
 
-  private static SSLContext server(TestCa authority) {
-    return authority.context(authority.issue(CertificateSpec.server()));
+  private static SSLContext server(TestCa ca) {
+    return ca.context(ca.issue(CertificateSpec.server()));
   }
 
   private ServedCalls serve(boolean locked, ServerTls tls) throws IOException {
@@ -86,25 +86,25 @@ final class GrpcTlsTest {
           .withDeadlineAfter(20, TimeUnit.SECONDS)
           .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
       return "OK";
-    } catch (StatusRuntimeException fault) {
-      return fault.getStatus().getCode().name();
+    } catch (StatusRuntimeException error) {
+      return error.getStatus().getCode().name();
     }
   }
 
   @Test
   void clientMustTrustTheServer() throws IOException {
-    SSLContext own = server(AUTHORITY);
+    SSLContext own = server(CA);
     ServedCalls calls = serve(false, new ServerTls(() -> own, false));
-    assertEquals("OK", put(channel(calls, AUTHORITY, null), "k"));
+    assertEquals("OK", put(channel(calls, CA, null), "k"));
     assertEquals("UNAVAILABLE", put(channel(calls, OTHER, null), "k"));
     assertEquals("UNAVAILABLE", put(calls.channel, "k"), "without TLS");
   }
 
   @Test
   void aPortThatAllowsPlainServesBothAndCountsPlain() throws IOException {
-    SSLContext own = server(AUTHORITY);
+    SSLContext own = server(CA);
     ServedCalls calls = serve(false, new ServerTls(() -> own, false, true));
-    assertEquals("OK", put(channel(calls, AUTHORITY, null), "k"));
+    assertEquals("OK", put(channel(calls, CA, null), "k"));
     assertEquals("UNAVAILABLE", put(channel(calls, OTHER, null), "k"));
     assertEquals(0, calls.endpoint.connections().plainAccepted());
     assertEquals("OK", put(calls.channel, "k"));
@@ -113,20 +113,20 @@ final class GrpcTlsTest {
 
   @Test
   void clientWithoutATrustedCertificateIsRefused() throws IOException {
-    SSLContext own = server(AUTHORITY);
+    SSLContext own = server(CA);
     ServedCalls calls = serve(false, new ServerTls(() -> own, true));
-    assertEquals("UNAVAILABLE", put(channel(calls, AUTHORITY, null), "k"));
+    assertEquals("UNAVAILABLE", put(channel(calls, CA, null), "k"));
     TestIdentity strange = OTHER.issue(CertificateSpec.client("ann"));
-    assertEquals("UNAVAILABLE", put(channel(calls, AUTHORITY, strange), "k"));
-    TestIdentity known = AUTHORITY.issue(CertificateSpec.client("ann"));
-    assertEquals("OK", put(channel(calls, AUTHORITY, known), "k"));
+    assertEquals("UNAVAILABLE", put(channel(calls, CA, strange), "k"));
+    TestIdentity known = CA.issue(CertificateSpec.client("ann"));
+    assertEquals("OK", put(channel(calls, CA, known), "k"));
   }
 
   @Test
   void certificateIdentifiesTheUserOfItsName() throws IOException {
-    SSLContext own = server(AUTHORITY);
+    SSLContext own = server(CA);
     ServedCalls calls = serve(true, new ServerTls(() -> own, true));
-    Channel ann = channel(calls, AUTHORITY, AUTHORITY.issue(CertificateSpec.client("ann")));
+    Channel ann = channel(calls, CA, CA.issue(CertificateSpec.client("ann")));
     assertEquals("UNAUTHENTICATED", put(ann, "a/k"), "before there is such a user");
     Channel admin =
         ClientInterceptors.intercept(
@@ -143,7 +143,7 @@ final class GrpcTlsTest {
                 .build());
     assertEquals("OK", put(ann, "a/k"));
     assertEquals("PERMISSION_DENIED", put(ann, "b/k"));
-    Channel ben = channel(calls, AUTHORITY, AUTHORITY.issue(CertificateSpec.client("ben")));
+    Channel ben = channel(calls, CA, CA.issue(CertificateSpec.client("ben")));
     StatusRuntimeException unknown =
         assertThrows(
             StatusRuntimeException.class,
@@ -156,13 +156,13 @@ final class GrpcTlsTest {
 
   @Test
   void renewedCertificateIsUsedForNewConnections() throws IOException {
-    AtomicReference<SSLContext> current = new AtomicReference<>(server(AUTHORITY));
+    AtomicReference<SSLContext> current = new AtomicReference<>(server(CA));
     ServedCalls calls = serve(false, new ServerTls(current::get, false));
-    Channel before = channel(calls, AUTHORITY, null);
+    Channel before = channel(calls, CA, null);
     assertEquals("OK", put(before, "k"));
     current.set(server(OTHER));
     assertEquals("OK", put(before, "k"), "open connections still work");
     assertEquals("OK", put(channel(calls, OTHER, null), "k"));
-    assertEquals("UNAVAILABLE", put(channel(calls, AUTHORITY, null), "k"));
+    assertEquals("UNAVAILABLE", put(channel(calls, CA, null), "k"));
   }
 }

@@ -70,9 +70,9 @@ final class MalformedRequestGuardTest {
         new MethodDescriptor<?, ?>[] {
           KVStoreGrpc.getPutMethod(), KVStoreGrpc.getWatchMethod(), KVGrpc.getRangeMethod()
         }) {
-      StatusRuntimeException fault =
+      StatusRuntimeException error =
           assertThrows(StatusRuntimeException.class, () -> send(method, CUT_SHORT));
-      assertEquals("INVALID_ARGUMENT invalid_request", ServedCalls.codes(fault));
+      assertEquals("INVALID_ARGUMENT invalid_request", ServedCalls.codes(error));
       assertTrue(
           served.observed.contains("/" + method.getFullMethodName() + " INVALID_ARGUMENT"),
           served.observed.toString());
@@ -88,8 +88,8 @@ final class MalformedRequestGuardTest {
             .build();
     KVStoreGrpc.KVStoreBlockingStub client =
         KVStoreGrpc.newBlockingStub(served.channel).withCompression("gzip");
-    StatusRuntimeException fault =
+    StatusRuntimeException error =
         assertThrows(StatusRuntimeException.class, () -> client.put(zeros));
-    assertEquals(Status.Code.RESOURCE_EXHAUSTED, fault.getStatus().getCode());
+    assertEquals(Status.Code.RESOURCE_EXHAUSTED, error.getStatus().getCode());
   }
 }

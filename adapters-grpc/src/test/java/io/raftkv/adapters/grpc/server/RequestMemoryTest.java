@@ -100,10 +100,10 @@ final class RequestMemoryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void onlyAShortCallKeepsItsMemoryUntilItEnds(boolean isLasting) throws Exception {
+  void onlyAShortCallKeepsItsMemoryUntilItEnds(boolean isLongLived) throws Exception {
     ByteBudget budget = new ByteBudget(1 << 20);
     RequestMemory memory =
-        new RequestMemory(budget, Duration.ofHours(1), _ -> isLasting, UnaryResponder::error);
+        new RequestMemory(budget, Duration.ofHours(1), _ -> isLongLived, UnaryResponder::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
     ClosableCall call = new ClosableCall();
     ServerCall.Listener<PutRequest> handler = new ServerCall.Listener<>() {};
@@ -114,7 +114,7 @@ final class RequestMemoryTest {
 
     tracer.inboundWireSize(100_000);
     listener.onHalfClose();
-    assertEquals(isLasting ? 0 : 100_000, budget.taken());
+    assertEquals(isLongLived ? 0 : 100_000, budget.taken());
     tracer.streamClosed(Status.OK);
     assertEquals(0, budget.taken());
   }

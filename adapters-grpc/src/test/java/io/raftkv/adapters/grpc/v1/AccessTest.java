@@ -104,8 +104,8 @@ final class AccessTest {
           .withDeadlineAfter(20, TimeUnit.SECONDS)
           .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
       return "OK";
-    } catch (StatusRuntimeException fault) {
-      return ServedCalls.codes(fault);
+    } catch (StatusRuntimeException error) {
+      return ServedCalls.codes(error);
     }
   }
 

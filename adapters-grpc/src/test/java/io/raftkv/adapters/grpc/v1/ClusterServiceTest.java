@@ -21,13 +21,13 @@ final class ClusterServiceTest {
       served.log.snapshotAnswer = new SnapshotReply.Failed("Input/output error");
       ClusterGrpc.ClusterBlockingStub client =
           ClusterGrpc.newBlockingStub(served.channel).withDeadlineAfter(20, TimeUnit.SECONDS);
-      StatusRuntimeException fault =
+      StatusRuntimeException error =
           assertThrows(
               StatusRuntimeException.class,
               () -> client.takeSnapshot(TakeSnapshotRequest.getDefaultInstance()));
-      assertEquals(Status.Code.UNAVAILABLE, fault.getStatus().getCode());
-      assertEquals("snapshot_failed", ServedCalls.info(fault).getReason());
-      String text = String.valueOf(fault.getStatus().getDescription());
+      assertEquals(Status.Code.UNAVAILABLE, error.getStatus().getCode());
+      assertEquals("snapshot_failed", ServedCalls.info(error).getReason());
+      String text = String.valueOf(error.getStatus().getDescription());
       assertTrue(text.startsWith("Input/output error; nothing was lost: see the node's log"), text);
     }
   }

@@ -106,10 +106,10 @@ final class KvServiceTest {
     Precondition absent = Precondition.newBuilder().setExists(false).build();
     PutRequest make = PutRequest.newBuilder().setKey(bytes("a")).setPrecondition(absent).build();
     client.put(make);
-    StatusRuntimeException fault =
+    StatusRuntimeException error =
         assertThrows(StatusRuntimeException.class, () -> client.put(make));
-    assertEquals("ABORTED precondition_failed", ServedCalls.codes(fault));
-    assertEquals("1", ServedCalls.info(fault).getMetadataOrThrow("current_revision"));
+    assertEquals("ABORTED precondition_failed", ServedCalls.codes(error));
+    assertEquals("1", ServedCalls.info(error).getMetadataOrThrow("current_revision"));
     client.put(make.toBuilder().setPrecondition(Precondition.newBuilder().setVersion(1)).build());
     DeleteRequest.Builder delete = DeleteRequest.newBuilder().setKey(bytes("a"));
     assertEquals(
@@ -340,8 +340,8 @@ final class KvServiceTest {
     put("large", "x".repeat(500_000));
     put("small", "x");
     GetRequest large = GetRequest.newBuilder().setKey(bytes("large")).build();
-    try (Reservation other = served.answers.open(() -> {})) {
-      other.force(served.answers.limitBytes());
+    try (Reservation other = served.responseBudget.open(() -> {})) {
+      other.force(served.responseBudget.limitBytes());
       assertEquals("UNAVAILABLE overloaded", codes(() -> client.get(large)));
       assertEquals(
           bytes("x"),

@@ -103,8 +103,8 @@ final class LeaseServiceTest {
     }
 
     @Override
-    public void onError(Throwable fault) {
-      ended.complete(Status.fromThrowable(fault));
+    public void onError(Throwable error) {
+      ended.complete(Status.fromThrowable(error));
     }
 
     @Override

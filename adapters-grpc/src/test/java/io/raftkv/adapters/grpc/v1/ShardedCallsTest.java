@@ -61,7 +61,7 @@ final class ShardedCallsTest {
             shard(1, "t/m", "x", "n3", Shard.Stage.SERVING),
             shard(2, "a", "t/m", "n2", Shard.Stage.SERVING),
             shard(3, "y", "z", "n1", Shard.Stage.ENDED));
-    served.endpoint.look();
+    served.endpoint.tick();
   }
 
   @AfterEach

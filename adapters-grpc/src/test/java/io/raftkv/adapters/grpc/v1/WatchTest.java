@@ -126,10 +126,10 @@ final class WatchTest {
       assertEquals(i + " [PUT k" + i + "=v]", text(kept.next()));
     }
     Iterator<WatchResponse> gone = client.watch(prefix("").setStartRevision(10).build());
-    StatusRuntimeException fault = assertThrows(StatusRuntimeException.class, gone::next);
-    assertEquals("OUT_OF_RANGE compacted", ServedCalls.codes(fault));
-    assertEquals("10", ServedCalls.info(fault).getMetadataOrThrow("resume_revision"));
-    assertEquals("11", ServedCalls.info(fault).getMetadataOrThrow("oldest_revision"));
+    StatusRuntimeException error = assertThrows(StatusRuntimeException.class, gone::next);
+    assertEquals("OUT_OF_RANGE compacted", ServedCalls.codes(error));
+    assertEquals("10", ServedCalls.info(error).getMetadataOrThrow("resume_revision"));
+    assertEquals("11", ServedCalls.info(error).getMetadataOrThrow("oldest_revision"));
   }
 
   @Test
@@ -238,8 +238,8 @@ final class WatchTest {
     }
 
     @Override
-    public void onError(Throwable fault) {
-      ended.set(fault);
+    public void onError(Throwable error) {
+      ended.set(error);
     }
 
     @Override
@@ -262,10 +262,10 @@ final class WatchTest {
     await(() -> served.live.watches().watches() == 1);
     slow.request(1_000);
     await(() -> slow.ended.get() != null);
-    StatusRuntimeException fault = (StatusRuntimeException) slow.ended.get();
-    assertNotNull(fault);
-    assertEquals("OUT_OF_RANGE compacted", ServedCalls.codes(fault));
-    long resume = Long.parseLong(ServedCalls.info(fault).getMetadataOrThrow("resume_revision"));
+    StatusRuntimeException error = (StatusRuntimeException) slow.ended.get();
+    assertNotNull(error);
+    assertEquals("OUT_OF_RANGE compacted", ServedCalls.codes(error));
+    long resume = Long.parseLong(ServedCalls.info(error).getMetadataOrThrow("resume_revision"));
     List<Long> revisions = new ArrayList<>();
     slow.read.forEach(response -> revisions.add(response.getChanges().getRevision()));
     for (int i = 0; i < revisions.size(); i++) {

@@ -24,22 +24,22 @@ public final class AuthHandler {
   private static final String CLUSTER_TOKEN_NAME = "X-Cluster-Token";
   private static final HttpString CLUSTER_TOKEN = new HttpString(CLUSTER_TOKEN_NAME);
 
-  private final AdmissionControl entrance;
+  private final AdmissionControl admissionControl;
   private final AdmissionControl unlimited;
 
-  AuthHandler(AdmissionControl entrance) {
-    this.entrance = entrance;
-    this.unlimited = entrance.unlimited();
+  AuthHandler(AdmissionControl admissionControl) {
+    this.admissionControl = admissionControl;
+    this.unlimited = admissionControl.unlimited();
   }
 
   /** Returns whether this node has accounts now. */
   boolean hasAccounts() {
-    return entrance.hasAccounts();
+    return admissionControl.hasAccounts();
   }
 
   /** Returns whether this node checks credentials now. */
   boolean checksCredentials() {
-    return entrance.checksCredentials();
+    return admissionControl.checksCredentials();
   }
 
   /**
@@ -52,7 +52,7 @@ public final class AuthHandler {
    *     call continues later, it responds with the error itself
    */
   void pass(HttpCall call, Rule rule, Runnable next) {
-    AdmissionControl used = call.route().isForMonitoring() ? unlimited : entrance;
+    AdmissionControl used = call.route().isForMonitoring() ? unlimited : admissionControl;
     Action action = rule.action();
     if (action == null) {
       Problem excess = used.count(call.origin());
@@ -63,7 +63,7 @@ public final class AuthHandler {
       return;
     }
     Admission newcomer = rule == Rule.JOIN ? newcomer(used, call, action) : null;
-    settle(
+    proceed(
         call,
         newcomer == null
             ? used.admit(credentials(call), call.origin(), action, call.name())
@@ -83,23 +83,23 @@ public final class AuthHandler {
     if (admission == null || !bodyWasAwaited) {
       next.run();
     } else {
-      settle(call, admission.confirm(), next);
+      proceed(call, admission.confirm(), next);
     }
   }
 
-  private static void settle(HttpCall call, Admission admission, Runnable next) {
+  private static void proceed(HttpCall call, Admission admission, Runnable next) {
     switch (admission) {
       case Admission.Granted granted -> {
         call.admit(granted);
         next.run();
       }
-      case Admission.Refused(Problem why) -> throw fault(call, why);
-      case Admission.Later(var reply, var answer) ->
-          call.await(reply, settled -> settle(call, answer.apply(settled), next));
+      case Admission.Refused(Problem why) -> throw error(call, why);
+      case Admission.Later(var reply, var decide) ->
+          call.await(reply, result -> proceed(call, decide.apply(result), next));
     }
   }
 
-  private static RequestException fault(HttpCall call, Problem why) {
+  private static RequestException error(HttpCall call, Problem why) {
     Route.Entry entry = call.route().entry(call.exchange().getRequestMethod());
     return why.remedy() == Remedy.AUTHENTICATE && entry != null && entry.rule() == Rule.JOIN
         ? unknownNewcomer(why.message(), call.options().clusterToken() != null)
@@ -127,18 +127,18 @@ public final class AuthHandler {
    * credentials may count.
    */
   private static @Nullable Admission newcomer(
-      AdmissionControl entrance, HttpCall call, Action action) {
+      AdmissionControl admissionControl, HttpCall call, Action action) {
     HeaderValues given = call.requestHeaders().get(CLUSTER_TOKEN);
     String clusterToken = call.options().clusterToken();
-    if (clusterToken == null || (given == null && entrance.checksCredentials())) {
+    if (clusterToken == null || (given == null && admissionControl.checksCredentials())) {
       return null;
     }
     String text = given == null || given.size() != 1 ? "" : given.getFirst();
     // Undertow makes one character of each byte of a header.
     byte[] sent = text.getBytes(StandardCharsets.ISO_8859_1);
     return MessageDigest.isEqual(clusterToken.getBytes(StandardCharsets.UTF_8), sent)
-        ? entrance.admit(new Caller.Peer(call.origin()), action, call.name())
-        : entrance.refuse(
+        ? admissionControl.admit(new Caller.Peer(call.origin()), action, call.name())
+        : admissionControl.refuse(
             new Problem(
                 Problem.Kind.UNAUTHENTICATED,
                 "unauthenticated",

@@ -33,12 +33,12 @@ public final class DisconnectWatcher {
   public static <T> void await(
       HttpCall call, CompletableFuture<T> future, Runnable gone, Consumer<T> then) {
     HttpServerExchange exchange = call.exchange();
-    DisconnectWatcher departure = new DisconnectWatcher(exchange, gone);
-    exchange.getIoThread().execute(departure::begin);
+    DisconnectWatcher watcher = new DisconnectWatcher(exchange, gone);
+    exchange.getIoThread().execute(watcher::begin);
     call.await(
         future,
         reply -> {
-          departure.end();
+          watcher.end();
           if (!exchange.isComplete()) {
             then.accept(reply);
           }

@@ -36,12 +36,12 @@ public final class Dispatcher implements HttpHandler {
   private static final long QUIET_NANOS = 500_000_000;
 
   private final Routes routes;
-  private final AuthHandler gate;
+  private final AuthHandler auth;
   private final HttpOptions options;
   private final RequestIds ids;
   private final Consumer<HttpCall> log;
   private final ByteBudget bodies;
-  private final ResponseBudget answers;
+  private final ResponseBudget responseBudget;
   private final SecurityHeaders securityHeaders;
   private final CrossOrigin crossOrigin;
   private final AtomicInteger underWay = new AtomicInteger();
@@ -58,20 +58,20 @@ public final class Dispatcher implements HttpHandler {
    */
   public Dispatcher(
       Routes routes,
-      AdmissionControl entrance,
-      ResponseBudget answers,
+      AdmissionControl admissionControl,
+      ResponseBudget responseBudget,
       ByteBudget bodies,
       HttpOptions options,
       RequestIds ids,
       Consumer<HttpCall> log,
       SecurityHeaders securityHeaders) {
     this.routes = routes;
-    this.gate = new AuthHandler(entrance);
+    this.auth = new AuthHandler(admissionControl);
     this.options = options;
     this.ids = ids;
     this.log = log;
     this.bodies = bodies;
-    this.answers = answers;
+    this.responseBudget = responseBudget;
     this.securityHeaders = securityHeaders;
     this.crossOrigin = new CrossOrigin(options.edge().corsOrigins());
   }
@@ -107,10 +107,11 @@ public final class Dispatcher implements HttpHandler {
     String path = RequestLine.path(exchange);
     Routes.Match match = match(path);
     Route route = match == null ? Route.UNMATCHED : match.route();
-    HttpCall call = new HttpCall(exchange, options, bodies, answers, route, trace, start, ended);
+    HttpCall call =
+        new HttpCall(exchange, options, bodies, responseBudget, route, trace, start, ended);
     exchange.addExchangeCompleteListener(
         (done, next) -> {
-          call.tellEnded();
+          call.notifyEnded();
           next.proceed();
         });
     call.guard(
@@ -127,7 +128,7 @@ public final class Dispatcher implements HttpHandler {
 
   private Routes.@Nullable Match match(String path) {
     Routes.Match match = routes.match(path);
-    return match != null && match.route().isOfAccounts() && !gate.hasAccounts() ? null : match;
+    return match != null && match.route().isOfAccounts() && !auth.hasAccounts() ? null : match;
   }
 
   /** Returns the traceparent header, or null if there are several, which contradict each other. */
@@ -144,7 +145,7 @@ public final class Dispatcher implements HttpHandler {
       throw RequestException.unavailable("shutting_down", "this node stops; use another one");
     }
     if (match == null) {
-      gate.pass(
+      auth.pass(
           call,
           Rule.PUBLIC,
           () -> {
@@ -165,7 +166,7 @@ public final class Dispatcher implements HttpHandler {
           "method_not_allowed",
           "this path takes " + match.route().allow() + match.route().endingHint());
     }
-    gate.pass(
+    auth.pass(
         call,
         entry.rule(),
         () -> {
@@ -182,7 +183,7 @@ public final class Dispatcher implements HttpHandler {
   }
 
   private RequestException unknownPath(String path) {
-    return path.startsWith(AUTH_PREFIX) && !gate.checksCredentials() && !gate.hasAccounts()
+    return path.startsWith(AUTH_PREFIX) && !auth.checksCredentials() && !auth.hasAccounts()
         ? new RequestException(
             404,
             "auth_disabled",

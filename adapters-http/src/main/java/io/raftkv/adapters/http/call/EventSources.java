@@ -27,15 +27,15 @@ final class EventSources {
    * Responds to the call with an empty stream if a browser's {@code EventSource} would give up
    * because of the error, although the error will pass. Returns whether it did.
    */
-  static boolean answers(HttpCall call, RequestException fault) {
-    boolean passing = fault.status() == 503 || fault.status() == 429;
+  static boolean tryRespond(HttpCall call, RequestException error) {
+    boolean passing = error.status() == 503 || error.status() == 429;
     if (!passing || !call.route().template().equals(WATCH) || !isEventSource(call)) {
       return false;
     }
     String seconds = call.responseHeaders().getFirst(Headers.RETRY_AFTER);
     String stream =
         ": %s: %s\nretry: %s000\n\n"
-            .formatted(fault.code(), fault.text(), seconds == null ? "1" : seconds);
+            .formatted(error.code(), error.text(), seconds == null ? "1" : seconds);
     call.send(200, STREAM, ByteBuffer.wrap(stream.getBytes(StandardCharsets.UTF_8)));
     return true;
   }

@@ -66,7 +66,7 @@ public final class HttpCall {
   private byte[] key = NO_BYTES;
   private long bodyLength = Framing.UNKNOWN;
   private @Nullable RequestBody body;
-  private boolean toldEnded;
+  private boolean endNotified;
   private @Nullable Query query;
   private Admission.@Nullable Granted admission;
 
@@ -80,7 +80,7 @@ public final class HttpCall {
       HttpServerExchange exchange,
       HttpOptions options,
       ByteBudget bodies,
-      ResponseBudget answers,
+      ResponseBudget responseBudget,
       Route route,
       RequestTrace trace,
       long startNanos,
@@ -88,7 +88,8 @@ public final class HttpCall {
     this.exchange = exchange;
     this.options = options;
     this.bodies = bodies;
-    this.reservation = answers.open(() -> exchange.getIoThread().execute(this::closeConnection));
+    this.reservation =
+        responseBudget.open(() -> exchange.getIoThread().execute(this::closeConnection));
     this.route = route;
     this.origin = new RequestOrigin(exchange, trace, options.edge().trustedProxies());
     this.startNanos = startNanos;
@@ -127,9 +128,9 @@ public final class HttpCall {
   }
 
   /** Notifies the listener, once, that the response was sent or never will be. */
-  void tellEnded() {
-    if (!toldEnded) {
-      toldEnded = true;
+  void notifyEnded() {
+    if (!endNotified) {
+      endNotified = true;
       reservation.close();
       ended.accept(this);
     }
@@ -209,8 +210,8 @@ public final class HttpCall {
   public void guard(Runnable step) {
     try {
       step.run();
-    } catch (RequestException fault) {
-      fail(fault);
+    } catch (RequestException error) {
+      fail(error);
     } catch (RuntimeException | Error e) {
       failInternally(e);
     }
@@ -219,14 +220,15 @@ public final class HttpCall {
   /** Continues with the reply on the I/O thread. No thread waits for the reply. */
   public <T> void await(CompletableFuture<T> future, Consumer<T> then) {
     if (future.isDone() && exchange.isInIoThread()) {
-      settle(future, then);
+      continueWith(future, then);
       return;
     }
     Runnable attach =
         () -> {
           var _ =
               future.whenComplete(
-                  (reply, thrown) -> exchange.getIoThread().execute(() -> settle(future, then)));
+                  (reply, thrown) ->
+                      exchange.getIoThread().execute(() -> continueWith(future, then)));
         };
     if (exchange.isInIoThread()) {
       exchange.dispatch(SameThreadExecutor.INSTANCE, attach);
@@ -235,7 +237,7 @@ public final class HttpCall {
     }
   }
 
-  private <T> void settle(CompletableFuture<T> future, Consumer<T> then) {
+  private <T> void continueWith(CompletableFuture<T> future, Consumer<T> then) {
     try {
       T reply = future.join();
       guard(() -> then.accept(reply));
@@ -267,7 +269,7 @@ public final class HttpCall {
   public <T> void awaitOnWorker(CompletableFuture<T> future, Consumer<T> then) {
     var _ =
         future.whenCompleteAsync(
-            (reply, thrown) -> settle(future, then), exchange.getConnection().getWorker());
+            (reply, thrown) -> continueWith(future, then), exchange.getConnection().getWorker());
   }
 
   /**
@@ -337,7 +339,7 @@ public final class HttpCall {
   }
 
   private void respondBeforeBody(ByteBuffer content) {
-    new EarlyResponse(exchange, unread(), this::tellEnded, this::closeConnection).send(content);
+    new EarlyResponse(exchange, unread(), this::notifyEnded, this::closeConnection).send(content);
   }
 
   /** Responds with a short JSON object. */
@@ -346,23 +348,23 @@ public final class HttpCall {
   }
 
   /** Responds with the error. If a response is already under way, closes the connection instead. */
-  public void fail(RequestException fault) {
+  public void fail(RequestException error) {
     if (exchange.isResponseStarted()) {
       closeConnection();
       return;
     }
-    String seconds = fault.retryAfter();
+    String seconds = error.retryAfter();
     if (seconds != null) {
       header(Headers.RETRY_AFTER, seconds);
     }
-    if (fault.status() == 401) {
+    if (error.status() == 401) {
       header(Headers.WWW_AUTHENTICATE, "Bearer");
     }
-    if (fault.isClosing()) {
+    if (error.isClosing()) {
       exchange.setPersistent(false);
     }
-    if (!EventSources.answers(this, fault)) {
-      send(fault.status(), JSON, fault.json());
+    if (!EventSources.tryRespond(this, error)) {
+      send(error.status(), JSON, error.json());
     }
   }
 

@@ -20,7 +20,7 @@ public final class Route {
   private final String template;
   private final boolean forMonitoring;
   private final Map<HttpString, Entry> entries = new LinkedHashMap<>();
-  private boolean lasting;
+  private boolean longLived;
   private boolean ofAccounts;
   private boolean withSlashes;
 
@@ -68,8 +68,8 @@ public final class Route {
   }
 
   /** Marks a route whose requests may last long. The log never calls them slow. */
-  public Route lasting() {
-    lasting = true;
+  public Route longLived() {
+    longLived = true;
     return this;
   }
 
@@ -105,8 +105,8 @@ public final class Route {
     return ofAccounts;
   }
 
-  public boolean isLasting() {
-    return lasting;
+  public boolean isLongLived() {
+    return longLived;
   }
 
   /** Returns whether the route is for monitoring, which works however busy the node is. */

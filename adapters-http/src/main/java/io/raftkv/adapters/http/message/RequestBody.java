@@ -140,10 +140,10 @@ public final class RequestBody {
       if (fill(source, buffer)) {
         finishReceiving(() -> then.accept(buffer.take()));
       }
-    } catch (RequestException fault) {
+    } catch (RequestException error) {
       finishReceiving(
           () -> {
-            throw fault;
+            throw error;
           });
     }
   }

@@ -133,7 +133,7 @@ public final class AllRoutes {
                     new TxnRoute(deadlines)::post))
         .add(
             Route.at("/watch")
-                .lasting()
+                .longLived()
                 .on(
                     Methods.GET,
                     Rule.READ_KEYS,
@@ -187,7 +187,7 @@ public final class AllRoutes {
     routes.add(
         Route.at("/locks/{name}")
             .withSlashes()
-            .lasting()
+            .longLived()
             .on(
                 Methods.GET,
                 Rule.READ_KEYS,
@@ -265,7 +265,7 @@ public final class AllRoutes {
   private static void addStoredBackups(Routes routes, StoredBackupRoutes backups) {
     routes.add(
         Route.at("/admin/backups")
-            .lasting()
+            .longLived()
             .on(
                 Methods.GET,
                 Rule.COPY_STATE,
@@ -282,11 +282,11 @@ public final class AllRoutes {
     routes
         .add(
             Route.at("/admin/snapshot")
-                .lasting()
+                .longLived()
                 .on(Methods.POST, Rule.COPY_STATE, "take a snapshot now", admin::snapshot))
         .add(
             Route.at("/admin/backup")
-                .lasting()
+                .longLived()
                 .on(
                     Methods.GET,
                     Rule.COPY_STATE,
@@ -305,7 +305,7 @@ public final class AllRoutes {
                     Methods.POST,
                     Rule.COMPACT,
                     "make revisions go on above those of another store",
-                    AdminRoutes::leapAhead));
+                    AdminRoutes::bumpRevision));
   }
 
   private static void addCluster(Routes routes, Cluster cluster, NodeStatusProvider node) {
@@ -331,7 +331,7 @@ public final class AllRoutes {
                     views::leadership))
         .add(
             Route.at("/cluster/join")
-                .lasting()
+                .longLived()
                 .on(Methods.POST, Rule.JOIN, "add a node to the cluster", changes::join))
         .add(
             Route.at("/cluster/remove")

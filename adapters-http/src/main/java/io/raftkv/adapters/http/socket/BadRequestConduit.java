@@ -20,36 +20,37 @@ final class BadRequestConduit extends AbstractStreamSinkConduit<StreamSinkCondui
   private static final String NO_BODY = "\r\nContent-Length: 0\r\n";
 
   private final StreamConnection connection;
-  private final ParseErrorHandler unparsed;
+  private final ParseErrorHandler parseErrors;
   private final HeadSize headSize;
 
   private BadRequestConduit(
       StreamSinkConduit next,
       StreamConnection connection,
-      ParseErrorHandler unparsed,
+      ParseErrorHandler parseErrors,
       HeadSize headSize) {
     super(next);
     this.connection = connection;
-    this.unparsed = unparsed;
+    this.parseErrors = parseErrors;
     this.headSize = headSize;
   }
 
   /** Inserts a conduit that sees everything written to the connection. */
-  static void insert(StreamConnection connection, ParseErrorHandler unparsed, HeadSize headSize) {
+  static void insert(
+      StreamConnection connection, ParseErrorHandler parseErrors, HeadSize headSize) {
     ConduitStreamSinkChannel sink = connection.getSinkChannel();
-    sink.setConduit(new BadRequestConduit(sink.getConduit(), connection, unparsed, headSize));
+    sink.setConduit(new BadRequestConduit(sink.getConduit(), connection, parseErrors, headSize));
   }
 
   @Override
   public long write(ByteBuffer[] sources, int offset, int length) throws IOException {
-    headSize.answered();
+    headSize.responded();
     return next.write(sources, offset, length);
   }
 
   @Override
   public int write(ByteBuffer source) throws IOException {
     if (!startsAs400(source)) {
-      headSize.answered();
+      headSize.responded();
       return next.write(source);
     }
     String head = StandardCharsets.US_ASCII.decode(source.duplicate()).toString();
@@ -60,8 +61,8 @@ final class BadRequestConduit extends AbstractStreamSinkConduit<StreamSinkCondui
     // Bytes that the socket does not take at once are lost: the connection is about to be closed.
     next.write(
         headSize.isExceeded()
-            ? unparsed.headTooLarge(connection, headSize.max())
-            : unparsed.badRequest(connection, explain(reason)));
+            ? parseErrors.headTooLarge(connection, headSize.max())
+            : parseErrors.badRequest(connection, explain(reason)));
     int bytes = source.remaining();
     source.position(source.limit());
     return bytes;

@@ -27,7 +27,7 @@ final class HeadSize {
   }
 
   /** Begins to count anew, because a response was sent. */
-  void answered() {
+  void responded() {
     received = 0;
   }
 

@@ -62,7 +62,7 @@ public final class HttpListener {
   private final HttpOpenListener connections;
   private final HttpOpenListener spareConnections;
   private final AcceptingChannel<? extends StreamConnection> channel;
-  private final ParseErrorHandler unparsed;
+  private final ParseErrorHandler parseErrors;
 
   // Without this flag a second close could come after XNIO's threads have ended, and block forever.
   private final AtomicBoolean accepting = new AtomicBoolean(true);
@@ -73,13 +73,13 @@ public final class HttpListener {
       HttpOpenListener connections,
       HttpOpenListener spareConnections,
       AcceptingChannel<? extends StreamConnection> channel,
-      ParseErrorHandler unparsed) {
+      ParseErrorHandler parseErrors) {
     this.worker = worker;
     this.limit = limit;
     this.connections = connections;
     this.spareConnections = spareConnections;
     this.channel = channel;
-    this.unparsed = unparsed;
+    this.parseErrors = parseErrors;
   }
 
   /**
@@ -89,7 +89,10 @@ public final class HttpListener {
    * @throws IOException if the address cannot be bound
    */
   public static HttpListener open(
-      HttpOptions options, HttpHandler handler, HttpHandler beyondLimit, ParseErrorHandler unparsed)
+      HttpOptions options,
+      HttpHandler handler,
+      HttpHandler beyondLimit,
+      ParseErrorHandler parseErrors)
       throws IOException {
     Xnio xnio = Xnio.getInstance(HttpListener.class.getClassLoader());
     XnioWorker worker =
@@ -104,7 +107,7 @@ public final class HttpListener {
         options.tls() == null
             ? null
             : new TlsConnections(
-                options.tls(), xnio, Duration.ofMillis(headMillis(options)), unparsed);
+                options.tls(), xnio, Duration.ofMillis(headMillis(options)), parseErrors);
     try {
       ByteBufferPool buffers =
           new DefaultByteBufferPool(true, BUFFER_BYTES, -1, BUFFERS_PER_THREAD);
@@ -115,24 +118,24 @@ public final class HttpListener {
       HttpOpenListener spareConnections = new HttpOpenListener(buffers, protocolOptions(options));
       spareConnections.setRootHandler(expectingNext(beyondLimit));
       BiConsumer<StreamConnection, ConnectionLimit.Slot> serve =
-          (served, place) -> {
+          (served, slot) -> {
             HeadSize head = new HeadSize(headBytesMax(options));
-            BadRequestConduit.insert(served, unparsed, head);
-            VersionConduit.insert(served, unparsed, head, place::speaks);
+            BadRequestConduit.insert(served, parseErrors, head);
+            VersionConduit.insert(served, parseErrors, head, slot::speaks);
             RequestStartConduit.insert(served);
-            (place.isSpare() ? spareConnections : connections).handleEvent(served);
+            (slot.isSpare() ? spareConnections : connections).handleEvent(served);
           };
       BiConsumer<StreamConnection, ConnectionLimit.Slot> accepted =
           tls == null
               ? serve
-              : (tcp, place) -> tls.accept(tcp, place, served -> serve.accept(served, place));
+              : (tcp, slot) -> tls.accept(tcp, slot, served -> serve.accept(served, slot));
       AcceptingChannel<? extends StreamConnection> channel =
           worker.createStreamConnectionServer(
               address(options),
               listening -> accept(listening, limit, accepted),
               socketOptions(options, worker));
       channel.resumeAccepts();
-      return new HttpListener(worker, limit, connections, spareConnections, channel, unparsed);
+      return new HttpListener(worker, limit, connections, spareConnections, channel, parseErrors);
     } catch (IOException | RuntimeException e) {
       worker.shutdownNow();
       throw new IOException(
@@ -158,13 +161,13 @@ public final class HttpListener {
       accepted = channel.accept();
       if (accepted != null) {
         StreamConnection connection = accepted;
-        ConnectionLimit.Slot place = limit.admit(() -> closeOnItsThread(connection));
-        if (place == null) {
+        ConnectionLimit.Slot slot = limit.admit(() -> closeOnItsThread(connection));
+        if (slot == null) {
           IoUtils.safeClose(connection);
           return;
         }
-        connection.setCloseListener(_ -> place.leave());
-        serve.accept(connection, place);
+        connection.setCloseListener(_ -> slot.leave());
+        serve.accept(connection, slot);
       }
     } catch (RuntimeException e) { // the connection has ended meanwhile, or JSSE failed
       LOG.warn("a connection could not be served", e);
@@ -283,7 +286,7 @@ public final class HttpListener {
 
   /** Closes all connections and ends the threads. Blocks for a second at most. Idempotent. */
   public void close() throws InterruptedException {
-    unparsed.close();
+    parseErrors.close();
     connections.closeConnections();
     spareConnections.closeConnections();
     worker.shutdown();

@@ -38,14 +38,15 @@ final class TlsConnections {
   private final ServerTls tls;
   private final Xnio xnio;
   private final Duration handshakeTimeout;
-  private final ParseErrorHandler unparsed;
+  private final ParseErrorHandler parseErrors;
   private final OptionMap options;
 
-  TlsConnections(ServerTls tls, Xnio xnio, Duration handshakeTimeout, ParseErrorHandler unparsed) {
+  TlsConnections(
+      ServerTls tls, Xnio xnio, Duration handshakeTimeout, ParseErrorHandler parseErrors) {
     this.tls = tls;
     this.xnio = xnio;
     this.handshakeTimeout = handshakeTimeout;
-    this.unparsed = unparsed;
+    this.parseErrors = parseErrors;
     this.options =
         OptionMap.builder()
             .set(Options.SSL_ENABLED_PROTOCOLS, Sequence.of("TLSv1.3", "TLSv1.2"))
@@ -61,7 +62,7 @@ final class TlsConnections {
    * Passes on the decrypted form of a TCP connection, or the connection itself if it is plain and
    * may be. Called on the connection's I/O thread.
    */
-  void accept(StreamConnection tcp, ConnectionLimit.Slot place, Consumer<StreamConnection> serve) {
+  void accept(StreamConnection tcp, ConnectionLimit.Slot slot, Consumer<StreamConnection> serve) {
     if (!tls.allowsPlain()) {
       serve.accept(wrap(tcp));
       return;
@@ -71,7 +72,7 @@ final class TlsConnections {
         HttpListener.IDLE_MILLIS,
         isTls -> {
           if (!isTls) {
-            place.markPlain();
+            slot.markPlain();
           }
           serve.accept(isTls ? wrap(tcp) : tcp);
         });
@@ -80,7 +81,7 @@ final class TlsConnections {
   private StreamConnection wrap(StreamConnection tcp) {
     Handshake handshake = new Handshake(tcp);
     ConduitStreamSourceChannel source = tcp.getSourceChannel();
-    source.setConduit(new FirstByte(source.getConduit(), handshake, unparsed));
+    source.setConduit(new FirstByte(source.getConduit(), handshake, parseErrors));
     SslConnection connection =
         new UndertowXnioSsl(xnio, options, tls.context().get())
             .wrapExistingConnection(tcp, options, false);
@@ -152,28 +153,28 @@ final class TlsConnections {
    */
   private static final class FirstByte extends AbstractStreamSourceConduit<StreamSourceConduit> {
     private final Handshake handshake;
-    private final ParseErrorHandler unparsed;
-    private boolean looked;
+    private final ParseErrorHandler parseErrors;
+    private boolean checked;
 
-    FirstByte(StreamSourceConduit next, Handshake handshake, ParseErrorHandler unparsed) {
+    FirstByte(StreamSourceConduit next, Handshake handshake, ParseErrorHandler parseErrors) {
       super(next);
       this.handshake = handshake;
-      this.unparsed = unparsed;
+      this.parseErrors = parseErrors;
     }
 
     @Override
     public int read(ByteBuffer target) throws IOException {
       int start = target.position();
       int bytes = next.read(target);
-      if (!looked && bytes > 0) {
-        looked = true;
+      if (!checked && bytes > 0) {
+        checked = true;
         byte first = target.get(start);
         if (first != HANDSHAKE) {
           handshake.foundOtherProtocol();
         }
         if (first >= 'A' && first <= 'Z') { // the start of a method, such as GET
           target.position(start);
-          handshake.tcp.getSinkChannel().write(unparsed.withoutTls(handshake.tcp));
+          handshake.tcp.getSinkChannel().write(parseErrors.withoutTls(handshake.tcp));
           return -1;
         }
       }

@@ -17,20 +17,20 @@ final class VersionConduit extends AbstractStreamSourceConduit<StreamSourceCondu
   private static final int VERSION_LENGTH = "HTTP/1.1".length();
 
   private final StreamConnection connection;
-  private final ParseErrorHandler unparsed;
+  private final ParseErrorHandler parseErrors;
   private final HeadSize head;
   private final Runnable firstBytes;
-  private boolean looked;
+  private boolean checked;
 
   private VersionConduit(
       StreamSourceConduit next,
       StreamConnection connection,
-      ParseErrorHandler unparsed,
+      ParseErrorHandler parseErrors,
       HeadSize head,
       Runnable firstBytes) {
     super(next);
     this.connection = connection;
-    this.unparsed = unparsed;
+    this.parseErrors = parseErrors;
     this.head = head;
     this.firstBytes = firstBytes;
   }
@@ -41,10 +41,13 @@ final class VersionConduit extends AbstractStreamSourceConduit<StreamSourceCondu
    * @param firstBytes run once, when the client has sent something
    */
   static void insert(
-      StreamConnection connection, ParseErrorHandler unparsed, HeadSize head, Runnable firstBytes) {
+      StreamConnection connection,
+      ParseErrorHandler parseErrors,
+      HeadSize head,
+      Runnable firstBytes) {
     ConduitStreamSourceChannel source = connection.getSourceChannel();
     source.setConduit(
-        new VersionConduit(source.getConduit(), connection, unparsed, head, firstBytes));
+        new VersionConduit(source.getConduit(), connection, parseErrors, head, firstBytes));
   }
 
   @Override
@@ -52,10 +55,10 @@ final class VersionConduit extends AbstractStreamSourceConduit<StreamSourceCondu
     int start = target.position();
     int bytes = next.read(target);
     head.received(Math.max(0, bytes));
-    if (looked || bytes <= 0) {
+    if (checked || bytes <= 0) {
       return bytes;
     }
-    looked = true;
+    checked = true;
     firstBytes.run();
     if (!namesAnotherVersion(target, start)) {
       return bytes;
@@ -63,7 +66,7 @@ final class VersionConduit extends AbstractStreamSourceConduit<StreamSourceCondu
     connection
         .getSinkChannel()
         .write(
-            unparsed.refuse(
+            parseErrors.refuse(
                 connection,
                 "505 HTTP Version Not Supported",
                 "http_version_not_supported",

@@ -55,10 +55,10 @@ final class CertificateCallersTest {
 
   @Test
   void certificateWithAnUnknownNameIsRefused() throws IOException {
-    try (RawHttp stranger = connect("stranger")) {
-      HttpTestCase.assertError(401, "unauthenticated", stranger.call("GET", "/auth/me", NO_BODY));
-      assertEquals(200, stranger.call("GET", "/health", NO_BODY).status());
-      assertEquals(200, stranger.call("GET", "/auth/me", NO_BODY, AS_ADMIN).status());
+    try (RawHttp untrusted = connect("stranger")) {
+      HttpTestCase.assertError(401, "unauthenticated", untrusted.call("GET", "/auth/me", NO_BODY));
+      assertEquals(200, untrusted.call("GET", "/health", NO_BODY).status());
+      assertEquals(200, untrusted.call("GET", "/auth/me", NO_BODY, AS_ADMIN).status());
     }
   }
 

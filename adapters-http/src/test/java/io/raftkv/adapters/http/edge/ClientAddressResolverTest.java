@@ -196,13 +196,13 @@ final class ClientAddressResolverTest {
 
   /** Returns whether an endpoint regards the request as local. */
   private static boolean local(String request) throws IOException {
-    Queue<Boolean> told = new ConcurrentLinkedQueue<>();
-    HttpProbe probe = new HttpProbe(call -> told.add(call.origin().isLocal()));
+    Queue<Boolean> results = new ConcurrentLinkedQueue<>();
+    HttpProbe probe = new HttpProbe(call -> results.add(call.origin().isLocal()));
     try (probe;
         RawHttp http = probe.connect()) {
       http.send(request);
       assertEquals(204, http.read(false).status());
     }
-    return told.remove();
+    return results.remove();
   }
 }

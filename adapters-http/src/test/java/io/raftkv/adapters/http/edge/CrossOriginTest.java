@@ -59,11 +59,11 @@ final class CrossOriginTest {
 
   @ParameterizedTest
   @CsvSource({UI + "," + UI, "'http://a.example, " + UI + ":443'," + UI, "*,*"})
-  void preflightOfAnAllowedOriginGetsMethodsAndHeaders(String origins, String told)
+  void preflightOfAnAllowedOriginGetsMethodsAndHeaders(String origins, String allowedOrigin)
       throws IOException {
     RawHttp.Response response = call(origins, "OPTIONS", "/keys/a%2Fb", "Origin: " + UI, ASKED);
     assertEquals(204, response.status());
-    assertEquals(told, response.header("Access-Control-Allow-Origin"));
+    assertEquals(allowedOrigin, response.header("Access-Control-Allow-Origin"));
     assertEquals("DELETE, GET, HEAD, PUT", response.header("Access-Control-Allow-Methods"));
     String sent = String.valueOf(response.header("Access-Control-Allow-Headers"));
     for (String name : List.of("Authorization", "X-API-Key", "If-Match", "Idempotency-Key")) {
@@ -75,11 +75,11 @@ final class CrossOriginTest {
 
   @ParameterizedTest
   @CsvSource({UI + "," + UI, "*,*"})
-  void scriptsOfAnAllowedOriginCanReadResponsesAndErrors(String origins, String told)
+  void scriptsOfAnAllowedOriginCanReadResponsesAndErrors(String origins, String allowedOrigin)
       throws IOException {
     for (String target : List.of("/keys", "/keys/none", "/nothing", "/keys?limit=x")) {
       RawHttp.Response response = call(origins, "GET", target, "Origin: " + UI);
-      assertEquals(told, response.header("Access-Control-Allow-Origin"), target);
+      assertEquals(allowedOrigin, response.header("Access-Control-Allow-Origin"), target);
       String read = String.valueOf(response.header("Access-Control-Expose-Headers"));
       for (String name : List.of("ETag", "X-Raft-Version", "X-Request-ID", "Retry-After")) {
         assertTrue(read.contains(name), read);

@@ -36,16 +36,16 @@ final class RequestBodyTest extends HttpTestCase {
   void bodiesHaveACommonMemoryBudget() throws IOException {
     List<RawHttp> waiting = new ArrayList<>();
     try {
-      RawHttp.@Nullable Response answer = null;
+      RawHttp.@Nullable Response earlyResponse = null;
       RawHttp last = http;
-      while (answer == null && waiting.size() < 20) {
+      while (earlyResponse == null && waiting.size() < 20) {
         last = server.connect();
         waiting.add(last);
         last.send("PUT /keys/k" + waiting.size() + HEAD + "Content-Length: 1048576\r\n\r\n");
         sendKibibytes(last, 600);
-        answer = last.hasInputWithin(Duration.ofMillis(500)) ? last.read(false) : null;
+        earlyResponse = last.hasInputWithin(Duration.ofMillis(500)) ? last.read(false) : null;
       }
-      RawHttp.Response refused = Objects.requireNonNull(answer, "nobody was refused");
+      RawHttp.Response refused = Objects.requireNonNull(earlyResponse, "nobody was refused");
       assertTrue(waiting.size() > 4 && waiting.size() < 12, "refused at " + waiting.size());
       assertError(503, "overloaded", refused);
       assertEquals("1", refused.header("Retry-After"));

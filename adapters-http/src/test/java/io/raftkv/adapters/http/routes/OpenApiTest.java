@@ -221,21 +221,21 @@ final class OpenApiTest extends LockedTestCase {
     }
   }
 
-  private static void check(JsonNode document, String where, JsonNode schema, JsonNode answer) {
+  private static void check(JsonNode document, String where, JsonNode schema, JsonNode actual) {
     JsonNode found = schema;
     if (schema.has("$ref")) {
       found = document.at(schema.path("$ref").asText().substring(1));
     }
-    if (answer.isArray()) {
-      for (JsonNode element : answer) {
+    if (actual.isArray()) {
+      for (JsonNode element : actual) {
         check(document, where + "[]", found.path("items"), element);
       }
     }
-    if (answer.isObject() && found.has("properties")) {
+    if (actual.isObject() && found.has("properties")) {
       for (JsonNode name : found.path("required")) {
-        assertTrue(answer.has(name.asText()), where + " lacks " + name);
+        assertTrue(actual.has(name.asText()), where + " lacks " + name);
       }
-      for (var field : answer.properties()) {
+      for (var field : actual.properties()) {
         JsonNode of = found.path("properties").path(field.getKey());
         assertTrue(of.isObject(), where + " has " + field.getKey() + ", which is not documented");
         check(document, where + "." + field.getKey(), of, field.getValue());

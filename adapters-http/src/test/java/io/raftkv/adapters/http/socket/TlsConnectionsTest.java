@@ -160,8 +160,8 @@ final class TlsConnectionsTest {
       plain.getOutputStream().write('G');
       assertEquals(200, health(both, AUTHORITY.context(null)));
       plain.getOutputStream().write("ET /health HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
-      String answer = new String(plain.getInputStream().readAllBytes(), US_ASCII);
-      assertTrue(answer.contains(" 200 "), answer);
+      String received = new String(plain.getInputStream().readAllBytes(), US_ASCII);
+      assertTrue(received.contains(" 200 "), received);
     }
   }
 
@@ -171,9 +171,9 @@ final class TlsConnectionsTest {
       plain.connect(open.endpoint.address());
       plain.setSoTimeout(10_000);
       plain.getOutputStream().write("*1\r\n$4\r\nPING\r\n".getBytes(US_ASCII));
-      byte[] answer = plain.getInputStream().readAllBytes();
+      byte[] received = plain.getInputStream().readAllBytes();
       assertTrue(
-          answer.length < 16, "an alert of TLS at most, but " + new String(answer, US_ASCII));
+          received.length < 16, "an alert of TLS at most, but " + new String(received, US_ASCII));
     }
     assertEquals(200, health(open, AUTHORITY.context(null)));
     assertEquals(1, open.observed(1).size());

@@ -77,7 +77,7 @@ public final class ClusterClock implements InstantSource {
   }
 
   /** Logs when the clock becomes wrong, and when it is right again. Called every second. */
-  public synchronized void watch() {
+  public synchronized void tick() {
     long ahead = aheadMillis();
     boolean wrong = isFar(ahead);
     if (wrong && !loggedWrong) {

@@ -22,7 +22,7 @@ public final class LocalStatus {
 
   private final PeerNetwork network;
   private final LocalIdentity identity;
-  private final JoinState joining;
+  private final JoinState joinState;
   private final ServingState serving;
   private final CurrentReplica current;
   private final AppliedIndex applied;
@@ -31,14 +31,14 @@ public final class LocalStatus {
   public LocalStatus(
       PeerNetwork network,
       LocalIdentity identity,
-      JoinState joining,
+      JoinState joinState,
       ServingState serving,
       CurrentReplica current,
       AppliedIndex applied,
       InstantSource clock) {
     this.network = network;
     this.identity = identity;
-    this.joining = joining;
+    this.joinState = joinState;
     this.serving = serving;
     this.current = current;
     this.applied = applied;
@@ -55,7 +55,7 @@ public final class LocalStatus {
     return new PeerStatus(
         identity.nodeId(),
         identity.release(),
-        clusterId == null ? joining.clusterToCreate() : clusterId,
+        clusterId == null ? joinState.clusterToCreate() : clusterId,
         identity.incarnation(),
         identity.hasJoined(),
         identity.address(),

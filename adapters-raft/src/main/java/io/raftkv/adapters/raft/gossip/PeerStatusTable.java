@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The last status report of each other node in a group, with its time of arrival. Thread-safe. */
 public final class PeerStatusTable {
   private final ConcurrentMap<String, Received> received = new ConcurrentHashMap<>();
-  private final InboundReachability directions = new InboundReachability();
+  private final InboundReachability reachability = new InboundReachability();
 
   private record Received(PeerStatus report, long atNanos) {}
 
@@ -18,8 +18,8 @@ public final class PeerStatusTable {
   }
 
   /** Returns in which directions the calls for reports get through. */
-  public InboundReachability directions() {
-    return directions;
+  public InboundReachability reachability() {
+    return reachability;
   }
 
   void forget(String nodeId) {

@@ -48,44 +48,44 @@ public final class StatusGossip {
   private static final String LOST_DATA = "lost_data";
 
   private final LocalIdentity identity;
-  private final JoinState joining;
+  private final JoinState joinState;
   private final ServingState serving;
   private final CurrentReplica current;
-  private final LocalStatus selfReport;
+  private final LocalStatus localStatus;
   private final PeerCalls peers;
   private final PeerStatusTable reports;
-  private final DivergenceDetector comparison;
+  private final DivergenceDetector divergence;
   private final RaftThreads threads;
 
   /**
    * The last rejection reason that was logged for each node, so that it is not logged every second.
    */
-  private final Map<String, String> objections = new ConcurrentHashMap<>();
+  private final Map<String, String> rejectionReasons = new ConcurrentHashMap<>();
 
   /** The nodes that did not respond when they were last asked. */
-  private final UnreachablePeers silence = new UnreachablePeers(System::nanoTime);
+  private final UnreachablePeers unreachable = new UnreachablePeers(System::nanoTime);
 
   /** The nodes that are about to become members. The leader must not take them for removed ones. */
   private final Set<String> newcomers = ConcurrentHashMap.newKeySet();
 
   public StatusGossip(
       LocalIdentity identity,
-      JoinState joining,
+      JoinState joinState,
       ServingState serving,
       CurrentReplica current,
-      LocalStatus selfReport,
+      LocalStatus localStatus,
       PeerCalls peers,
       PeerStatusTable reports,
-      DivergenceDetector comparison,
+      DivergenceDetector divergence,
       RaftThreads threads) {
     this.identity = identity;
-    this.joining = joining;
+    this.joinState = joinState;
     this.serving = serving;
     this.current = current;
-    this.selfReport = selfReport;
+    this.localStatus = localStatus;
     this.peers = peers;
     this.reports = reports;
-    this.comparison = comparison;
+    this.divergence = divergence;
     this.threads = threads;
   }
 
@@ -95,7 +95,7 @@ public final class StatusGossip {
     Map<String, String> members =
         !known.isEmpty()
             ? known
-            : joining.mode() instanceof StartMode.CreateTogether together
+            : joinState.mode() instanceof StartMode.CreateTogether together
                 ? together.members()
                 : Map.of();
     Map<String, String> others = new HashMap<>(members);
@@ -104,11 +104,11 @@ public final class StatusGossip {
   }
 
   /** Asks all other nodes for their reports, and forgets former members. Does not block. */
-  public void askAll() {
+  public void pollAll() {
     others()
         .forEach(
             (name, address) -> {
-              var _ = ask(name, address);
+              var _ = poll(name, address);
             });
     forgetFormerMembers();
     ReplicaInfo info = current.info();
@@ -122,27 +122,27 @@ public final class StatusGossip {
    *
    * @return completes with the report, or with null if the node does not answer
    */
-  public CompletableFuture<@Nullable PeerStatus> ask(String nodeId, String address) {
+  public CompletableFuture<@Nullable PeerStatus> poll(String nodeId, String address) {
     return handleReply(
         nodeId,
         acknowledgedIndex(nodeId),
-        peers.call(address, question(), PeerCalls.SHORT_TIMEOUT));
+        peers.call(address, statusRequest(), PeerCalls.SHORT_TIMEOUT));
   }
 
-  /** Asks the node as {@link #ask} does, but waits for a node that is still starting. */
-  public CompletableFuture<@Nullable PeerStatus> askWhenReady(
-      String nodeId, String address, Duration patience) {
+  /** Asks the node as {@link #poll} does, but waits for a node that is still starting. */
+  public CompletableFuture<@Nullable PeerStatus> pollWhenReady(
+      String nodeId, String address, Duration timeout) {
     return handleReply(
-        nodeId, acknowledgedIndex(nodeId), peers.callWhenReady(address, question(), patience));
+        nodeId, acknowledgedIndex(nodeId), peers.callWhenReady(address, statusRequest(), timeout));
   }
 
-  private PeerMessage question() {
+  private PeerMessage statusRequest() {
     return new PeerMessage.Report(ownReport());
   }
 
   /** Returns this node's report. */
   public PeerStatus ownReport() {
-    return selfReport.write(comparison.samples());
+    return localStatus.write(divergence.samples());
   }
 
   /** Returns the last entry that the node has acknowledged to this leader; -1 if there is none. */
@@ -160,10 +160,11 @@ public final class StatusGossip {
   private CompletableFuture<@Nullable PeerStatus> handleReply(
       String nodeId, long acknowledged, CompletableFuture<PeerMessage> reply) {
     return reply.handle(
-        (answer, fault) -> {
-          if (answer instanceof PeerMessage.ReportReply(PeerStatus report, String objection)) {
-            reports.directions().answered(nodeId);
-            if (silence.end(nodeId)) {
+        (response, error) -> {
+          if (response
+              instanceof PeerMessage.ReportReply(PeerStatus report, String rejectionReason)) {
+            reports.reachability().answered(nodeId);
+            if (unreachable.end(nodeId)) {
               LOG.info("the node {} answers again", nodeId);
             }
             if (hasLostData(report)) {
@@ -177,33 +178,33 @@ public final class StatusGossip {
                   && report.lastLogIndex() < acknowledged) {
                 replica.forgetMatch(nodeId, report.lastLogIndex());
               }
-              if (!objection.isEmpty()) {
-                handleObjection(nodeId, objection);
+              if (!rejectionReason.isEmpty()) {
+                handleRejection(nodeId, rejectionReason);
               }
             }
             return report;
           }
           if (identity.isInFirstGroup()) { // once for the node, not for each shard
-            silence.begin(nodeId, fault);
+            unreachable.begin(nodeId, error);
           }
           return null;
         });
   }
 
   /** Processes the report of another node, and returns this node's report. */
-  public PeerMessage answer(PeerStatus report) {
-    reports.directions().called(report.nodeId());
+  public PeerMessage handleReport(PeerStatus report) {
+    reports.reachability().called(report.nodeId());
     if (isExpectedBy(report)) {
       threads.work(this::abandonOwnCluster);
     }
     if (identity.member() == null && isExpectedByUnlisted(report)) {
-      joining.setExpectedBy(report.nodeId());
+      joinState.setExpectedBy(report.nodeId());
     }
-    String objection = objectionTo(report);
-    if (objection.isEmpty()) {
+    String rejectionReason = rejectionReasonFor(report);
+    if (rejectionReason.isEmpty()) {
       process(report);
     }
-    return new PeerMessage.ReportReply(ownReport(), objection);
+    return new PeerMessage.ReportReply(ownReport(), rejectionReason);
   }
 
   private void process(PeerStatus report) {
@@ -225,7 +226,7 @@ public final class StatusGossip {
         threads.work(() -> changeMember(Member::markedJoined));
       }
       DivergenceDetector.Verdict verdict =
-          comparison.compare(report, info.members().addresses().size(), fromLeader);
+          divergence.compare(report, info.members().addresses().size(), fromLeader);
       if (verdict == DivergenceDetector.Verdict.WRONG) {
         serving.stop(
             Refusal.DIVERGED,
@@ -266,7 +267,7 @@ public final class StatusGossip {
   }
 
   /** Returns why the node that sent the report is not accepted; empty if it is. */
-  private String objectionTo(PeerStatus report) {
+  private String rejectionReasonFor(PeerStatus report) {
     Member member = identity.member();
     if (member == null || report.clusterId() == null) {
       return "";
@@ -307,7 +308,7 @@ public final class StatusGossip {
    */
   private boolean isExpectedBy(PeerStatus report) {
     UUID mine = identity.clusterId();
-    return joining.wasCreatedEmpty()
+    return joinState.wasCreatedEmpty()
         && mine != null
         && report.clusterId() != null
         && !mine.equals(report.clusterId())
@@ -321,8 +322,8 @@ public final class StatusGossip {
    */
   private boolean isExpectedByUnlisted(PeerStatus report) {
     return report.members().contains(identity.nodeId())
-        && !report.obstacle().equals(ServingState.code(Refusal.REMOVED))
-        && joining.configured() instanceof StartMode.CreateTogether first
+        && !report.unavailableReason().equals(ServingState.code(Refusal.REMOVED))
+        && joinState.configured() instanceof StartMode.CreateTogether first
         && !first.members().containsKey(report.nodeId());
   }
 
@@ -338,7 +339,7 @@ public final class StatusGossip {
   /** Logs, once, that the node has lost its data but claims to belong to a cluster. */
   private void logLostData(PeerStatus report) {
     if (report.clusterId() != null
-        && !LOST_DATA.equals(objections.put(report.nodeId(), LOST_DATA))) {
+        && !LOST_DATA.equals(rejectionReasons.put(report.nodeId(), LOST_DATA))) {
       LOG.error(
           "{} has lost the data by which this node knows it, so its reports are ignored; remove"
               + " it from the cluster, then let it join again (raft.join_addr)",
@@ -346,14 +347,15 @@ public final class StatusGossip {
     }
   }
 
-  private void handleObjection(String by, String objection) {
-    String code = objection.substring(0, Math.max(0, objection.indexOf(':')));
+  private void handleRejection(String by, String rejectionReason) {
+    String code = rejectionReason.substring(0, Math.max(0, rejectionReason.indexOf(':')));
     switch (code) {
       case REMOVED -> threads.work(this::leaveCluster);
-      case LOST_DATA -> serving.stop(Refusal.REMOVED, objection);
+      case LOST_DATA -> serving.stop(Refusal.REMOVED, rejectionReason);
       default -> {
-        if (!objection.equals(objections.put(by, objection))) { // once, not every second
-          LOG.error("the node {} does not accept this node: {}", by, objection);
+        if (!rejectionReason.equals(
+            rejectionReasons.put(by, rejectionReason))) { // once, not every second
+          LOG.error("the node {} does not accept this node: {}", by, rejectionReason);
         }
       }
     }
@@ -384,15 +386,15 @@ public final class StatusGossip {
               former.forEach(
                   peer -> {
                     reports.forget(peer);
-                    comparison.forget(peer);
+                    divergence.forget(peer);
                     changeMember(known -> known.withoutPeer(peer));
                   }));
     }
   }
 
   /** Returns whether the rejection reason says that the two nodes belong to different clusters. */
-  public static boolean isOfOtherCluster(String objection) {
-    return objection.startsWith(OTHER_CLUSTER);
+  public static boolean isOfOtherCluster(String rejectionReason) {
+    return rejectionReason.startsWith(OTHER_CLUSTER);
   }
 
   /** Notes whether the node is about to become a member. */

@@ -55,10 +55,10 @@ public final class CurrentReplica {
   }
 
   /** Waits for the outcomes of writes that this node has proposed, or the timeout. Blocks. */
-  public void awaitOutcomes(Duration patience) {
+  public void awaitOutcomes(Duration timeout) {
     Replica open = replica;
     if (open != null) {
-      open.awaitOutcomes(patience);
+      open.awaitOutcomes(timeout);
     }
   }
 

@@ -25,8 +25,8 @@ public final class FdExhaustion {
   private FdExhaustion() {}
 
   /** Returns whether the error came from a shortage of files. */
-  public static boolean explains(@Nullable Throwable fault) {
-    for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
+  public static boolean explains(@Nullable Throwable error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (String.valueOf(cause.getMessage()).contains(EMFILE)) {
         return true;
       }

@@ -109,18 +109,18 @@ public final class RaftThreads implements AutoCloseable {
   private void guarded(Runnable task) {
     try {
       task.run();
-    } catch (RuntimeException fault) {
+    } catch (RuntimeException error) {
       if (workers.isShutdown()) {
-        LOG.debug("a task was interrupted because the node was closed", fault);
+        LOG.debug("a task was interrupted because the node was closed", error);
       } else {
         LOG.error(
             "a background task of this node failed because of a fault in this program;"
                 + " please report it",
-            fault);
+            error);
       }
-    } catch (Error fault) {
+    } catch (Error error) {
       Thread thread = Thread.currentThread();
-      thread.getUncaughtExceptionHandler().uncaughtException(thread, fault);
+      thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
     }
   }
 

@@ -11,7 +11,7 @@ public final class ServingState {
   private static final Logger LOG = LogManager.getLogger(ServingState.class);
 
   private final String group;
-  private volatile @Nullable UnavailableReason obstacle;
+  private volatile @Nullable UnavailableReason unavailableReason;
   private volatile boolean installing;
   private volatile boolean diskStalled;
   private volatile boolean closed;
@@ -39,8 +39,8 @@ public final class ServingState {
   }
 
   private synchronized void stop(UnavailableReason reason) {
-    if (obstacle == null && !closed) { // a stop interrupts threads that use the disk
-      obstacle = reason;
+    if (unavailableReason == null && !closed) { // a stop interrupts threads that use the disk
+      unavailableReason = reason;
       if (group.isEmpty()) {
         LOG.error("this node stops serving ({}): {}", code(reason.refusal()), reason.reason());
       } else if (reason.refusal() == Refusal.REMOVED) {
@@ -54,9 +54,9 @@ public final class ServingState {
 
   /** Puts the node back into service if this refusal kept it out. */
   public synchronized void resume(Refusal refusal) {
-    UnavailableReason known = obstacle;
+    UnavailableReason known = unavailableReason;
     if (known != null && known.refusal() == refusal) {
-      obstacle = null;
+      unavailableReason = null;
       LOG.info("this node serves again");
     }
   }
@@ -88,7 +88,7 @@ public final class ServingState {
     if (closed) {
       return Refusal.SHUTTING_DOWN;
     }
-    UnavailableReason known = obstacle;
+    UnavailableReason known = unavailableReason;
     if (known != null) {
       return known.refusal();
     }
@@ -96,8 +96,8 @@ public final class ServingState {
   }
 
   /** Returns the reason with an explanation for people; null if there is none. */
-  public @Nullable UnavailableReason obstacle() {
-    return obstacle;
+  public @Nullable UnavailableReason unavailableReason() {
+    return unavailableReason;
   }
 
   public static String code(Refusal refusal) {

@@ -38,26 +38,26 @@ public final class ClusterBootstrap {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   private final LocalIdentity identity;
-  private final JoinState joining;
+  private final JoinState joinState;
   private final ServingState serving;
-  private final PeerProbe census;
-  private final ReplicaSupervisor keeper;
+  private final PeerProbe probe;
+  private final ReplicaSupervisor supervisor;
   private final RaftThreads threads;
   private long startNanos; // confined to the creating thread
   private String lastLogged = ""; // confined to the creating thread
 
   public ClusterBootstrap(
       LocalIdentity identity,
-      JoinState joining,
+      JoinState joinState,
       ServingState serving,
-      PeerProbe census,
-      ReplicaSupervisor keeper,
+      PeerProbe probe,
+      ReplicaSupervisor supervisor,
       RaftThreads threads) {
     this.identity = identity;
-    this.joining = joining;
+    this.joinState = joinState;
     this.serving = serving;
-    this.census = census;
-    this.keeper = keeper;
+    this.probe = probe;
+    this.supervisor = supervisor;
     this.threads = threads;
   }
 
@@ -98,18 +98,18 @@ public final class ClusterBootstrap {
    * Asks the other members once and acts on their responses. Returns false if it must ask again.
    */
   private boolean tryOnce(Member self, Map<String, String> members) throws IOException {
-    PeerProbe.Result others = census.askWhenReady(self, members);
-    for (Map.Entry<String, PeerProbe.Response> other : others.answers().entrySet()) {
+    PeerProbe.Result others = probe.probeWhenReady(self, members);
+    for (Map.Entry<String, PeerProbe.Response> other : others.responses().entrySet()) {
       if (hasOtherCluster(other.getValue(), self)) {
         LOG.warn(
             "{} has data or belongs to an existing cluster; this node has no data, and joins as"
                 + " a new member",
             other.getKey());
-        joining.joinAsNewMember();
+        joinState.joinAsNewMember();
         return true;
       }
     }
-    String expecting = joining.expectedBy();
+    String expecting = joinState.expectedBy();
     if (!others.silent().isEmpty()) {
       logOnce(
           "waiting for "
@@ -117,21 +117,21 @@ public final class ClusterBootstrap {
               + ": a cluster is created once all its first members answer. If there is a cluster"
               + " already, this node waits until one of its members admits it"
               + " (raft.join_addr)");
-      joining.joinAsNewMember();
+      joinState.joinAsNewMember();
     } else if (expecting != null && !isInThisCluster(expecting, self, others)) {
       logOnce(
           expecting
               + " belongs to a cluster that expects this node to have data, but the data are"
               + " lost. This node creates no cluster, and waits until a member admits it;"
               + " if most nodes have lost their data, see raftkv recover");
-      joining.joinAsNewMember();
+      joinState.joinAsNewMember();
     } else if (System.nanoTime() - startNanos < listeningTime(members).toNanos()) {
       logOnce(
           "all first members answer: their cluster is created within "
               + listeningTime(members).toSeconds()
               + " s, unless a node has data of it");
     } else {
-      var _ = keeper.create(self, members); // false if a leader has just admitted this node
+      var _ = supervisor.create(self, members); // false if a leader has just admitted this node
       return true;
     }
     return false;
@@ -150,8 +150,8 @@ public final class ClusterBootstrap {
    * another initial member already lists both.
    */
   private static boolean isInThisCluster(String expecting, Member self, PeerProbe.Result others) {
-    return others.answers().values().stream()
-        .map(answer -> answer.report().members())
+    return others.responses().values().stream()
+        .map(response -> response.report().members())
         .anyMatch(members -> members.contains(expecting) && members.contains(self.nodeId()));
   }
 
@@ -178,9 +178,9 @@ public final class ClusterBootstrap {
     threads.completeOnTimeout(new CompletableFuture<>(), PAUSE, true).join();
   }
 
-  private static boolean hasOtherCluster(PeerProbe.Response answer, Member self) {
-    PeerStatus report = answer.report();
-    return !answer.objection().isEmpty()
+  private static boolean hasOtherCluster(PeerProbe.Response response, Member self) {
+    PeerStatus report = response.report();
+    return !response.rejectionReason().isEmpty()
         || (report.clusterId() != null
             && (!report.clusterId().equals(self.clusterId()) || hasClusterWithout(report, self)));
   }
@@ -193,9 +193,9 @@ public final class ClusterBootstrap {
   private @Nullable String createWithData(Member self, Map<String, String> members)
       throws IOException {
     while (!serving.isClosed()) {
-      PeerProbe.Result others = census.askWhenReady(self, members);
+      PeerProbe.Result others = probe.probeWhenReady(self, members);
       Map<String, String> withSameData = new HashMap<>(members);
-      for (Map.Entry<String, PeerProbe.Response> other : others.answers().entrySet()) {
+      for (Map.Entry<String, PeerProbe.Response> other : others.responses().entrySet()) {
         if (hasOtherCluster(other.getValue(), self)) {
           return other.getKey()
               + " has other data than this node, or belongs to an existing cluster; restore the"
@@ -209,7 +209,7 @@ public final class ClusterBootstrap {
       if (others.silent().isEmpty()) {
         LOG.info(
             "creating a cluster with the data of {}", String.join(", ", withSameData.keySet()));
-        var _ = keeper.create(self, withSameData);
+        var _ = supervisor.create(self, withSameData);
         return null;
       }
       LOG.warn(

@@ -24,7 +24,7 @@ final class FollowerStall {
    * @param behind whether the leader has committed more than this follower has applied
    * @param applied the last entry that the follower has applied
    */
-  synchronized boolean look(boolean behind, long applied, long nanoTime) {
+  synchronized boolean check(boolean behind, long applied, long nanoTime) {
     if (!behind || applied != index) {
       index = applied;
       sinceNanos = nanoTime;

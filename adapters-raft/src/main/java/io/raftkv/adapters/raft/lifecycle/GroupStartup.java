@@ -25,26 +25,26 @@ import org.jspecify.annotations.Nullable;
 public final class GroupStartup {
   private final RaftOptions options;
   private final LocalIdentity identity;
-  private final JoinState joining;
-  private final PeerProbe census;
-  private final ClusterBootstrap creation;
-  private final ReplicaSupervisor keeper;
+  private final JoinState joinState;
+  private final PeerProbe probe;
+  private final ClusterBootstrap bootstrap;
+  private final ReplicaSupervisor supervisor;
   private final VoteRecovery voteRecovery;
 
   public GroupStartup(
       RaftOptions options,
       LocalIdentity identity,
-      JoinState joining,
-      PeerProbe census,
-      ClusterBootstrap creation,
-      ReplicaSupervisor keeper,
+      JoinState joinState,
+      PeerProbe probe,
+      ClusterBootstrap bootstrap,
+      ReplicaSupervisor supervisor,
       VoteRecovery voteRecovery) {
     this.options = options;
     this.identity = identity;
-    this.joining = joining;
-    this.census = census;
-    this.creation = creation;
-    this.keeper = keeper;
+    this.joinState = joinState;
+    this.probe = probe;
+    this.bootstrap = bootstrap;
+    this.supervisor = supervisor;
     this.voteRecovery = voteRecovery;
   }
 
@@ -73,24 +73,24 @@ public final class GroupStartup {
     }
     Member known = identity.read();
     if (known != null && known.incarnation().wasAdmitted() && !known.joined()) {
-      joining.joinAsNewMember(); // a leader was about to admit it
+      joinState.joinAsNewMember(); // a leader was about to admit it
     }
     StartCheck.Decision decision =
         new StartCheck(options, identity).decide(known, identity.incarnation(), snapshot);
-    keeper.prepare(ports);
+    supervisor.prepare(ports);
     long torn = 0;
     String refusal = null;
     switch (decision) {
       case StartCheck.Decision.Refused(String reason) -> refusal = reason;
       case StartCheck.Decision.Resume resume -> {
         torn = resume.tornBytes();
-        refusal = census.otherClusterObjection(resume.member(), options.startMode());
+        refusal = probe.otherClusterReason(resume.member(), options.startMode());
         if (refusal == null) {
-          keeper.resume(resume);
+          supervisor.resume(resume);
           voteRecovery.check(); // a lone node can decide at once
         }
       }
-      case StartCheck.Decision.AwaitAdmission _ -> keeper.listen();
+      case StartCheck.Decision.AwaitAdmission _ -> supervisor.listen();
       case StartCheck.Decision.Create(Member member, Map<String, String> members) ->
           refusal = createCluster(member, members, known != null, snapshot != null);
     }
@@ -118,22 +118,22 @@ public final class GroupStartup {
       Member member, Map<String, String> members, boolean again, boolean hasData)
       throws IOException {
     if (hasData) {
-      joining.setClusterToCreate(member.clusterId()); // before another node can ask
+      joinState.setClusterToCreate(member.clusterId()); // before another node can ask
     }
-    keeper.listen();
-    boolean isFirstMemberWithData = hasData && !member.incarnation().wasAdmitted();
-    if ((!again || isFirstMemberWithData) // a node with data may have tried with fewer members
+    supervisor.listen();
+    boolean isInitialMemberWithData = hasData && !member.incarnation().wasAdmitted();
+    if ((!again || isInitialMemberWithData) // a node with data may have tried with fewer members
         && options.startMode() instanceof StartMode.CreateTogether all
         && all.rejoins()) {
-      return creation.createOrJoin(member, members, hasData);
+      return bootstrap.createOrJoin(member, members, hasData);
     }
-    List<String> objections = census.ask(member, members).objections();
-    if (!objections.isEmpty()) {
-      return objections.getFirst();
+    List<String> rejectionReasons = probe.probe(member, members).rejectionReasons();
+    if (!rejectionReasons.isEmpty()) {
+      return rejectionReasons.getFirst();
     }
-    var _ = keeper.create(member, members);
+    var _ = supervisor.create(member, members);
     if (!hasData && options.startMode() instanceof StartMode.CreateAlone) {
-      joining.markCreatedEmpty();
+      joinState.markCreatedEmpty();
     }
     return null;
   }

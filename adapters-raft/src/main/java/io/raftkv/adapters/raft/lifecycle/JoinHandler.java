@@ -17,28 +17,31 @@ public final class JoinHandler {
   private static final Logger LOG = LogManager.getLogger(JoinHandler.class);
 
   private final LocalIdentity identity;
-  private final JoinState joining;
+  private final JoinState joinState;
   private final CurrentReplica current;
-  private final ReplicaSupervisor keeper;
+  private final ReplicaSupervisor supervisor;
 
   public JoinHandler(
-      LocalIdentity identity, JoinState joining, CurrentReplica current, ReplicaSupervisor keeper) {
+      LocalIdentity identity,
+      JoinState joinState,
+      CurrentReplica current,
+      ReplicaSupervisor supervisor) {
     this.identity = identity;
-    this.joining = joining;
+    this.joinState = joinState;
     this.current = current;
-    this.keeper = keeper;
+    this.supervisor = supervisor;
   }
 
   /**
    * Creates the log of the asking leader's cluster, which is empty until the leader adds this node.
    * Returns why this node cannot join, or an empty text if it is ready. Blocks.
    */
-  public synchronized String prepare(PeerMessage.Prepare question) {
-    UUID clusterId = question.clusterId();
-    if (!question.nodeId().equals(identity.nodeId())) {
-      return "this node is " + identity.nodeId() + ", not " + question.nodeId();
+  public synchronized String prepare(PeerMessage.Prepare request) {
+    UUID clusterId = request.clusterId();
+    if (!request.nodeId().equals(identity.nodeId())) {
+      return "this node is " + identity.nodeId() + ", not " + request.nodeId();
     }
-    if (question.format() > identity.release().format()) {
+    if (request.format() > identity.release().format()) {
       return "it runs version "
           + identity.release().version()
           + ", which cannot read all data of the cluster; start it with the version of the"
@@ -46,9 +49,9 @@ public final class JoinHandler {
     }
     Member member = identity.member();
     if (member != null) {
-      return objectionTo(member, clusterId);
+      return rejectionReasonFor(member, clusterId);
     }
-    if (current.get() == null || !(joining.mode() instanceof StartMode.Join)) {
+    if (current.get() == null || !(joinState.mode() instanceof StartMode.Join)) {
       return "it was not started to join a cluster (raft.join_addr)";
     }
     try {
@@ -56,8 +59,8 @@ public final class JoinHandler {
           Member.create(
               identity.nodeId(),
               clusterId,
-              identity.incarnation().admittedAt(question.configurationIndex()));
-      if (!keeper.create(admitted, Map.of())) {
+              identity.incarnation().admittedAt(request.configurationIndex()));
+      if (!supervisor.create(admitted, Map.of())) {
         return "it has just created a cluster of its own; ask again";
       }
       LOG.info("ready to join the cluster {}; waiting until its leader adds this node", clusterId);
@@ -71,7 +74,7 @@ public final class JoinHandler {
     }
   }
 
-  private static String objectionTo(Member member, UUID clusterId) {
+  private static String rejectionReasonFor(Member member, UUID clusterId) {
     if (!member.clusterId().equals(clusterId)) {
       return "its data belong to another cluster; move its folders away to let it join this one";
     }

@@ -23,97 +23,99 @@ import org.jspecify.annotations.Nullable;
 public final class PeerProbe {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
-  private final LocalStatus selfReport;
+  private final LocalStatus localStatus;
   private final PeerCalls peers;
 
-  public PeerProbe(LocalStatus selfReport, PeerCalls peers) {
-    this.selfReport = selfReport;
+  public PeerProbe(LocalStatus localStatus, PeerCalls peers) {
+    this.localStatus = localStatus;
     this.peers = peers;
   }
 
   /**
    * The response of one member.
    *
-   * @param objection why the member does not accept this node; empty if it does
+   * @param rejectionReason why the member does not accept this node; empty if it does
    */
-  record Response(PeerStatus report, String objection) {}
+  record Response(PeerStatus report, String rejectionReason) {}
 
   /**
    * The responses of all members.
    *
-   * @param answers the responses by the names of the members
+   * @param responses the responses by the names of the members
    * @param silent the members that did not answer
    */
-  record Result(Map<String, Response> answers, List<String> silent) {
+  record Result(Map<String, Response> responses, List<String> silent) {
     Result {
-      answers = Map.copyOf(answers);
+      responses = Map.copyOf(responses);
       silent = List.copyOf(silent);
     }
 
-    List<String> objections() {
-      return answers.values().stream()
-          .map(Response::objection)
-          .filter(objection -> !objection.isEmpty())
+    List<String> rejectionReasons() {
+      return responses.values().stream()
+          .map(Response::rejectionReason)
+          .filter(rejectionReason -> !rejectionReason.isEmpty())
           .toList();
     }
   }
 
   /** Asks each member except this node once. */
-  Result ask(Member self, Map<String, String> members) {
-    return ask(self, members, (address, question) -> peers.call(address, question, DEADLINE));
+  Result probe(Member self, Map<String, String> members) {
+    return probe(self, members, (address, request) -> peers.call(address, request, DEADLINE));
   }
 
   /** Asks each member except this node once, and waits for members that are still starting. */
-  Result askWhenReady(Member self, Map<String, String> members) {
-    return ask(
-        self, members, (address, question) -> peers.callWhenReady(address, question, DEADLINE));
+  Result probeWhenReady(Member self, Map<String, String> members) {
+    return probe(
+        self, members, (address, request) -> peers.callWhenReady(address, request, DEADLINE));
   }
 
-  private Result ask(
+  private Result probe(
       Member self,
       Map<String, String> members,
       BiFunction<String, PeerMessage, CompletableFuture<PeerMessage>> call) {
-    PeerMessage question = new PeerMessage.Report(selfReport.writeBeforeStart(self));
+    PeerMessage request = new PeerMessage.Report(localStatus.writeBeforeStart(self));
     Map<String, CompletableFuture<@Nullable Response>> calls = new HashMap<>();
     members.forEach(
         (name, address) -> {
           if (!name.equals(self.nodeId())) {
             calls.put(
                 name,
-                call.apply(address, question)
+                call.apply(address, request)
                     .handle(
-                        (answer, fault) ->
-                            answer instanceof PeerMessage.ReportReply(var report, var objection)
-                                ? new Response(report, objection)
+                        (response, error) ->
+                            response
+                                    instanceof
+                                    PeerMessage.ReportReply(var report, var rejectionReason)
+                                ? new Response(report, rejectionReason)
                                 : null));
           }
         });
-    Map<String, Response> answers = new HashMap<>();
+    Map<String, Response> responses = new HashMap<>();
     List<String> silent = new ArrayList<>();
     calls.forEach(
         (name, given) -> {
-          Response answer = given.join();
-          if (answer == null) {
+          Response response = given.join();
+          if (response == null) {
             silent.add(name);
           } else {
-            answers.put(name, answer);
+            responses.put(name, response);
           }
         });
-    return new Result(answers, silent);
+    return new Result(responses, silent);
   }
 
   /**
    * Returns why the node's data belong to another cluster, if a majority of the listed nodes says
    * so. Else returns null: a single objecting node may itself be of another cluster.
    */
-  @Nullable String otherClusterObjection(Member self, StartMode startMode) {
+  @Nullable String otherClusterReason(Member self, StartMode startMode) {
     if (!(startMode instanceof StartMode.CreateTogether all)) {
       return null;
     }
-    List<String> objections =
-        ask(self, all.members()).objections().stream()
+    List<String> rejectionReasons =
+        probe(self, all.members()).rejectionReasons().stream()
             .filter(StatusGossip::isOfOtherCluster)
             .toList();
-    return 2 * objections.size() > all.members().size() ? objections.getFirst() : null;
+    return 2 * rejectionReasons.size() > all.members().size() ? rejectionReasons.getFirst() : null;
   }
 }

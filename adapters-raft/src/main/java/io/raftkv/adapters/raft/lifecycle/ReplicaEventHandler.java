@@ -50,8 +50,8 @@ public final class ReplicaEventHandler implements ReplicaEvents {
   private final PeerCalls peers;
   private final SnapshotStore snapshots;
   private final AppliedIndex applied;
-  private final DivergenceDetector comparison;
-  private final ReplicaSupervisor keeper;
+  private final DivergenceDetector divergence;
+  private final ReplicaSupervisor supervisor;
   private final RaftThreads threads;
   private final RaftObserver observer;
   private final ElectionHistory elections = new ElectionHistory();
@@ -65,8 +65,8 @@ public final class ReplicaEventHandler implements ReplicaEvents {
       PeerCalls peers,
       SnapshotStore snapshots,
       AppliedIndex applied,
-      DivergenceDetector comparison,
-      ReplicaSupervisor keeper,
+      DivergenceDetector divergence,
+      ReplicaSupervisor supervisor,
       RaftThreads threads,
       RaftObserver observer) {
     this.group = group;
@@ -76,8 +76,8 @@ public final class ReplicaEventHandler implements ReplicaEvents {
     this.peers = peers;
     this.snapshots = snapshots;
     this.applied = applied;
-    this.comparison = comparison;
-    this.keeper = keeper;
+    this.divergence = divergence;
+    this.supervisor = supervisor;
     this.threads = threads;
     this.observer = observer;
   }
@@ -98,7 +98,7 @@ public final class ReplicaEventHandler implements ReplicaEvents {
 
   @Override
   public void applied(AppliedState view, int commands) {
-    comparison.applied(view);
+    divergence.applied(view);
     if (commands > 0) {
       observer.batchApplied(commands);
     }
@@ -141,21 +141,21 @@ public final class ReplicaEventHandler implements ReplicaEvents {
 
   /** Takes the node out of Raft: a voter whose promises are not on disk would be a danger. */
   @Override
-  public void logFailed(@Nullable Throwable fault) {
-    LOG.error("the log of this node cannot be written", fault);
+  public void logFailed(@Nullable Throwable error) {
+    LOG.error("the log of this node cannot be written", error);
     threads.work(
         () -> {
           try {
-            if (keeper.isDiskFull()) {
-              keeper.stopForFullDisk();
-            } else if (FdExhaustion.explains(fault)) {
-              keeper.stopForFileShortage();
+            if (supervisor.isDiskFull()) {
+              supervisor.stopForFullDisk();
+            } else if (FdExhaustion.explains(error)) {
+              supervisor.stopForFileShortage();
             } else {
               serving.logFailed(
                   "its log cannot be written ("
-                      + (fault == null ? "no reason given" : fault.getMessage())
+                      + (error == null ? "no reason given" : error.getMessage())
                       + "; repair its disk");
-              keeper.closeReplica();
+              supervisor.closeReplica();
             }
           } catch (IOException e) {
             LOG.warn("the replica could not be closed cleanly", e);
@@ -164,27 +164,27 @@ public final class ReplicaEventHandler implements ReplicaEvents {
   }
 
   @Override
-  public void cannotApply(long index, Throwable fault) {
-    if (fault instanceof NewerFormatException newer) {
+  public void cannotApply(long index, Throwable error) {
+    if (error instanceof NewerFormatException newer) {
       stopOutdated(newer.in("entry " + index + " of the log"));
       return;
     }
     LOG.fatal(
         "entry {} cannot be applied and must not be skipped; this node stops serving",
         index,
-        fault);
+        error);
     serving.stop(
         Refusal.LOG_FAILED,
         "entry "
             + index
             + " cannot be applied ("
-            + fault.getMessage()
+            + error.getMessage()
             + "); this version cannot continue, see the log of the node");
   }
 
   /** Takes the node out of service. Its data are intact, and a later version can read them. */
-  private void stopOutdated(NewerFormatException fault) {
-    serving.stop(Refusal.OUTDATED, String.valueOf(fault.getMessage()));
+  private void stopOutdated(NewerFormatException error) {
+    serving.stop(Refusal.OUTDATED, String.valueOf(error.getMessage()));
   }
 
   /** Drops the entries up to this one, which no snapshot needs. */
@@ -223,13 +223,13 @@ public final class ReplicaEventHandler implements ReplicaEvents {
                     .reached(view.appliedIndex())
                     .orTimeout(LOAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .whenComplete((_, _) -> serving.installing(false));
-          } catch (NewerFormatException fault) {
-            stopOutdated(fault.in("the snapshot of " + leader));
-            fetched.completeExceptionally(fault);
+          } catch (NewerFormatException error) {
+            stopOutdated(error.in("the snapshot of " + leader));
+            fetched.completeExceptionally(error);
             serving.installing(false);
-          } catch (IOException | MalformedBytesException | RuntimeException fault) {
-            LOG.warn("no snapshot could be fetched from {}; trying again", leader, fault);
-            fetched.completeExceptionally(fault);
+          } catch (IOException | MalformedBytesException | RuntimeException error) {
+            LOG.warn("no snapshot could be fetched from {}; trying again", leader, error);
+            fetched.completeExceptionally(error);
             serving.installing(false);
           }
         });

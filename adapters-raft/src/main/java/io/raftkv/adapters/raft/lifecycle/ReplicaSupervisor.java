@@ -62,7 +62,7 @@ public final class ReplicaSupervisor {
   private final PeerNetwork network;
   private @Nullable ReplicaPorts ports; // guarded by this
   private long openedNanos; // guarded by this
-  private final FollowerStall stagnation = new FollowerStall();
+  private final FollowerStall stall = new FollowerStall();
 
   public ReplicaSupervisor(
       PeerNetwork network,
@@ -125,7 +125,7 @@ public final class ReplicaSupervisor {
             members);
     current.set(replica);
     openedNanos = System.nanoTime();
-    stagnation.begin(openedNanos);
+    stall.begin(openedNanos);
     network.listen(); // not before: a node without a replica would refuse to join a cluster
   }
 
@@ -165,7 +165,7 @@ public final class ReplicaSupervisor {
    * Checks the replica, and restarts or closes it if necessary. Called every second by one thread;
    * may block.
    */
-  public void watch() {
+  public void tick() {
     try {
       check();
     } catch (IOException e) {
@@ -179,14 +179,15 @@ public final class ReplicaSupervisor {
 
   private void check() throws IOException {
     Member member = identity.member();
-    ServingState.UnavailableReason obstacle = serving.obstacle();
+    ServingState.UnavailableReason unavailableReason = serving.unavailableReason();
     if (serving.isClosed() || member == null) {
       return;
     }
-    if (obstacle != null) {
-      if (obstacle.refusal() == Refusal.DISK_FULL && usableBytes() > FREE_BYTES_TO_RETURN) {
+    if (unavailableReason != null) {
+      if (unavailableReason.refusal() == Refusal.DISK_FULL
+          && usableBytes() > FREE_BYTES_TO_RETURN) {
         reopen("there is room again");
-      } else if (obstacle.refusal() == Refusal.LOG_STALLED && !FdExhaustion.isNow()) {
+      } else if (unavailableReason.refusal() == Refusal.LOG_STALLED && !FdExhaustion.isNow()) {
         reopen("files can be opened again");
       } else {
         closeReplica(); // a node that does not serve must not lead
@@ -194,7 +195,7 @@ public final class ReplicaSupervisor {
       return;
     }
     if (serving.isDiskStalled()) {
-      stagnation.begin(System.nanoTime()); // a new replica would hang as well
+      stall.begin(System.nanoTime()); // a new replica would hang as well
       return;
     }
     if (usableBytes() < FREE_BYTES_MIN) {
@@ -300,7 +301,7 @@ public final class ReplicaSupervisor {
     PeerStatus report = leader == null ? null : reports.recent(leader, StatusGossip.RECENT);
     boolean behind =
         report != null && report.commitIndex() > at && serving.refusal() != Refusal.RECOVERING;
-    return stagnation.look(behind, at, System.nanoTime());
+    return stall.check(behind, at, System.nanoTime());
   }
 
   /** Returns whether the disk has too little room for the log. */

@@ -164,9 +164,9 @@ final class StartCheck {
       @Nullable AppliedState snapshot,
       LogScan.Result.@Nullable Torn torn)
       throws IOException {
-    String objection = new VoteFile(log).objection(last.term());
-    if (objection != null) {
-      return new Decision.Refused(objection + REJOIN_HINT);
+    String rejectionReason = new VoteFile(log).rejectionReason(last.term());
+    if (rejectionReason != null) {
+      return new Decision.Refused(rejectionReason + REJOIN_HINT);
     }
     LogPosition end =
         snapshot != null && snapshot.appliedIndex() > last.index()
@@ -196,7 +196,11 @@ final class StartCheck {
     }
     boolean membersKnown = end.index() >= 0 || member.incarnation().wasAdmitted();
     return new Decision.Resume(
-        member, bytes, end, required, membersKnown ? Map.of() : firstMembers(options.startMode()));
+        member,
+        bytes,
+        end,
+        required,
+        membersKnown ? Map.of() : initialMembers(options.startMode()));
   }
 
   private static Decision entriesMissing(long from, long to, Path log) {
@@ -289,7 +293,7 @@ final class StartCheck {
         : Map.of(identity.nodeId(), identity.address());
   }
 
-  private Map<String, String> firstMembers(StartMode startMode) {
+  private Map<String, String> initialMembers(StartMode startMode) {
     return startMode instanceof StartMode.CreateTogether
             || startMode instanceof StartMode.CreateAlone
         ? membersOf(startMode)

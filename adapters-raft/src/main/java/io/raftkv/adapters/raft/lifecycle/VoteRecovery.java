@@ -35,7 +35,7 @@ public final class VoteRecovery {
   private final CurrentReplica current;
   private final PeerStatusTable reports;
   private final VoteLimit limit;
-  private final ReplicaSupervisor keeper;
+  private final ReplicaSupervisor supervisor;
   private List<String> lastSilent = List.of();
   private boolean logged;
 
@@ -45,17 +45,17 @@ public final class VoteRecovery {
       CurrentReplica current,
       PeerStatusTable reports,
       VoteLimit limit,
-      ReplicaSupervisor keeper) {
+      ReplicaSupervisor supervisor) {
     this.identity = identity;
     this.serving = serving;
     this.current = current;
     this.reports = reports;
     this.limit = limit;
-    this.keeper = keeper;
+    this.supervisor = supervisor;
   }
 
   /** Checks the limit, and takes the node out of service if its disk fails. Called every second. */
-  public void watch() {
+  public void tick() {
     try {
       check();
     } catch (IOException e) {
@@ -76,9 +76,9 @@ public final class VoteRecovery {
     others.remove(identity.nodeId());
     LogPosition leaderLogEnd = limit.isUnknown() ? findLeaderLogEnd(info, others) : null;
     if (leaderLogEnd != null) {
-      keeper.setVoteLimit(leaderLogEnd);
+      supervisor.setVoteLimit(leaderLogEnd);
     } else if (!end.isBefore(limit.required())) {
-      keeper.setVoteLimit(limit.required()); // entries not on disk yet are sent again
+      supervisor.setVoteLimit(limit.required()); // entries not on disk yet are sent again
     } else {
       lowerLimitIfPossible(others, end);
     }
@@ -122,7 +122,7 @@ public final class VoteRecovery {
       logWaitingOnce(silent);
     } else if (longest.isBefore(limit.required())) {
       LOG.warn("no member has more than {}; the cluster continues from there", longest);
-      keeper.setVoteLimit(longest);
+      supervisor.setVoteLimit(longest);
     }
   }
 

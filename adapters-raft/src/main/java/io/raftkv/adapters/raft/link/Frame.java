@@ -11,16 +11,16 @@ public final class Frame {
   /**
    * The id of a request whose response has many parts. It is the only request of its connection.
    */
-  static final long LONG_ANSWER = -1;
+  static final long STREAMED_RESPONSE = -1;
 
   /** The first frame of the node that listens. */
   static final byte HELLO = 0;
 
   /** The kind of a response. */
-  static final byte ANSWER = 1;
+  static final byte RESPONSE = 1;
 
   /** The kind of a frame that says as text why there is no response. */
-  static final byte FAULT = 2;
+  static final byte ERROR = 2;
 
   /** The kind of a request that tests the connection. */
   static final byte PING = 3;

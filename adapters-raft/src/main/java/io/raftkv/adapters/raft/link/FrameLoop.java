@@ -24,7 +24,7 @@ final class FrameLoop {
   /** The silence after which the other node counts as unreachable. */
   private static final long DEAD_MILLIS = 6_000;
 
-  private final NonBlockingSocket wire;
+  private final NonBlockingSocket socket;
   private final Receiver receiver;
   private final AtomicReference<@Nullable Turn> handling = new AtomicReference<>();
   private long quietSince = System.nanoTime(); // confined to the thread that reads
@@ -41,8 +41,8 @@ final class FrameLoop {
   /** The handling of one frame. */
   private record Turn(long since) {}
 
-  FrameLoop(NonBlockingSocket wire, Receiver receiver) {
-    this.wire = wire;
+  FrameLoop(NonBlockingSocket socket, Receiver receiver) {
+    this.socket = socket;
     this.receiver = receiver;
   }
 
@@ -50,17 +50,17 @@ final class FrameLoop {
   void run() {
     try {
       while (true) {
-        Frame frame = wire.read(QUIET_MILLIS);
+        Frame frame = socket.read(QUIET_MILLIS);
         if (frame == null) {
           testConnection();
           continue;
         }
         quietSince = System.nanoTime();
         if (frame.kind() == Frame.PING) {
-          wire.send(Frame.ANSWER, frame.id(), Payload.NONE);
+          socket.send(Frame.RESPONSE, frame.id(), Payload.NONE);
           continue;
         }
-        Turn turn = frame.id() == Frame.LONG_ANSWER ? null : new Turn(quietSince);
+        Turn turn = frame.id() == Frame.STREAMED_RESPONSE ? null : new Turn(quietSince);
         handling.set(turn);
         handle(frame);
         if (turn != null && !handling.compareAndSet(turn, null)) {
@@ -70,19 +70,19 @@ final class FrameLoop {
     } catch (IOException e) {
       close();
       receiver.ended(e);
-    } catch (RuntimeException fault) {
-      LOG.error("a connection to another node failed because of a fault in this program", fault);
+    } catch (RuntimeException error) {
+      LOG.error("a connection to another node failed because of a fault in this program", error);
       close();
-      receiver.ended(new IOException(fault));
+      receiver.ended(new IOException(error));
     }
   }
 
   private void handle(Frame frame) throws IOException {
     try {
       receiver.receive(frame);
-    } catch (RuntimeException fault) {
-      LOG.error("a message of another node could not be handled", fault);
-      throw new IOException("a message could not be handled", fault);
+    } catch (RuntimeException error) {
+      LOG.error("a message of another node could not be handled", error);
+      throw new IOException("a message could not be handled", error);
     }
   }
 
@@ -91,7 +91,7 @@ final class FrameLoop {
     if (quiet > DEAD_MILLIS) {
       throw new IOException("the other node has sent nothing for " + quiet + " ms");
     }
-    wire.send(Frame.PING, 0, Payload.NONE);
+    socket.send(Frame.PING, 0, Payload.NONE);
   }
 
   /** Lets another thread read on if the handling of a frame takes long. Called regularly. */
@@ -107,7 +107,7 @@ final class FrameLoop {
   /** Ends the connection, and with it the loop. */
   void close() {
     try {
-      wire.close();
+      socket.close();
     } catch (IOException e) {
       LOG.debug("a connection was not closed cleanly", e);
     }

@@ -48,7 +48,7 @@ public final class PeerConnection implements AutoCloseable {
   private final AtomicLong ids = new AtomicLong();
   private final AtomicBoolean callsPlain =
       new AtomicBoolean(); // so that each change is logged once
-  private final Runnable upkeep = this::lookAfter;
+  private final Runnable tickTask = this::tick;
   private volatile @Nullable Connection connection;
   private boolean closed; // guarded by this
 
@@ -66,7 +66,7 @@ public final class PeerConnection implements AutoCloseable {
     port = Integer.parseInt(address.substring(colon + 1));
     this.security = security;
     this.threads = threads;
-    threads.add(upkeep);
+    threads.add(tickTask);
   }
 
   /**
@@ -77,24 +77,24 @@ public final class PeerConnection implements AutoCloseable {
    *     PeerConnectionException}, or with {@link LegacyPeerException} if the other node does not
    *     know this protocol
    */
-  public CompletableFuture<byte[]> ask(byte kind, Payload question, Duration deadline) {
+  public CompletableFuture<byte[]> sendRequest(byte kind, Payload request, Duration deadline) {
     long until = System.nanoTime() + deadline.toNanos();
-    PendingRequest asked = new PendingRequest(ids.incrementAndGet(), kind, question, until);
-    open().send(asked);
-    return asked.answer;
+    PendingRequest pending = new PendingRequest(ids.incrementAndGet(), kind, request, until);
+    open().send(pending);
+    return pending.response;
   }
 
   /**
-   * Sends a request that may take any time, as {@link #ask(byte, Payload, Duration)} does.
+   * Sends a request that may take any time, as {@link #sendRequest(byte, Payload, Duration)} does.
    *
-   * @param answered gets the response or the error. It is called by the thread that has read the
+   * @param callback gets the response or the error. It is called by the thread that has read the
    *     response, however soon that comes; only if there is no connection, by the caller
    */
-  public void ask(byte kind, Payload question, BiConsumer<byte[], Throwable> answered) {
-    PendingRequest asked =
-        new PendingRequest(ids.incrementAndGet(), kind, question, Long.MAX_VALUE);
-    var _ = asked.answer.whenComplete(answered);
-    open().send(asked);
+  public void sendRequest(byte kind, Payload request, BiConsumer<byte[], Throwable> callback) {
+    PendingRequest pending =
+        new PendingRequest(ids.incrementAndGet(), kind, request, Long.MAX_VALUE);
+    var _ = pending.response.whenComplete(callback);
+    open().send(pending);
   }
 
   String address() {
@@ -167,19 +167,19 @@ public final class PeerConnection implements AutoCloseable {
       throw new UnknownHostException(host);
     }
     SocketChannel channel = SocketChannel.open();
-    NonBlockingSocket wire = null;
+    NonBlockingSocket socket = null;
     try {
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       channel.socket().connect(address, CONNECT_MILLIS);
       channel.write(opening(engine));
-      wire = new NonBlockingSocket(channel, engine);
-      greet(wire);
-      return wire;
+      socket = new NonBlockingSocket(channel, engine);
+      greet(socket);
+      return socket;
     } catch (IOException | RuntimeException e) {
-      if (wire == null) {
+      if (socket == null) {
         channel.close();
       } else {
-        wire.close();
+        socket.close();
       }
       throw e;
     }
@@ -200,10 +200,10 @@ public final class PeerConnection implements AutoCloseable {
     return bytes.flip();
   }
 
-  private static void greet(NonBlockingSocket wire) throws IOException {
+  private static void greet(NonBlockingSocket socket) throws IOException {
     try {
-      wire.handshake(GREETING_MILLIS);
-      Frame hello = wire.read(GREETING_MILLIS);
+      socket.handshake(GREETING_MILLIS);
+      Frame hello = socket.read(GREETING_MILLIS);
       if (hello == null) {
         throw new SocketTimeoutException("the other node did not greet in time");
       }
@@ -215,17 +215,17 @@ public final class PeerConnection implements AutoCloseable {
     }
   }
 
-  private void lookAfter() {
+  private void tick() {
     Connection present = connection;
     if (present != null) {
-      present.lookAfter();
+      present.tick();
     }
   }
 
   /** Ends the connection. Open requests fail. */
   @Override
   public void close() {
-    threads.remove(upkeep);
+    threads.remove(tickTask);
     synchronized (this) {
       closed = true;
     }
@@ -237,7 +237,7 @@ public final class PeerConnection implements AutoCloseable {
 
   /** A request without a response yet. */
   private record PendingRequest(
-      long id, byte kind, Payload payload, long until, CompletableFuture<byte[]> answer) {
+      long id, byte kind, Payload payload, long until, CompletableFuture<byte[]> response) {
     PendingRequest(long id, byte kind, Payload payload, long until) {
       this(id, kind, payload, until, new CompletableFuture<>());
     }
@@ -249,7 +249,7 @@ public final class PeerConnection implements AutoCloseable {
     private final List<PendingRequest> early =
         new ArrayList<>(); // before the greeting; guarded by this
     private volatile @Nullable FrameLoop loop;
-    private volatile @Nullable NonBlockingSocket wire;
+    private volatile @Nullable NonBlockingSocket socket;
     private volatile @Nullable IOException end;
 
     boolean isEnded() {
@@ -257,7 +257,7 @@ public final class PeerConnection implements AutoCloseable {
     }
 
     boolean isFlowing() {
-      NonBlockingSocket connected = wire;
+      NonBlockingSocket connected = socket;
       return connected != null && end == null && connected.isFlowing();
     }
 
@@ -267,74 +267,74 @@ public final class PeerConnection implements AutoCloseable {
         FrameLoop reading = new FrameLoop(greeted, this);
         loop = reading;
         synchronized (this) {
-          for (PendingRequest question : early) {
-            greeted.send(question.kind(), question.id(), question.payload());
+          for (PendingRequest request : early) {
+            greeted.send(request.kind(), request.id(), request.payload());
           }
           early.clear();
-          wire = greeted;
+          socket = greeted;
         }
         reading.run();
       } catch (IOException e) {
         close();
         ended(e);
-      } catch (RuntimeException fault) {
+      } catch (RuntimeException error) {
         close();
-        ended(new IOException(fault)); // else its requests would wait for ever
+        ended(new IOException(error)); // else its requests would wait for ever
       }
     }
 
-    void send(PendingRequest question) {
-      open.put(question.id(), question);
-      NonBlockingSocket connected = wire;
+    void send(PendingRequest request) {
+      open.put(request.id(), request);
+      NonBlockingSocket connected = socket;
       if (connected == null) {
         synchronized (this) {
-          connected = wire;
+          connected = socket;
           if (connected == null && end == null) {
-            early.add(question);
+            early.add(request);
             return;
           }
         }
       }
       IOException over = end;
       if (over != null || connected == null) {
-        fail(question, over);
+        fail(request, over);
         return;
       }
       try {
-        connected.send(question.kind(), question.id(), question.payload());
+        connected.send(request.kind(), request.id(), request.payload());
       } catch (IOException e) {
         close(); // the reading thread fails the request
       }
       if (end != null) {
-        fail(question, end);
+        fail(request, end);
       }
     }
 
-    private void fail(PendingRequest question, @Nullable IOException why) {
-      if (open.remove(question.id()) != null) {
+    private void fail(PendingRequest request, @Nullable IOException why) {
+      if (open.remove(request.id()) != null) {
         IOException reason = why == null ? new IOException("the connection has ended") : why;
-        question
-            .answer()
+        request
+            .response()
             .completeExceptionally(
                 reason instanceof LegacyPeerException
                     ? reason
                     : new PeerConnectionException(
-                        String.valueOf(reason.getMessage()), wire != null, reason));
+                        String.valueOf(reason.getMessage()), socket != null, reason));
       }
     }
 
     @Override
     public void receive(Frame frame) {
-      PendingRequest question = open.remove(frame.id());
-      if (question == null) {
+      PendingRequest request = open.remove(frame.id());
+      if (request == null) {
         return; // too late
       }
-      if (frame.kind() == Frame.ANSWER) {
-        question.answer().complete(frame.payload());
+      if (frame.kind() == Frame.RESPONSE) {
+        request.response().complete(frame.payload());
       } else {
         String why = new String(frame.payload(), StandardCharsets.UTF_8);
-        question
-            .answer()
+        request
+            .response()
             .completeExceptionally(new PeerConnectionException(why, true, new IOException(why)));
       }
     }
@@ -345,19 +345,19 @@ public final class PeerConnection implements AutoCloseable {
         end = why;
         early.clear();
       }
-      open.values().forEach(question -> fail(question, why));
+      open.values().forEach(request -> fail(request, why));
     }
 
-    void lookAfter() {
+    void tick() {
       FrameLoop reading = loop;
       if (reading != null) {
         reading.relieve(threads);
       }
       long now = System.nanoTime();
       open.values().stream()
-          .filter(question -> question.until() != Long.MAX_VALUE && question.until() - now < 0)
+          .filter(request -> request.until() != Long.MAX_VALUE && request.until() - now < 0)
           .toList()
-          .forEach(question -> fail(question, new IOException("timed out")));
+          .forEach(request -> fail(request, new IOException("timed out")));
     }
 
     void close() {

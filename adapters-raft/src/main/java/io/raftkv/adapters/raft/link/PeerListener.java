@@ -45,13 +45,13 @@ public final class PeerListener implements AutoCloseable {
   private final @Nullable ConnectionSecurity security;
   private final PeerThreads threads;
   private final Service service;
-  private final LegacyHandler olderNodes;
+  private final LegacyHandler legacyHandler;
   private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
 
   /** Handles the requests of other nodes. */
   public interface Service {
     /** Handles a request, now or later. If the handling blocks, later requests wait a moment. */
-    void answer(Frame question, ResponseSink answers) throws IOException;
+    void handle(Frame request, ResponseSink sink) throws IOException;
   }
 
   /** Takes the connections of nodes that speak gRPC. */
@@ -73,13 +73,13 @@ public final class PeerListener implements AutoCloseable {
       @Nullable ConnectionSecurity security,
       PeerThreads threads,
       Service service,
-      LegacyHandler olderNodes) {
+      LegacyHandler legacyHandler) {
     this.listening = listening;
     this.limit = limit;
     this.security = security;
     this.threads = threads;
     this.service = service;
-    this.olderNodes = olderNodes;
+    this.legacyHandler = legacyHandler;
   }
 
   /**
@@ -93,7 +93,7 @@ public final class PeerListener implements AutoCloseable {
       @Nullable ConnectionSecurity security,
       PeerThreads threads,
       Service service,
-      LegacyHandler olderNodes)
+      LegacyHandler legacyHandler)
       throws IOException {
     ServerSocketChannel listening = ServerSocketChannel.open();
     try {
@@ -103,7 +103,8 @@ public final class PeerListener implements AutoCloseable {
       listening.close();
       throw e;
     }
-    PeerListener port = new PeerListener(listening, limit, security, threads, service, olderNodes);
+    PeerListener port =
+        new PeerListener(listening, limit, security, threads, service, legacyHandler);
     threads.start(port::accept);
     return port;
   }
@@ -117,11 +118,11 @@ public final class PeerListener implements AutoCloseable {
     while (listening.isOpen()) {
       try {
         SocketChannel connection = listening.accept();
-        ConnectionLimit.Slot place = limit.admit(() -> close(connection));
-        if (place == null) {
+        ConnectionLimit.Slot slot = limit.admit(() -> close(connection));
+        if (slot == null) {
           close(connection);
         } else {
-          threads.start(() -> serve(connection, place));
+          threads.start(() -> serve(connection, slot));
         }
       } catch (ClosedChannelException e) {
         return;
@@ -132,31 +133,31 @@ public final class PeerListener implements AutoCloseable {
     }
   }
 
-  private void serve(SocketChannel connection, ConnectionLimit.Slot place) {
+  private void serve(SocketChannel connection, ConnectionLimit.Slot slot) {
     try {
       byte[] first = greeting(connection);
-      place.speaks();
-      boolean isLink = Arrays.equals(first, PeerConnection.MAGIC);
+      slot.speaks();
+      boolean isFramed = Arrays.equals(first, PeerConnection.MAGIC);
       ConnectionSecurity used = security;
       if (used != null
           && used.allowsPlain()
-          && (isLink ? staysSilent(connection) : first[0] != TLS_HANDSHAKE)) {
+          && (isFramed ? staysSilent(connection) : first[0] != TLS_HANDSHAKE)) {
         used = null;
-        place.markPlain();
+        slot.markPlain();
       }
-      if (isLink) {
+      if (isFramed) {
         connection.setOption(StandardSocketOptions.TCP_NODELAY, true);
-        NonBlockingSocket wire =
+        NonBlockingSocket socket =
             new NonBlockingSocket(connection, used == null ? null : used.fromNode());
-        new Session(wire, place).run();
+        new Session(socket, slot).run();
       } else {
         connection.socket().setSoTimeout(0);
-        olderNodes.serve(connection, first, used != null, place::leave);
+        legacyHandler.serve(connection, first, used != null, slot::leave);
       }
     } catch (IOException | RuntimeException e) {
       LOG.debug("a connection ended before it was used", e);
       close(connection);
-      place.leave();
+      slot.leave();
     }
   }
 
@@ -213,49 +214,49 @@ public final class PeerListener implements AutoCloseable {
 
   /** One connection of another node. */
   private final class Session implements FrameLoop.Receiver, AutoCloseable {
-    private final NonBlockingSocket wire;
-    private final ConnectionLimit.Slot place;
+    private final NonBlockingSocket socket;
+    private final ConnectionLimit.Slot slot;
     private final FrameLoop loop;
-    private final Runnable upkeep = this::lookAfter;
+    private final Runnable tickTask = this::tick;
 
-    Session(NonBlockingSocket wire, ConnectionLimit.Slot place) {
-      this.wire = wire;
-      this.place = place;
-      loop = new FrameLoop(wire, this);
+    Session(NonBlockingSocket socket, ConnectionLimit.Slot slot) {
+      this.socket = socket;
+      this.slot = slot;
+      loop = new FrameLoop(socket, this);
     }
 
     void run() throws IOException {
       open.add(this);
       try {
-        wire.handshake(GREETING_MILLIS);
-        wire.send(Frame.HELLO, 0, Payload.NONE);
+        socket.handshake(GREETING_MILLIS);
+        socket.send(Frame.HELLO, 0, Payload.NONE);
       } catch (IOException e) {
         loop.close();
         ended(e);
         return;
       }
-      threads.add(upkeep);
+      threads.add(tickTask);
       if (!listening.isOpen()) {
         loop.close();
       }
       loop.run();
     }
 
-    private void lookAfter() {
+    private void tick() {
       loop.relieve(threads);
     }
 
     @Override
-    public void receive(Frame question) throws IOException {
-      service.answer(question, new ResponseSink(wire, question.id()));
+    public void receive(Frame request) throws IOException {
+      service.handle(request, new ResponseSink(socket, request.id()));
     }
 
     @Override
     public void ended(IOException why) {
       LOG.debug("the connection of another node ended", why);
-      threads.remove(upkeep);
+      threads.remove(tickTask);
       open.remove(this);
-      place.leave();
+      slot.leave();
     }
 
     @Override

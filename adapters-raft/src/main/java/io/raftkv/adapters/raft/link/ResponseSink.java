@@ -15,26 +15,26 @@ public final class ResponseSink {
   /** The longest time in which the other node may take nothing of a long response. */
   private static final long STUCK_MILLIS = 30_000;
 
-  private final NonBlockingSocket wire;
+  private final NonBlockingSocket socket;
   private final long id;
 
-  ResponseSink(NonBlockingSocket wire, long id) {
-    this.wire = wire;
+  ResponseSink(NonBlockingSocket socket, long id) {
+    this.socket = socket;
     this.id = id;
   }
 
-  public void answer(Payload answer) {
-    send(Frame.ANSWER, answer);
+  public void respond(Payload response) {
+    send(Frame.RESPONSE, response);
   }
 
   /** Says why there is no response. */
   public void refuse(String why) {
-    send(Frame.FAULT, Payload.of(why.getBytes(StandardCharsets.UTF_8)));
+    send(Frame.ERROR, Payload.of(why.getBytes(StandardCharsets.UTF_8)));
   }
 
   private void send(byte kind, Payload payload) {
     try {
-      wire.send(kind, id, payload);
+      socket.send(kind, id, payload);
     } catch (IOException e) {
       LOG.debug("an answer came too late", e); // the reading thread notices the end, too
     }
@@ -44,15 +44,15 @@ public final class ResponseSink {
    * Sends a response of many parts, as fast as the other node takes them. Blocks until the end, and
    * keeps the connection from all other use meanwhile. Called by the thread that got the request.
    */
-  public void answer(InputStream in) throws IOException {
+  public void respond(InputStream in) throws IOException {
     byte[] part = new byte[PART_BYTES];
     for (int count = in.readNBytes(part, 0, part.length);
         count > 0;
         count = in.readNBytes(part, 0, part.length)) {
-      wire.send(Frame.PART, id, Payload.of(Arrays.copyOf(part, count)));
-      wire.flush(STUCK_MILLIS);
+      socket.send(Frame.PART, id, Payload.of(Arrays.copyOf(part, count)));
+      socket.flush(STUCK_MILLIS);
     }
-    wire.send(Frame.PART, id, Payload.NONE);
-    wire.flush(STUCK_MILLIS);
+    socket.send(Frame.PART, id, Payload.NONE);
+    socket.flush(STUCK_MILLIS);
   }
 }

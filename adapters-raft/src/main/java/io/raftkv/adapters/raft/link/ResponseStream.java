@@ -12,15 +12,15 @@ import java.time.Duration;
  */
 public final class ResponseStream extends InputStream {
   private final String address;
-  private final NonBlockingSocket wire;
+  private final NonBlockingSocket socket;
   private final Duration silence;
   private byte[] part = new byte[0];
   private int position;
   private boolean ended;
 
-  private ResponseStream(String address, NonBlockingSocket wire, Duration silence) {
+  private ResponseStream(String address, NonBlockingSocket socket, Duration silence) {
     this.address = address;
-    this.wire = wire;
+    this.socket = socket;
     this.silence = silence;
   }
 
@@ -30,15 +30,15 @@ public final class ResponseStream extends InputStream {
    * @param silence the longest wait for a part
    */
   public static ResponseStream open(
-      PeerConnection link, byte kind, Payload question, Duration silence) throws IOException {
-    NonBlockingSocket wire = link.dial();
+      PeerConnection connection, byte kind, Payload request, Duration silence) throws IOException {
+    NonBlockingSocket socket = connection.dial();
     try {
-      wire.send(kind, Frame.LONG_ANSWER, question);
+      socket.send(kind, Frame.STREAMED_RESPONSE, request);
     } catch (IOException e) {
-      wire.close();
+      socket.close();
       throw e;
     }
-    return new ResponseStream(link.address(), wire, silence);
+    return new ResponseStream(connection.address(), socket, silence);
   }
 
   @Override
@@ -67,7 +67,7 @@ public final class ResponseStream extends InputStream {
     if (ended) {
       return false;
     }
-    Frame next = wire.read(silence.toMillis());
+    Frame next = socket.read(silence.toMillis());
     if (next == null) {
       throw new IOException(address + " has sent nothing for " + silence.toMillis() + " ms");
     }
@@ -83,6 +83,6 @@ public final class ResponseStream extends InputStream {
 
   @Override
   public void close() throws IOException {
-    wire.close();
+    socket.close();
   }
 }

@@ -30,7 +30,7 @@ final class TlsLayer {
   }
 
   /** Does the handshake. Blocks until it is done, or the timeout. */
-  void handshake(NonBlockingSocket wire, long timeoutMillis) throws IOException {
+  void handshake(NonBlockingSocket socket, long timeoutMillis) throws IOException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     if (engine.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING) {
       engine.beginHandshake();
@@ -38,8 +38,8 @@ final class TlsLayer {
     HandshakeStatus next = engine.getHandshakeStatus();
     while (next != HandshakeStatus.FINISHED && next != HandshakeStatus.NOT_HANDSHAKING) {
       if (next == HandshakeStatus.NEED_WRAP || next == HandshakeStatus.NEED_TASK) {
-        next = goOn(wire, next);
-      } else if (!open(wire, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()))) {
+        next = goOn(socket, next);
+      } else if (!open(socket, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()))) {
         throw new SocketTimeoutException("the other node did not finish the TLS handshake");
       } else {
         next = engine.getHandshakeStatus();
@@ -48,7 +48,8 @@ final class TlsLayer {
   }
 
   /** Does what the engine needs before it can read on, such as new keys. */
-  private HandshakeStatus goOn(NonBlockingSocket wire, HandshakeStatus needed) throws IOException {
+  private HandshakeStatus goOn(NonBlockingSocket socket, HandshakeStatus needed)
+      throws IOException {
     if (needed == HandshakeStatus.NEED_TASK) {
       for (Runnable task = engine.getDelegatedTask();
           task != null;
@@ -56,13 +57,13 @@ final class TlsLayer {
         task.run();
       }
     } else if (needed == HandshakeStatus.NEED_WRAP) {
-      wire.sendHandshake();
+      socket.sendHandshake();
     }
     return engine.getHandshakeStatus();
   }
 
   /** Opens the next record, and waits for it. Returns false if it did not come in time. */
-  private boolean open(NonBlockingSocket wire, long timeoutMillis) throws IOException {
+  private boolean open(NonBlockingSocket socket, long timeoutMillis) throws IOException {
     while (true) {
       plainIn.compact();
       SSLEngineResult result;
@@ -80,7 +81,7 @@ final class TlsLayer {
       sealedIn.compact();
       int count;
       try {
-        count = wire.receive(sealedIn, timeoutMillis);
+        count = socket.receive(sealedIn, timeoutMillis);
       } finally {
         sealedIn.flip();
       }
@@ -94,14 +95,14 @@ final class TlsLayer {
   }
 
   /** Reads decrypted bytes, and waits for them. Returns their number; 0 after the timeout. */
-  int read(NonBlockingSocket wire, ByteBuffer into, long timeoutMillis) throws IOException {
+  int read(NonBlockingSocket socket, ByteBuffer into, long timeoutMillis) throws IOException {
     while (!plainIn.hasRemaining()) {
-      if (!open(wire, timeoutMillis)) {
+      if (!open(socket, timeoutMillis)) {
         return 0;
       }
       HandshakeStatus status = engine.getHandshakeStatus();
       while (status == HandshakeStatus.NEED_TASK || status == HandshakeStatus.NEED_WRAP) {
-        status = goOn(wire, status);
+        status = goOn(socket, status);
       }
     }
     int count = Math.min(plainIn.remaining(), into.remaining());
@@ -111,10 +112,10 @@ final class TlsLayer {
   }
 
   /** Encrypts and sends the bytes. The caller holds the socket's lock. */
-  void write(NonBlockingSocket wire, ByteBuffer bytes) throws IOException {
+  void write(NonBlockingSocket socket, ByteBuffer bytes) throws IOException {
     do {
       SSLEngineResult result = engine.wrap(bytes, sealedOut.clear());
-      wire.transmit(sealedOut.flip());
+      socket.transmit(sealedOut.flip());
       if (result.getStatus() == Status.CLOSED) {
         throw new EOFException("the connection is closed");
       }

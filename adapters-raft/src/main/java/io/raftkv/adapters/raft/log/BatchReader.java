@@ -17,7 +17,7 @@ public final class BatchReader {
   private final BatchCipher cipher;
   private final long after;
   private final Consumer<LogEntry> batches;
-  private @Nullable MalformedBytesException fault;
+  private @Nullable MalformedBytesException error;
 
   /**
    * Creates a reader of batches in the codec's format.
@@ -41,15 +41,15 @@ public final class BatchReader {
    */
   public LogScan.Result read(Path folder) throws IOException, UnreadableBytesException {
     LogScan.Result result = new LogScan(folder).run(entry -> take(entry, folder));
-    return switch (fault) {
+    return switch (error) {
       case null -> result;
       case UnreadableBytesException unreadable -> throw unreadable;
-      default -> new LogScan.Result.Damaged(folder + ": " + fault.getMessage());
+      default -> new LogScan.Result.Damaged(folder + ": " + error.getMessage());
     };
   }
 
   private void take(LogEntryProto entry, Path folder) {
-    if (fault != null || entry.getIndex() <= after || !entry.hasStateMachineLogEntry()) {
+    if (error != null || entry.getIndex() <= after || !entry.hasStateMachineLogEntry()) {
       return;
     }
     try {
@@ -59,9 +59,9 @@ public final class BatchReader {
               entry.getIndex(),
               codec.decode(cipher.decrypt(StoredEntries.batchOf(entry)))));
     } catch (UnreadableBytesException e) {
-      fault = e.in("entry " + entry.getIndex() + " in " + folder);
+      error = e.in("entry " + entry.getIndex() + " in " + folder);
     } catch (MalformedBytesException e) {
-      fault =
+      error =
           new MalformedBytesException(
               "entry " + entry.getIndex() + " is no batch of this version: " + e.getMessage());
     }

@@ -49,9 +49,9 @@ public final class LogRewrite {
     try (Closeable _ = lock()) {
       Files.deleteIfExists(temporary);
       for (LogSegment segment : LogSegment.list(folder)) {
-        String fault = rewrite(segment);
-        if (fault != null) {
-          damage.add(fault);
+        String damaged = rewrite(segment);
+        if (damaged != null) {
+          damage.add(damaged);
         }
       }
       DurableFiles.syncFolder(folder);
@@ -76,8 +76,8 @@ public final class LogRewrite {
   private @Nullable String rewrite(LogSegment segment)
       throws IOException, UnreadableBytesException {
     List<LogEntryProto> entries = new ArrayList<>();
-    LogScan.Result fault = LogScan.read(segment, entries::add);
-    if (fault instanceof LogScan.Result.Damaged(String what)) {
+    LogScan.Result damaged = LogScan.read(segment, entries::add);
+    if (damaged instanceof LogScan.Result.Damaged(String what)) {
       return what;
     }
     if (entries.stream().allMatch(this::isCurrent)) {
@@ -85,17 +85,17 @@ public final class LogRewrite {
     }
     for (int i = 0; i < entries.size(); i++) {
       LogEntryProto entry = entries.get(i);
-      String place = "entry " + entry.getIndex() + " in " + segment.file();
+      String position = "entry " + entry.getIndex() + " in " + segment.file();
       try {
         entries.set(i, isCurrent(entry) ? entry : current(entry));
       } catch (UnreadableBytesException e) {
-        throw e.in(place);
+        throw e.in(position);
       } catch (MalformedBytesException e) {
-        return place + " cannot be read: " + e.getMessage();
+        return position + " cannot be read: " + e.getMessage();
       }
     }
     try {
-      write(entries, fault instanceof LogScan.Result.Torn torn ? torn : null);
+      write(entries, damaged instanceof LogScan.Result.Torn torn ? torn : null);
       Files.move(temporary, segment.file(), StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(temporary);

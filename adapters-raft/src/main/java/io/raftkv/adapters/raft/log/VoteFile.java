@@ -28,7 +28,7 @@ public final class VoteFile {
    *
    * @param lastTerm the term of the last entry in the log
    */
-  public @Nullable String objection(long lastTerm) throws IOException {
+  public @Nullable String rejectionReason(long lastTerm) throws IOException {
     String text = Files.readString(path);
     if (text.isEmpty()) {
       return path + " is empty: this node's vote is lost";

@@ -35,7 +35,7 @@ public final class VoteLimit {
   }
 
   /** Returns why a candidate whose log ends there gets no vote, or null if it may get one. */
-  public @Nullable String objection(LogPosition candidate) {
+  public @Nullable String rejectionReason(LogPosition candidate) {
     LogPosition end = required;
     return candidate.isBefore(end)
         ? "this node's log has lost its end, and may have had more than a log up to " + candidate

@@ -54,9 +54,9 @@ public record Member(
   }
 
   /** Returns this identity with the peer's latest report. */
-  public Member withPeer(String peer, Peer told) {
+  public Member withPeer(String peer, Peer reported) {
     Map<String, Peer> more = new HashMap<>(peers);
-    more.put(peer, told);
+    more.put(peer, reported);
     return new Member(nodeId, clusterId, incarnation, pending, joined, removed, more);
   }
 

@@ -77,8 +77,8 @@ public final class MemberFile {
     for (String name : properties.stringPropertyNames()) {
       if (name.startsWith(PEER)) {
         String peer = name.substring(PEER.length());
-        int knows = Math.max(BatchCodec.OLDEST_FORMAT, number(properties, PEER_FORMAT + peer));
-        peers.put(peer, new Member.Peer(incarnation(properties, name), knows));
+        int peerFormat = Math.max(BatchCodec.OLDEST_FORMAT, number(properties, PEER_FORMAT + peer));
+        peers.put(peer, new Member.Peer(incarnation(properties, name), peerFormat));
       }
     }
     String nodeId = properties.getProperty(NODE_ID, "");

@@ -26,7 +26,7 @@ public final class AddressUpdater {
 
   private final CurrentReplica current;
   private final PeerStatusTable reports;
-  private final StatusGossip exchange;
+  private final StatusGossip gossip;
   private final RaftThreads threads;
   private final Change change;
 
@@ -44,18 +44,18 @@ public final class AddressUpdater {
   public AddressUpdater(
       CurrentReplica current,
       PeerStatusTable reports,
-      StatusGossip exchange,
+      StatusGossip gossip,
       RaftThreads threads,
       Change change) {
     this.current = current;
     this.reports = reports;
-    this.exchange = exchange;
+    this.gossip = gossip;
     this.threads = threads;
     this.change = change;
   }
 
   /** Compares the reported addresses with those in the log. Called regularly. Does not block. */
-  public void watch() {
+  public void tick() {
     ReplicaInfo info = current.info();
     if (info == null || info.leaderId() == null) {
       return;
@@ -82,7 +82,7 @@ public final class AddressUpdater {
   }
 
   private void update(String name, String known, String address) {
-    PeerStatus atKnown = exchange.ask(name, known).join();
+    PeerStatus atKnown = gossip.poll(name, known).join();
     if (atKnown != null && atKnown.nodeId().equals(name)) {
       return; // one node with two addresses, and the known one works
     }

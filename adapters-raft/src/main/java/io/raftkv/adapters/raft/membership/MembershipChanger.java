@@ -46,7 +46,7 @@ public final class MembershipChanger {
   private final CurrentReplica current;
   private final PeerCalls peers;
   private final PeerStatusTable reports;
-  private final StatusGossip exchange;
+  private final StatusGossip gossip;
   private final ReentrantLock changing = new ReentrantLock();
 
   public MembershipChanger(
@@ -55,13 +55,13 @@ public final class MembershipChanger {
       CurrentReplica current,
       PeerCalls peers,
       PeerStatusTable reports,
-      StatusGossip exchange) {
+      StatusGossip gossip) {
     this.group = group;
     this.identity = identity;
     this.current = current;
     this.peers = peers;
     this.reports = reports;
-    this.exchange = exchange;
+    this.gossip = gossip;
   }
 
   /**
@@ -120,13 +120,13 @@ public final class MembershipChanger {
     if (nodeId.equals(identity.nodeId())) {
       return address.equals(identity.address());
     }
-    PeerStatus before = exchange.ask(nodeId, known).join();
+    PeerStatus before = gossip.poll(nodeId, known).join();
     Member member = identity.member();
     if (member == null || (before != null && before.nodeId().equals(nodeId))) {
       return false;
     }
     Member.Peer peer = member.peers().get(nodeId);
-    PeerStatus now = exchange.askWhenReady(nodeId, address, PREPARE_TIMEOUT).join();
+    PeerStatus now = gossip.pollWhenReady(nodeId, address, PREPARE_TIMEOUT).join();
     return now != null
         && peer != null
         && now.nodeId().equals(nodeId)
@@ -167,12 +167,12 @@ public final class MembershipChanger {
     if (taken != null) {
       return taken;
     }
-    exchange.setJoining(nodeId, true);
+    gossip.setJoining(nodeId, true);
     try {
       ChangeReply refusal = prepare(members, nodeId, address);
       return refusal == null ? add(replica, members, nodeId, address) : refusal;
     } finally {
-      exchange.setJoining(nodeId, false);
+      gossip.setJoining(nodeId, false);
     }
   }
 
@@ -190,7 +190,7 @@ public final class MembershipChanger {
 
   /** Returns whether the member has no data, and waits to be admitted to a cluster. */
   private boolean hasLostItsData(String nodeId, String address) {
-    PeerStatus report = exchange.askWhenReady(nodeId, address, PREPARE_TIMEOUT).join();
+    PeerStatus report = gossip.pollWhenReady(nodeId, address, PREPARE_TIMEOUT).join();
     return report != null && report.nodeId().equals(nodeId) && report.clusterId() == null;
   }
 
@@ -222,7 +222,7 @@ public final class MembershipChanger {
       return new ChangeReply.Unavailable(Refusal.RECOVERING);
     }
     try {
-      PeerMessage answer =
+      PeerMessage response =
           peers
               .callWhenReady(
                   address,
@@ -233,7 +233,7 @@ public final class MembershipChanger {
                       identity.newestFormat(current.members().voters())),
                   PREPARE_TIMEOUT)
               .join();
-      if (answer instanceof PeerMessage.Prepared(String reason)) {
+      if (response instanceof PeerMessage.Prepared(String reason)) {
         return reason.isEmpty()
             ? null
             : new ChangeReply.Refused("cannot_join", "the node at " + address + " says: " + reason);
@@ -280,7 +280,7 @@ public final class MembershipChanger {
     ChangeReply reply = takeOutMember(replica, members, nodeId, reachable(members));
     if (reply instanceof ChangeReply.Done) {
       LOG.info("{} was removed from {}", nodeId, group.isEmpty() ? "the cluster" : group);
-      tellToLeave(nodeId, members.address(nodeId));
+      notifyRemoved(nodeId, members.address(nodeId));
     }
     return reply;
   }
@@ -320,7 +320,7 @@ public final class MembershipChanger {
   }
 
   /** Tells the node that it was removed. If this fails, it learns that from the reports. */
-  private void tellToLeave(String nodeId, @Nullable String address) {
+  private void notifyRemoved(String nodeId, @Nullable String address) {
     UUID clusterId = identity.clusterId();
     if (clusterId != null && address != null) {
       var _ =
@@ -331,19 +331,19 @@ public final class MembershipChanger {
   /** Returns the members that answer and can serve, and this node. */
   private Set<String> reachable(Members members) {
     Set<String> reachable = new HashSet<>(Set.of(identity.nodeId()));
-    Map<String, CompletableFuture<@Nullable PeerStatus>> answers = new HashMap<>();
+    Map<String, CompletableFuture<@Nullable PeerStatus>> responses = new HashMap<>();
     members
         .addresses()
         .forEach(
             (name, address) -> {
               if (!name.equals(identity.nodeId())) {
-                answers.put(name, exchange.ask(name, address));
+                responses.put(name, gossip.poll(name, address));
               }
             });
-    answers.forEach(
-        (name, answer) -> {
-          PeerStatus report = answer.join();
-          if (report != null && report.obstacle().isEmpty()) {
+    responses.forEach(
+        (name, response) -> {
+          PeerStatus report = response.join();
+          if (report != null && report.unavailableReason().isEmpty()) {
             reachable.add(name);
           }
         });

@@ -41,36 +41,36 @@ public final class MembershipClient {
   private final ServingState serving;
   private final CurrentReplica current;
   private final PeerCalls peers;
-  private final StatusGossip exchange;
+  private final StatusGossip gossip;
   private final MembershipChanger membership;
   private final ElectionHistory elections;
   private final RaftThreads threads;
-  private final Duration patience;
+  private final Duration timeout;
 
   /**
    * Creates an object for one group.
    *
-   * @param patience the longest time that a change waits for a leader
+   * @param timeout the longest time that a change waits for a leader
    */
   public MembershipClient(
       LocalIdentity identity,
       ServingState serving,
       CurrentReplica current,
       PeerCalls peers,
-      StatusGossip exchange,
+      StatusGossip gossip,
       MembershipChanger membership,
       ElectionHistory elections,
       RaftThreads threads,
-      Duration patience) {
+      Duration timeout) {
     this.identity = identity;
     this.serving = serving;
     this.current = current;
     this.peers = peers;
-    this.exchange = exchange;
+    this.gossip = gossip;
     this.membership = membership;
     this.elections = elections;
     this.threads = threads;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /** Makes the change in the background. Does not block. */
@@ -80,8 +80,8 @@ public final class MembershipClient {
         () -> {
           try {
             reply.complete(changeOnLeader(kind, nodeId, address));
-          } catch (RuntimeException fault) {
-            reply.completeExceptionally(fault);
+          } catch (RuntimeException error) {
+            reply.completeExceptionally(error);
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             reply.complete(new ChangeReply.Unavailable(Refusal.SHUTTING_DOWN));
@@ -94,7 +94,7 @@ public final class MembershipClient {
   public ChangeReply changeOnLeader(ChangeKind kind, String nodeId, String address)
       throws InterruptedException {
     long began = System.nanoTime();
-    while (System.nanoTime() - began < patience.toNanos()) {
+    while (System.nanoTime() - began < timeout.toNanos()) {
       Refusal refusal = serving.refusal();
       if (refusal != null) {
         return new ChangeReply.Unavailable(refusal);
@@ -109,11 +109,11 @@ public final class MembershipClient {
         if (kind == ChangeKind.JOIN
             && nodeId.equals(info.leaderId())
             && leader != null
-            && exchange.ask(nodeId, leader).join() == null) {
+            && gossip.poll(nodeId, leader).join() == null) {
           leader = address; // the leader itself may have moved there
         }
         if (leader != null) {
-          reply = askLeader(leader, new PeerMessage.Change(clusterId, kind, nodeId, address));
+          reply = sendToLeader(leader, new PeerMessage.Change(clusterId, kind, nodeId, address));
         }
       }
       if (info != null && reply != null) {
@@ -134,10 +134,10 @@ public final class MembershipClient {
   }
 
   /** Returns the leader's reply; null if that node no longer leads, or could not be reached. */
-  private @Nullable ChangeReply askLeader(String leader, PeerMessage.Change question)
+  private @Nullable ChangeReply sendToLeader(String leader, PeerMessage.Change request)
       throws InterruptedException {
     try {
-      return peers.call(leader, question, CHANGE_TIMEOUT).get()
+      return peers.call(leader, request, CHANGE_TIMEOUT).get()
               instanceof PeerMessage.Changed(var reply)
           ? reply
           : null;

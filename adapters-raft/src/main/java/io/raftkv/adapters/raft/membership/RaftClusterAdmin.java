@@ -38,7 +38,7 @@ public final class RaftClusterAdmin implements Cluster {
   private final LocalIdentity identity;
   private final CurrentReplica current;
   private final PeerStatusTable reports;
-  private final StatusGossip exchange;
+  private final StatusGossip gossip;
   private final MembershipClient changes;
   private final ElectionHistory elections;
   private final SnapshotStore snapshots;
@@ -49,7 +49,7 @@ public final class RaftClusterAdmin implements Cluster {
       LocalIdentity identity,
       CurrentReplica current,
       PeerStatusTable reports,
-      StatusGossip exchange,
+      StatusGossip gossip,
       MembershipClient changes,
       ElectionHistory elections,
       SnapshotStore snapshots,
@@ -58,7 +58,7 @@ public final class RaftClusterAdmin implements Cluster {
     this.identity = identity;
     this.current = current;
     this.reports = reports;
-    this.exchange = exchange;
+    this.gossip = gossip;
     this.changes = changes;
     this.elections = elections;
     this.snapshots = snapshots;
@@ -149,20 +149,20 @@ public final class RaftClusterAdmin implements Cluster {
   @Override
   public CompletableFuture<List<Member>> members() {
     Members members = current.members();
-    List<CompletableFuture<@Nullable PeerStatus>> answers = new ArrayList<>();
+    List<CompletableFuture<@Nullable PeerStatus>> responses = new ArrayList<>();
     members
         .addresses()
         .forEach(
             (name, address) ->
-                answers.add(
+                responses.add(
                     name.equals(identity.nodeId())
-                        ? CompletableFuture.completedFuture(exchange.ownReport())
-                        : exchange.ask(name, address)));
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                        ? CompletableFuture.completedFuture(gossip.ownReport())
+                        : gossip.poll(name, address)));
+    return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
         .thenApply(
             _ -> {
               List<@Nullable PeerStatus> answered = new ArrayList<>();
-              answers.forEach(answer -> answered.add(answer.join()));
+              responses.forEach(response -> answered.add(response.join()));
               return toMembers(members, answered);
             });
   }
@@ -172,7 +172,7 @@ public final class RaftClusterAdmin implements Cluster {
     Members members = current.members();
     List<@Nullable PeerStatus> own = new ArrayList<>();
     for (String name : members.names()) {
-      own.add(name.equals(identity.nodeId()) ? exchange.ownReport() : null);
+      own.add(name.equals(identity.nodeId()) ? gossip.ownReport() : null);
     }
     return toMembers(members, own);
   }
@@ -209,7 +209,7 @@ public final class RaftClusterAdmin implements Cluster {
               match,
               at,
               Math.max(0, committed - at),
-              report == null ? Member.UNREACHABLE : emptyToNull(report.obstacle()),
+              report == null ? Member.UNREACHABLE : emptyToNull(report.unavailableReason()),
               report == null ? null : report.condition(),
               last == null ? Map.of() : apis(last.clients())));
     }

@@ -23,7 +23,8 @@ final class TransferTarget {
 
   /** Returns the name of the best node; null if none of them can lead. */
   static @Nullable String among(List<PeerStatus> reports) {
-    List<PeerStatus> able = reports.stream().filter(report -> report.obstacle().isEmpty()).toList();
+    List<PeerStatus> able =
+        reports.stream().filter(report -> report.unavailableReason().isEmpty()).toList();
     long longest = able.stream().mapToLong(PeerStatus::lastLogIndex).max().orElse(0);
     return able.stream()
         .filter(report -> report.lastLogIndex() >= longest - BEHIND_MAX)

@@ -69,7 +69,7 @@ public sealed interface PeerMessage {
   record Term(long term) implements LogMessage {}
 
   /** Asks the leader to renew leases, and for the remaining times of others. */
-  record LeaseRequest(UUID clusterId, LeaseRenewer.Request question) implements LogMessage {}
+  record LeaseRequest(UUID clusterId, LeaseRenewer.Request request) implements LogMessage {}
 
   /** Says how long the leases still live, as {@link LeaseRenewer.Response.Remaining} does. */
   record LeasesRemain(List<Long> millis) implements LogMessage {
@@ -90,10 +90,10 @@ public sealed interface PeerMessage {
   /**
    * Responds with the receiver's report.
    *
-   * @param objection why the receiver does not accept the sender as the node that it claims to be;
-   *     empty if it does
+   * @param rejectionReason why the receiver does not accept the sender as the node that it claims
+   *     to be; empty if it does
    */
-  record ReportReply(PeerStatus report, String objection) implements NodeMessage {}
+  record ReportReply(PeerStatus report, String rejectionReason) implements NodeMessage {}
 
   /**
    * Asks a node that wants to join to create a log for this cluster.
@@ -140,10 +140,10 @@ public sealed interface PeerMessage {
   record FetchSnapshot(UUID clusterId, long leastIndex) implements NodeMessage {}
 
   /** Carries an encoded request for a shard of which the sender has no replica. */
-  record ShardCall(Bytes question) implements NodeMessage {}
+  record ShardCall(Bytes request) implements NodeMessage {}
 
   /** Carries the encoded response to a request for a shard. */
-  record ShardReply(Bytes answer) implements NodeMessage {}
+  record ShardReply(Bytes response) implements NodeMessage {}
 
   /** Returns the encoded message, in a new array. */
   default byte[] toBytes() {

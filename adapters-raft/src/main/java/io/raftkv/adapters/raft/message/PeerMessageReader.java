@@ -63,7 +63,7 @@ final class PeerMessageReader {
   private PeerMessage message(int tag) throws MalformedBytesException {
     return switch (tag) {
       case PeerMessageWriter.FORWARD -> new PeerMessage.Forward(uuid(), List.of(), rest());
-      case PeerMessageWriter.FORWARD_FOLLOWED -> new PeerMessage.Forward(uuid(), traces(), rest());
+      case PeerMessageWriter.FORWARD_TRACED -> new PeerMessage.Forward(uuid(), traces(), rest());
       case PeerMessageWriter.FORWARD_APPLIED ->
           new PeerMessage.ForwardApplied(in.getLong(), rest());
       case PeerMessageWriter.REFUSED -> new PeerMessage.Refused(refusal());
@@ -72,7 +72,7 @@ final class PeerMessageReader {
       case PeerMessageWriter.READ_INDEX ->
           new PeerMessage.ReadIndex(uuid(), text(), in.getLong(), in.getLong());
       case PeerMessageWriter.READ_AT -> new PeerMessage.ReadAt(in.getLong());
-      case PeerMessageWriter.ASK_TERM -> new PeerMessage.TermRequest(uuid());
+      case PeerMessageWriter.TERM_REQUEST -> new PeerMessage.TermRequest(uuid());
       case PeerMessageWriter.TERM -> new PeerMessage.Term(in.getLong());
       case PeerMessageWriter.REPORT -> new PeerMessage.Report(report());
       case PeerMessageWriter.REPORT_REPLY -> new PeerMessage.ReportReply(report(), text());
@@ -83,11 +83,11 @@ final class PeerMessageReader {
           new PeerMessage.Change(uuid(), PeerMessage.ChangeKind.valueOf(text()), text(), text());
       case PeerMessageWriter.CHANGED -> new PeerMessage.Changed(change(in.get()));
       case PeerMessageWriter.LEAVE -> new PeerMessage.Leave(uuid(), text());
-      case PeerMessageWriter.HEARD -> new PeerMessage.Ack();
-      case PeerMessageWriter.VISIT -> new PeerMessage.ShardCall(rest());
-      case PeerMessageWriter.VISITED -> new PeerMessage.ShardReply(rest());
+      case PeerMessageWriter.ACK -> new PeerMessage.Ack();
+      case PeerMessageWriter.SHARD_CALL -> new PeerMessage.ShardCall(rest());
+      case PeerMessageWriter.SHARD_REPLY -> new PeerMessage.ShardReply(rest());
       case PeerMessageWriter.FETCH_SNAPSHOT -> new PeerMessage.FetchSnapshot(uuid(), in.getLong());
-      case PeerMessageWriter.ASK_LEASES ->
+      case PeerMessageWriter.LEASE_REQUEST ->
           new PeerMessage.LeaseRequest(
               uuid(), new LeaseRenewer.Request(in.getLong(), numbers(), numbers()));
       case PeerMessageWriter.LEASES_REMAIN -> new PeerMessage.LeasesRemain(numbers());

@@ -26,7 +26,7 @@ final class PeerMessageWriter {
   static final int NOT_LEADER = 5;
   static final int READ_INDEX = 6;
   static final int READ_AT = 7;
-  static final int ASK_TERM = 8;
+  static final int TERM_REQUEST = 8;
   static final int TERM = 9;
   static final int REPORT = 10;
   static final int REPORT_REPLY = 11;
@@ -35,14 +35,14 @@ final class PeerMessageWriter {
   static final int CHANGE = 14;
   static final int CHANGED = 15;
   static final int LEAVE = 16;
-  static final int HEARD = 17;
+  static final int ACK = 17;
   static final int FETCH_SNAPSHOT = 18;
-  static final int FORWARD_FOLLOWED = 19;
-  static final int ASK_LEASES = 20;
+  static final int FORWARD_TRACED = 19;
+  static final int LEASE_REQUEST = 20;
   static final int LEASES_REMAIN = 21;
   static final int ACCESS_CHANGED = 22;
-  static final int VISIT = 23;
-  static final int VISITED = 24;
+  static final int SHARD_CALL = 23;
+  static final int SHARD_REPLY = 24;
   static final int CHANGE_DONE = 1;
   static final int CHANGE_NOT_MEMBER = 2;
   static final int CHANGE_REFUSED = 3;
@@ -70,8 +70,8 @@ final class PeerMessageWriter {
               case PeerMessage.Forward forward ->
                   forward.batch().buffer().remaining() + TRACE_BYTES * forward.traces().size();
               case PeerMessage.ForwardApplied applied -> applied.outcomes().buffer().remaining();
-              case PeerMessage.ShardCall visit -> visit.question().buffer().remaining();
-              case PeerMessage.ShardReply visited -> visited.answer().buffer().remaining();
+              case PeerMessage.ShardCall call -> call.request().buffer().remaining();
+              case PeerMessage.ShardReply reply -> reply.response().buffer().remaining();
               default -> 0;
             };
     PeerMessageWriter writer = new PeerMessageWriter(size);
@@ -94,7 +94,7 @@ final class PeerMessageWriter {
   private void write(PeerMessage.LogMessage message) throws IOException {
     switch (message) {
       case PeerMessage.Forward(UUID clusterId, var requests, PeerMessage.Bytes batch) -> {
-        out.writeByte(requests.isEmpty() ? FORWARD : FORWARD_FOLLOWED);
+        out.writeByte(requests.isEmpty() ? FORWARD : FORWARD_TRACED);
         uuid(clusterId);
         if (!requests.isEmpty()) {
           traces(requests);
@@ -127,19 +127,19 @@ final class PeerMessageWriter {
         out.writeLong(index);
       }
       case PeerMessage.TermRequest(UUID clusterId) -> {
-        out.writeByte(ASK_TERM);
+        out.writeByte(TERM_REQUEST);
         uuid(clusterId);
       }
       case PeerMessage.Term(long term) -> {
         out.writeByte(TERM);
         out.writeLong(term);
       }
-      case PeerMessage.LeaseRequest(UUID clusterId, LeaseRenewer.Request question) -> {
-        out.writeByte(ASK_LEASES);
+      case PeerMessage.LeaseRequest(UUID clusterId, LeaseRenewer.Request request) -> {
+        out.writeByte(LEASE_REQUEST);
         uuid(clusterId);
-        out.writeLong(question.directoryRevision());
-        numbers(question.renewed());
-        numbers(question.asked());
+        out.writeLong(request.directoryRevision());
+        numbers(request.renewed());
+        numbers(request.asked());
       }
       case PeerMessage.LeasesRemain(List<Long> millis) -> {
         out.writeByte(LEASES_REMAIN);
@@ -155,10 +155,10 @@ final class PeerMessageWriter {
         out.writeByte(REPORT);
         report(report);
       }
-      case PeerMessage.ReportReply(PeerStatus report, String objection) -> {
+      case PeerMessage.ReportReply(PeerStatus report, String rejectionReason) -> {
         out.writeByte(REPORT_REPLY);
         report(report);
-        text(objection);
+        text(rejectionReason);
       }
       case PeerMessage.Prepare(UUID clusterId, String nodeId, long index, int format) -> {
         out.writeByte(PREPARE);
@@ -187,14 +187,14 @@ final class PeerMessageWriter {
         uuid(clusterId);
         text(nodeId);
       }
-      case PeerMessage.Ack _ -> out.writeByte(HEARD);
-      case PeerMessage.ShardCall(PeerMessage.Bytes question) -> {
-        out.writeByte(VISIT);
-        rest(question);
+      case PeerMessage.Ack _ -> out.writeByte(ACK);
+      case PeerMessage.ShardCall(PeerMessage.Bytes request) -> {
+        out.writeByte(SHARD_CALL);
+        rest(request);
       }
-      case PeerMessage.ShardReply(PeerMessage.Bytes answer) -> {
-        out.writeByte(VISITED);
-        rest(answer);
+      case PeerMessage.ShardReply(PeerMessage.Bytes response) -> {
+        out.writeByte(SHARD_REPLY);
+        rest(response);
       }
       case PeerMessage.FetchSnapshot(UUID clusterId, long leastIndex) -> {
         out.writeByte(FETCH_SNAPSHOT);
@@ -261,7 +261,7 @@ final class PeerMessageWriter {
     out.writeLong(report.appliedIndex());
     out.writeLong(report.configurationIndex());
     texts(report.members());
-    text(report.obstacle());
+    text(report.unavailableReason());
     out.writeInt(report.samples().size());
     for (PeerStatus.Sample sample : report.samples()) {
       out.writeLong(sample.index());

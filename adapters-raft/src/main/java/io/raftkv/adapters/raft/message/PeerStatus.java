@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param role leader, follower or candidate
  * @param configurationIndex the log entry that names the members
  * @param members the names of all members in that entry
- * @param obstacle the code of the reason why the node does not serve; empty if it serves
+ * @param unavailableReason the code of the reason why the node does not serve; empty if it serves
  * @param samples the hashes of the state after some of the applied entries
  * @param clockMillis the node's clock at the time of the report, in milliseconds since the epoch
  * @param lastLogTerm the term of the last entry in the node's log. It is -1 if the end of the log
@@ -44,7 +44,7 @@ public record PeerStatus(
     long appliedIndex,
     long configurationIndex,
     List<String> members,
-    String obstacle,
+    String unavailableReason,
     List<Sample> samples,
     long clockMillis,
     long lastLogTerm,
@@ -70,7 +70,7 @@ public record PeerStatus(
       long appliedIndex,
       long configurationIndex,
       List<String> members,
-      String obstacle,
+      String unavailableReason,
       List<Sample> samples,
       long clockMillis,
       long lastLogTerm) {
@@ -89,7 +89,7 @@ public record PeerStatus(
         appliedIndex,
         configurationIndex,
         members,
-        obstacle,
+        unavailableReason,
         samples,
         clockMillis,
         lastLogTerm,
@@ -113,7 +113,7 @@ public record PeerStatus(
         appliedIndex,
         configurationIndex,
         members,
-        obstacle,
+        unavailableReason,
         samples,
         clockMillis,
         lastLogTerm,
@@ -137,7 +137,7 @@ public record PeerStatus(
         appliedIndex,
         configurationIndex,
         members,
-        obstacle,
+        unavailableReason,
         samples,
         clockMillis,
         lastLogTerm,

@@ -35,7 +35,7 @@ public final class PeerNetwork implements AutoCloseable {
   private final PeerGroups groups = new PeerGroups();
   private final PeerChannels connections;
   private final PeerEndpoint endpoint;
-  private final PeerShardTransport visits;
+  private final PeerShardTransport shardTransport;
   private final Supplier<@Nullable NodeCondition> condition;
   private volatile @Nullable LocalIdentity first;
   private volatile AdvertisedAddresses clients = AdvertisedAddresses.NONE;
@@ -54,7 +54,7 @@ public final class PeerNetwork implements AutoCloseable {
     PeerSecurity security =
         tls == null ? null : new PeerSecurity(tls.keys(), tls.trust(), tls.allowsPlain());
     connections = new PeerChannels(security, threads);
-    visits = new PeerShardTransport(connections);
+    shardTransport = new PeerShardTransport(connections);
     endpoint = new PeerEndpoint(groups, security, threads);
   }
 
@@ -117,13 +117,13 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /** Returns a check of whether a group goes on without this node. */
-  public RemovalCheck dismissalFrom(String group) {
+  public RemovalCheck removalCheck(String group) {
     return new RemovalCheck(options, new PeerCalls(connections, group));
   }
 
   /** Returns the transport to the shards that only other nodes have. */
-  public PeerShardTransport visits() {
-    return visits;
+  public PeerShardTransport shardTransport() {
+    return shardTransport;
   }
 
   /** Opens the port, unless it is open. */

@@ -18,11 +18,12 @@ import org.jspecify.annotations.Nullable;
 /** Sends and receives requests for shards over the peer connections. Thread-safe. */
 @SuppressWarnings("exports") // some methods are public only for other packages of this module
 public final class PeerShardTransport implements ShardTransport {
-  private static final RecordCodec<ShardRequest> QUESTIONS = new RecordCodec<>(ShardRequest.class);
-  private static final RecordCodec<ShardResponse> ANSWERS = new RecordCodec<>(ShardResponse.class);
+  private static final RecordCodec<ShardRequest> REQUESTS = new RecordCodec<>(ShardRequest.class);
+  private static final RecordCodec<ShardResponse> RESPONSES =
+      new RecordCodec<>(ShardResponse.class);
 
   private final PeerCalls peers;
-  private volatile Function<ShardRequest, CompletableFuture<ShardResponse>> reception =
+  private volatile Function<ShardRequest, CompletableFuture<ShardResponse>> handler =
       _ -> CompletableFuture.completedFuture(new ShardResponse.NoReplica());
 
   PeerShardTransport(PeerChannels connections) {
@@ -30,44 +31,44 @@ public final class PeerShardTransport implements ShardTransport {
   }
 
   /** Sets the handler for the requests of other nodes from now on. */
-  public void receive(Function<ShardRequest, CompletableFuture<ShardResponse>> answers) {
-    reception = answers;
+  public void receive(Function<ShardRequest, CompletableFuture<ShardResponse>> requestHandler) {
+    handler = requestHandler;
   }
 
   @Override
   public CompletableFuture<ShardResponse> ask(
-      String address, ShardRequest visit, Duration deadline) {
-    PeerMessage question = new PeerMessage.ShardCall(bytes(QUESTIONS.encode(visit)));
-    return peers.call(address, question, deadline).handle(PeerShardTransport::reply);
+      String address, ShardRequest shardRequest, Duration deadline) {
+    PeerMessage message = new PeerMessage.ShardCall(bytes(REQUESTS.encode(shardRequest)));
+    return peers.call(address, message, deadline).handle(PeerShardTransport::reply);
   }
 
   private static PeerMessage.Bytes bytes(byte[] encoded) {
     return new PeerMessage.Bytes(ByteBuffer.wrap(encoded));
   }
 
-  private static ShardResponse reply(@Nullable PeerMessage answer, @Nullable Throwable fault) {
-    if (answer instanceof PeerMessage.ShardReply(PeerMessage.Bytes encoded)) {
+  private static ShardResponse reply(@Nullable PeerMessage response, @Nullable Throwable error) {
+    if (response instanceof PeerMessage.ShardReply(PeerMessage.Bytes encoded)) {
       try {
-        return ANSWERS.decode(encoded.buffer());
+        return RESPONSES.decode(encoded.buffer());
       } catch (MalformedBytesException e) {
         return new ShardResponse.NoResponse(true, String.valueOf(e.getMessage()));
       }
     }
-    boolean wasSent = !(fault instanceof PeerUnreachableException why) || why.wasSent();
+    boolean wasSent = !(error instanceof PeerUnreachableException why) || why.wasSent();
     return new ShardResponse.NoResponse(
-        wasSent, fault == null ? "another node gave an unexpected answer" : fault.toString());
+        wasSent, error == null ? "another node gave an unexpected answer" : error.toString());
   }
 
   /** Handles the request of another node. */
-  public CompletableFuture<PeerMessage> answer(PeerMessage.Bytes question) {
-    ShardRequest visit;
+  public CompletableFuture<PeerMessage> handle(PeerMessage.Bytes message) {
+    ShardRequest shardRequest;
     try {
-      visit = QUESTIONS.decode(question.buffer());
+      shardRequest = REQUESTS.decode(message.buffer());
     } catch (MalformedBytesException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return reception
-        .apply(visit)
-        .thenApply(reply -> new PeerMessage.ShardReply(bytes(ANSWERS.encode(reply))));
+    return handler
+        .apply(shardRequest)
+        .thenApply(reply -> new PeerMessage.ShardReply(bytes(RESPONSES.encode(reply))));
   }
 }

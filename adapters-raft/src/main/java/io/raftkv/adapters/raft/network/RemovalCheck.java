@@ -26,7 +26,7 @@ public final class RemovalCheck {
 
   private final NetworkOptions node;
   private final PeerCalls peers;
-  private long dismissedAt = NONE; // the entry that named the members at the last check
+  private long removedAt = NONE; // the entry that named the members at the last check
 
   RemovalCheck(NetworkOptions node, PeerCalls peers) {
     this.node = node;
@@ -39,16 +39,16 @@ public final class RemovalCheck {
    * show whether former members still vote. Blocks for a second at most.
    */
   public boolean isConfirmedBy(Collection<String> addresses) {
-    PeerMessage question = new PeerMessage.Report(emptyReport());
+    PeerMessage request = new PeerMessage.Report(emptyReport());
     List<PeerStatus> reports = new CopyOnWriteArrayList<>();
     addresses.stream()
         .map(
             address ->
                 peers
-                    .call(address, question, PeerCalls.SHORT_TIMEOUT)
+                    .call(address, request, PeerCalls.SHORT_TIMEOUT)
                     .handle(
-                        (answer, _) ->
-                            answer instanceof PeerMessage.ReportReply(PeerStatus report, _)
+                        (response, _) ->
+                            response instanceof PeerMessage.ReportReply(PeerStatus report, _)
                                 && reports.add(report)))
         .toList()
         .forEach(CompletableFuture::join);
@@ -57,18 +57,18 @@ public final class RemovalCheck {
 
   /** Returns whether these reports, and those of the previous call, show the removal. */
   boolean follows(List<PeerStatus> reports) {
-    long before = dismissedAt;
-    dismissedAt = NONE;
+    long before = removedAt;
+    removedAt = NONE;
     for (PeerStatus report : reports) {
       if (report.role().equals(Leadership.LEADER)
           && report.commitIndex() >= report.configurationIndex()
           && !report.members().contains(node.nodeId())
           && reports.stream()
               .noneMatch(other -> other.configurationIndex() > report.configurationIndex())) {
-        dismissedAt = report.configurationIndex();
+        removedAt = report.configurationIndex();
       }
     }
-    return dismissedAt != NONE && dismissedAt == before;
+    return removedAt != NONE && removedAt == before;
   }
 
   /**

@@ -14,8 +14,8 @@ import java.util.UUID;
  * @param cipher the encryption of the batches in the log
  * @param heartbeatTimeout the shortest time that a node follows a silent leader
  * @param electionTimeout the longest time that a node follows a silent leader
- * @param patience the longest time that a write waits for a leader, and a read for its index; less
- *     than the caller's deadline
+ * @param requestTimeout the longest time that a write waits for a leader, and a read for its index;
+ *     less than the caller's deadline
  * @param entryBytesMax the largest entry, which holds a batch or the largest request. The group has
  *     a buffer of this size
  */
@@ -27,7 +27,7 @@ public record RaftOptions(
     StartMode startMode,
     Duration heartbeatTimeout,
     Duration electionTimeout,
-    Duration patience,
+    Duration requestTimeout,
     int entryBytesMax) {
   private static final int MIB = 1 << 20;
 
@@ -40,7 +40,7 @@ public record RaftOptions(
       StartMode startMode,
       Duration heartbeatTimeout,
       Duration electionTimeout,
-      Duration patience) {
+      Duration requestTimeout) {
     this(
         group,
         raftFolder,
@@ -49,7 +49,7 @@ public record RaftOptions(
         startMode,
         heartbeatTimeout,
         electionTimeout,
-        patience,
+        requestTimeout,
         16 * MIB);
   }
 

@@ -43,20 +43,20 @@ public final class PeerCalls {
    *     completes on a network thread, so long work must move to another thread
    */
   public CompletableFuture<PeerMessage> call(
-      String address, PeerMessage question, Duration deadline) {
+      String address, PeerMessage request, Duration deadline) {
     CompletableFuture<PeerMessage> reply = new CompletableFuture<>(); // fails without a wrapper
     var _ =
         connections
             .to(address)
-            .ask(group, question.toBytes(), deadline)
+            .sendRequest(group, request.toBytes(), deadline)
             .whenComplete(
-                (answer, fault) -> {
-                  if (answer == null) {
-                    reply.completeExceptionally(PeerUnreachableException.of(address, fault));
+                (response, error) -> {
+                  if (response == null) {
+                    reply.completeExceptionally(PeerUnreachableException.of(address, error));
                     return;
                   }
                   try {
-                    reply.complete(PeerMessage.of(answer));
+                    reply.complete(PeerMessage.of(response));
                   } catch (MalformedBytesException e) {
                     reply.completeExceptionally(e);
                   }
@@ -66,28 +66,28 @@ public final class PeerCalls {
 
   /** Sends a request as {@link #call} does, but waits for a node that is still starting. */
   public CompletableFuture<PeerMessage> callWhenReady(
-      String address, PeerMessage question, Duration deadline) {
+      String address, PeerMessage request, Duration deadline) {
     CompletableFuture<PeerMessage> reply = new CompletableFuture<>();
-    callUntil(System.nanoTime() + deadline.toNanos(), address, question, reply);
+    callUntil(System.nanoTime() + deadline.toNanos(), address, request, reply);
     return reply;
   }
 
   private void callUntil(
-      long end, String address, PeerMessage question, CompletableFuture<PeerMessage> reply) {
+      long end, String address, PeerMessage request, CompletableFuture<PeerMessage> reply) {
     var _ =
-        call(address, question, Duration.ofNanos(end - System.nanoTime()))
+        call(address, request, Duration.ofNanos(end - System.nanoTime()))
             .whenComplete(
-                (answer, fault) -> {
-                  if (answer != null) {
-                    reply.complete(answer);
-                  } else if (!(fault instanceof PeerUnreachableException why) || why.wasSent()) {
-                    reply.completeExceptionally(fault);
+                (response, error) -> {
+                  if (response != null) {
+                    reply.complete(response);
+                  } else if (!(error instanceof PeerUnreachableException why) || why.wasSent()) {
+                    reply.completeExceptionally(error);
                   } else if (end - System.nanoTime() <= PAUSE.toNanos()) {
                     reply.completeExceptionally(
-                        new PeerUnreachableException(address, "timed out", false, fault));
+                        new PeerUnreachableException(address, "timed out", false, error));
                   } else {
                     CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS)
-                        .execute(() -> callUntil(end, address, question, reply));
+                        .execute(() -> callUntil(end, address, request, reply));
                   }
                 });
   }
@@ -96,15 +96,15 @@ public final class PeerCalls {
    * Opens the snapshot of the node at the address. The caller reads and closes the stream. Reading
    * blocks. It fails if the peer fails or sends nothing for half a minute.
    */
-  public InputStream snapshot(String address, PeerMessage.FetchSnapshot question)
+  public InputStream snapshot(String address, PeerMessage.FetchSnapshot request)
       throws IOException {
-    return snapshot(address, question, SILENCE);
+    return snapshot(address, request, SILENCE);
   }
 
-  InputStream snapshot(String address, PeerMessage.FetchSnapshot question, Duration silence)
+  InputStream snapshot(String address, PeerMessage.FetchSnapshot request, Duration silence)
       throws IOException {
     try {
-      return connections.to(address).snapshot(group, question.toBytes(), silence);
+      return connections.to(address).snapshot(group, request.toBytes(), silence);
     } catch (IOException e) {
       throw PeerUnreachableException.of(address, e);
     }

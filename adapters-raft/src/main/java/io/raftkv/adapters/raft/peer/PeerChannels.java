@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * opened when it is first needed, and reopened after a failure. Thread-safe.
  */
 public final class PeerChannels implements AutoCloseable {
-  private final Map<String, Opened> lines = new ConcurrentHashMap<>();
+  private final Map<String, Opened> channels = new ConcurrentHashMap<>();
   private final @Nullable PeerSecurity security;
   private final PeerThreads threads;
   private final LegacyGrpcChannels grpc;
 
-  private record Opened(PeerConnection link, PeerChannel line) {}
+  private record Opened(PeerConnection connection, PeerChannel channel) {}
 
   /**
    * Creates an object without connections.
@@ -36,19 +36,21 @@ public final class PeerChannels implements AutoCloseable {
 
   /** Returns the channel to the node at the address. */
   public PeerChannel to(String address) {
-    Opened known = lines.get(address);
-    return known == null ? lines.computeIfAbsent(address, this::open).line() : known.line();
+    Opened known = channels.get(address);
+    return known == null
+        ? channels.computeIfAbsent(address, this::open).channel()
+        : known.channel();
   }
 
   private Opened open(String address) {
-    PeerConnection link = new PeerConnection(address, security, threads);
-    return new Opened(link, grpc.withFallback(new FramedChannel(link), address));
+    PeerConnection connection = new PeerConnection(address, security, threads);
+    return new Opened(connection, grpc.withFallback(new FramedChannel(connection), address));
   }
 
   /** Ends the calls under way, and closes all connections. */
   @Override
   public void close() {
-    lines.values().forEach(opened -> opened.link().close());
+    channels.values().forEach(opened -> opened.connection().close());
     grpc.close();
   }
 }

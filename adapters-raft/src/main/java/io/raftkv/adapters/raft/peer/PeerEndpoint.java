@@ -41,8 +41,8 @@ public final class PeerEndpoint implements AutoCloseable {
   private final @Nullable PeerSecurity security;
   private final PeerThreads threads;
   private final RaftRpcHandler raft;
-  private final LegacyGrpcServer olderPlain;
-  private final LegacyGrpcServer olderOverTls;
+  private final LegacyGrpcServer legacyPlain;
+  private final LegacyGrpcServer legacyOverTls;
   private @Nullable PeerListener port; // guarded by this
 
   /**
@@ -56,8 +56,8 @@ public final class PeerEndpoint implements AutoCloseable {
     this.security = security;
     this.threads = threads;
     raft = new RaftRpcHandler(groups);
-    olderPlain = new LegacyGrpcServer(groups, null);
-    olderOverTls = new LegacyGrpcServer(groups, security);
+    legacyPlain = new LegacyGrpcServer(groups, null);
+    legacyOverTls = new LegacyGrpcServer(groups, security);
   }
 
   /** Returns the connections of other nodes, and their limit. */
@@ -78,7 +78,8 @@ public final class PeerEndpoint implements AutoCloseable {
       InetSocketAddress address =
           host.isEmpty() ? new InetSocketAddress(number) : new InetSocketAddress(host, number);
       try {
-        port = PeerListener.open(address, limit, security, threads, this::answer, this::serveOlder);
+        port =
+            PeerListener.open(address, limit, security, threads, this::handle, this::serveLegacy);
       } catch (IOException | RuntimeException e) {
         BindException taken =
             new BindException(
@@ -95,58 +96,58 @@ public final class PeerEndpoint implements AutoCloseable {
     return port.number();
   }
 
-  private void serveOlder(SocketChannel connection, byte[] first, boolean tls, Runnable ended)
+  private void serveLegacy(SocketChannel connection, byte[] first, boolean tls, Runnable ended)
       throws IOException {
-    (tls ? olderOverTls : olderPlain).serve(connection, first, ended);
+    (tls ? legacyOverTls : legacyPlain).serve(connection, first, ended);
   }
 
-  private void answer(Frame question, ResponseSink answers) throws IOException {
-    if (raft.answer(question, answers)) {
+  private void handle(Frame request, ResponseSink sink) throws IOException {
+    if (raft.handle(request, sink)) {
       return;
     }
-    String group = MessageKinds.group(question.payload());
+    String group = MessageKinds.group(request.payload());
     PeerHandler handler = groups.handler(group);
     if (handler == null) {
-      answers.refuse("this node takes no part in the group " + group);
+      sink.refuse("this node takes no part in the group " + group);
       return;
     }
     try {
-      PeerMessage message = PeerMessage.of(MessageKinds.message(question.payload()));
-      if (question.kind() == MessageKinds.MESSAGE) {
-        answer(handler, message, answers);
-      } else if (question.kind() == MessageKinds.SNAPSHOT
+      PeerMessage message = PeerMessage.of(MessageKinds.message(request.payload()));
+      if (request.kind() == MessageKinds.MESSAGE) {
+        handle(handler, message, sink);
+      } else if (request.kind() == MessageKinds.SNAPSHOT
           && message instanceof PeerMessage.FetchSnapshot fetch) {
-        snapshot(handler, fetch, answers);
+        snapshot(handler, fetch, sink);
       } else {
-        answers.refuse("this node does not know questions of the kind " + question.kind());
+        sink.refuse("this node does not know questions of the kind " + request.kind());
       }
     } catch (MalformedBytesException e) {
-      answers.refuse(String.valueOf(e.getMessage()));
+      sink.refuse(String.valueOf(e.getMessage()));
     }
   }
 
-  private static void answer(PeerHandler handler, PeerMessage message, ResponseSink answers) {
+  private static void handle(PeerHandler handler, PeerMessage message, ResponseSink sink) {
     var _ =
         handler
-            .answer(message)
+            .handle(message)
             .whenComplete(
-                (answer, fault) -> {
-                  if (answer == null) {
-                    LOG.error("the question of another node could not be answered", fault);
-                    answers.refuse("see the node's log");
+                (response, error) -> {
+                  if (response == null) {
+                    LOG.error("the question of another node could not be answered", error);
+                    sink.refuse("see the node's log");
                   } else {
-                    answers.answer(Payload.of(answer.toBytes()));
+                    sink.respond(Payload.of(response.toBytes()));
                   }
                 });
   }
 
   private static void snapshot(
-      PeerHandler handler, PeerMessage.FetchSnapshot question, ResponseSink answers) {
-    try (InputStream in = handler.snapshot(question)) {
-      answers.answer(in);
+      PeerHandler handler, PeerMessage.FetchSnapshot request, ResponseSink sink) {
+    try (InputStream in = handler.snapshot(request)) {
+      sink.respond(in);
     } catch (IOException e) {
       LOG.debug("a snapshot was not sent to its end", e);
-      answers.refuse(String.valueOf(e.getMessage()));
+      sink.refuse(String.valueOf(e.getMessage()));
     }
   }
 
@@ -156,7 +157,7 @@ public final class PeerEndpoint implements AutoCloseable {
     if (port != null) {
       port.close();
     }
-    olderPlain.close();
-    olderOverTls.close();
+    legacyPlain.close();
+    legacyOverTls.close();
   }
 }

@@ -40,7 +40,7 @@ public final class LeaderConfirmation {
   private static final Logger LOG = LogManager.getLogger(LeaderConfirmation.class);
 
   /** The time that a voter has to answer before further voters are asked. */
-  private static final Duration PROMPT_ANSWER = Duration.ofMillis(5);
+  private static final Duration PROMPT_RESPONSE = Duration.ofMillis(5);
 
   /** The longest time of a round. Every voter that answers at all has answered by then. */
   private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(10);
@@ -109,12 +109,13 @@ public final class LeaderConfirmation {
             : peers
                 .call(address, new PeerMessage.TermRequest(clusterId), deadline)
                 .handle(
-                    (answer, fault) -> answer instanceof PeerMessage.Term(long term) ? term : -1L);
+                    (response, error) ->
+                        response instanceof PeerMessage.Term(long term) ? term : -1L);
       }
 
       @Override
       public void runLater(Runnable task) {
-        threads.after(PROMPT_ANSWER, task);
+        threads.after(PROMPT_RESPONSE, task);
       }
     };
   }
@@ -163,13 +164,13 @@ public final class LeaderConfirmation {
         List<CompletableFuture<OptionalLong>> waiters = served;
         var _ =
             round.whenComplete(
-                (index, fault) -> {
-                  answer(waiters, fault == null ? index : OptionalLong.empty());
+                (index, error) -> {
+                  complete(waiters, error == null ? index : OptionalLong.empty());
                   run();
                 });
         return;
       }
-      answer(served, round.join());
+      complete(served, round.join());
     }
   }
 
@@ -185,7 +186,7 @@ public final class LeaderConfirmation {
     }
   }
 
-  private static void answer(List<CompletableFuture<OptionalLong>> waiters, OptionalLong index) {
+  private static void complete(List<CompletableFuture<OptionalLong>> waiters, OptionalLong index) {
     waiters.forEach(waiter -> waiter.complete(index));
   }
 
@@ -202,11 +203,11 @@ public final class LeaderConfirmation {
           .result
           .orTimeout(roundTimeout.toMillis(), TimeUnit.MILLISECONDS)
           .exceptionally(undecided -> round.endUndecided());
-    } catch (RuntimeException fault) {
+    } catch (RuntimeException error) {
       LOG.error(
           "a fault kept this node from confirming that it still leads; the reads will ask"
               + " again",
-          fault);
+          error);
       return CompletableFuture.completedFuture(OptionalLong.empty());
     }
   }
@@ -257,7 +258,7 @@ public final class LeaderConfirmation {
       var _ =
           voters
               .termAt(address)
-              .whenComplete((term, fault) -> record(voter, fault == null ? term : -1));
+              .whenComplete((term, error) -> record(voter, error == null ? term : -1));
     }
 
     private void askTheOthers() {

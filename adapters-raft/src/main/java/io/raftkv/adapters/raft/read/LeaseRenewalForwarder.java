@@ -71,14 +71,14 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
   }
 
   @Override
-  public CompletableFuture<Response> ask(Request question) {
+  public CompletableFuture<Response> ask(Request request) {
     Refusal refusal = serving.refusal();
     if (refusal != null) {
       return CompletableFuture.completedFuture(new Response.Refused(refusal));
     }
     ReplicaInfo info = current.info();
     if (info != null && info.leads()) {
-      return own.ask(question);
+      return own.ask(request);
     }
     UUID clusterId = identity.clusterId();
     String leaderId = info == null ? null : info.leaderId();
@@ -87,8 +87,9 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
       return CompletableFuture.completedFuture(new Response.Refused(Refusal.NO_LEADER));
     }
     return peers
-        .call(leader, new PeerMessage.LeaseRequest(clusterId, question), leaderTimeout)
-        .handle((answer, _) -> answer == null && isTooOld(leaderId) ? TOO_OLD : answer(answer));
+        .call(leader, new PeerMessage.LeaseRequest(clusterId, request), leaderTimeout)
+        .handle(
+            (response, _) -> response == null && isTooOld(leaderId) ? TOO_OLD : handle(response));
   }
 
   /**
@@ -102,8 +103,8 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
   }
 
   /** Returns the leader's response. A renewal may be repeated, so no error matters here. */
-  private static Response answer(@Nullable PeerMessage answer) {
-    return switch (answer) {
+  private static Response handle(@Nullable PeerMessage response) {
+    return switch (response) {
       case PeerMessage.LeasesRemain(List<Long> millis) -> new Response.Remaining(millis);
       case PeerMessage.AccessChanged _ -> new Response.AccessChanged();
       case null, default -> new Response.Refused(Refusal.NO_LEADER);
@@ -111,13 +112,13 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
   }
 
   /** Handles the request of another node. */
-  public CompletableFuture<PeerMessage> answer(Request question) {
+  public CompletableFuture<PeerMessage> handle(Request request) {
     return serving.refusal() != null
         ? CompletableFuture.completedFuture(new PeerMessage.NotLeader())
-        : own.ask(question)
+        : own.ask(request)
             .thenApply(
-                answer ->
-                    switch (answer) {
+                response ->
+                    switch (response) {
                       case Response.Remaining(List<Long> millis) ->
                           new PeerMessage.LeasesRemain(millis);
                       case Response.AccessChanged _ -> new PeerMessage.AccessChanged();

@@ -40,7 +40,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   /** The longest time that a request may take. */
-  private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The pause before a follower asks its leader again for an entry that it still lacks. Most
@@ -61,7 +61,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
   private final AppliedIndex applied;
   private final RaftThreads threads;
   private final RaftObserver observer;
-  private final Duration patience;
+  private final Duration timeout;
 
   /**
    * The deadline of a request to the leader. A leader that is silent for so long may have been
@@ -80,7 +80,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
 
   private final Object lock = new Object();
   private List<Waiter> waiting = new ArrayList<>(); // guarded by lock
-  private boolean asking; // guarded by lock
+  private boolean requesting; // guarded by lock
   private long awaited; // the last entry that a read has waited for; guarded by lock
   private boolean reminding; // guarded by lock
 
@@ -95,7 +95,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
       AppliedIndex applied,
       RaftThreads threads,
       RaftObserver observer,
-      Duration patience,
+      Duration timeout,
       Duration leaderTimeout) {
     this.identity = identity;
     this.serving = serving;
@@ -105,7 +105,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
     this.applied = applied;
     this.threads = threads;
     this.observer = observer;
-    this.patience = patience;
+    this.timeout = timeout;
     this.leaderTimeout = leaderTimeout;
   }
 
@@ -114,7 +114,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
    * node stays old.
    */
   @Override
-  public @Nullable Refusal obstacle() {
+  public @Nullable Refusal unavailableReason() {
     Refusal refusal = serving.refusal();
     return refusal == Refusal.DIVERGED || refusal == Refusal.REMOVED ? refusal : null;
   }
@@ -128,12 +128,12 @@ public final class ReadIndexBarrier implements ReadBarrier {
     Waiter waiter = new Waiter(System.nanoTime(), new CompletableFuture<>());
     synchronized (lock) {
       waiting.add(waiter);
-      if (asking) {
+      if (requesting) {
         return waiter.reached();
       }
-      asking = true;
+      requesting = true;
     }
-    ask();
+    requestReadIndex();
     return waiter.reached();
   }
 
@@ -164,7 +164,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
   }
 
   /** Sends requests as long as reads wait. It is a loop because a response may be there at once. */
-  private void ask() {
+  private void requestReadIndex() {
     for (List<Waiter> served = next(); served != null; served = next()) {
       long began = System.nanoTime();
       List<Waiter> readers = served;
@@ -174,14 +174,14 @@ public final class ReadIndexBarrier implements ReadBarrier {
       if (!index.isDone()) {
         var _ =
             index.thenAccept(
-                answer -> {
-                  if (handleAnswer(readers, answer)) {
-                    ask();
+                response -> {
+                  if (handleResponse(readers, response)) {
+                    requestReadIndex();
                   }
                 });
         return;
       }
-      if (!handleAnswer(readers, index.join())) {
+      if (!handleResponse(readers, index.join())) {
         return;
       }
     }
@@ -190,7 +190,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
   private @Nullable List<Waiter> next() {
     synchronized (lock) {
       if (waiting.isEmpty()) {
-        asking = false;
+        requesting = false;
         return null;
       }
       List<Waiter> served = waiting;
@@ -205,33 +205,33 @@ public final class ReadIndexBarrier implements ReadBarrier {
    */
   private CompletableFuture<OptionalLong> readIndex() {
     try {
-      return askLeader()
-          .orTimeout(QUESTION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+      return requestFromLeader()
+          .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
           .exceptionally(ReadIndexBarrier::unanswered);
-    } catch (RuntimeException fault) {
+    } catch (RuntimeException error) {
       LOG.error(
-          "a fault kept this node from asking for the read index; the reads will ask again", fault);
+          "a fault kept this node from asking for the read index; the reads will ask again", error);
       return CompletableFuture.completedFuture(OptionalLong.empty());
     }
   }
 
-  private static OptionalLong unanswered(Throwable fault) {
-    if (fault instanceof TimeoutException) {
+  private static OptionalLong unanswered(Throwable error) {
+    if (error instanceof TimeoutException) {
       LOG.warn(
           "reads waited for {} ms for a read index, and got none; check the network between this"
               + " node and the leader",
-          QUESTION_TIMEOUT.toMillis());
+          REQUEST_TIMEOUT.toMillis());
     }
     return OptionalLong.empty();
   }
 
-  private CompletableFuture<OptionalLong> askLeader() {
+  private CompletableFuture<OptionalLong> requestFromLeader() {
     ReplicaInfo info = current.info();
-    return info != null && info.leads() ? confirmation.confirm() : askOtherLeader(info);
+    return info != null && info.leads() ? confirmation.confirm() : requestFromRemoteLeader(info);
   }
 
   /** Asks another node that leads. Its response is empty if there is none. */
-  private CompletableFuture<OptionalLong> askOtherLeader(@Nullable ReplicaInfo info) {
+  private CompletableFuture<OptionalLong> requestFromRemoteLeader(@Nullable ReplicaInfo info) {
     UUID clusterId = identity.clusterId();
     if (info == null || clusterId == null) {
       return CompletableFuture.completedFuture(OptionalLong.empty());
@@ -241,13 +241,13 @@ public final class ReadIndexBarrier implements ReadBarrier {
     if (leader == null || replica == null) {
       return CompletableFuture.completedFuture(OptionalLong.empty());
     }
-    PeerMessage question =
+    PeerMessage request =
         new PeerMessage.ReadIndex(clusterId, identity.nodeId(), replica.term(), applied.get());
     return peers
-        .call(leader, question, leaderTimeout)
+        .call(leader, request, leaderTimeout)
         .thenApply(
-            answer ->
-                answer instanceof PeerMessage.ReadAt(long index)
+            response ->
+                response instanceof PeerMessage.ReadAt(long index)
                     ? OptionalLong.of(index)
                     : OptionalLong.empty());
   }
@@ -256,7 +256,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
    * Processes the response. Returns whether the caller is to ask on at once; else the next request
    * follows after a pause.
    */
-  private boolean handleAnswer(List<Waiter> served, OptionalLong index) {
+  private boolean handleResponse(List<Waiter> served, OptionalLong index) {
     if (index.isPresent()) {
       awaitApplied(served, index.getAsLong());
       return true;
@@ -264,7 +264,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
     List<Waiter> stillWaiting = new ArrayList<>();
     Refusal refusal = serving.refusal();
     for (Waiter waiter : served) {
-      if (refusal != null || System.nanoTime() - waiter.sinceNanos() >= patience.toNanos()) {
+      if (refusal != null || System.nanoTime() - waiter.sinceNanos() >= timeout.toNanos()) {
         waiter.reached().complete(new Reached(refusal == null ? Refusal.NO_LEADER : refusal));
       } else {
         stillWaiting.add(waiter);
@@ -273,7 +273,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
     synchronized (lock) {
       waiting.addAll(stillWaiting);
     }
-    threads.after(PAUSE, this::ask);
+    threads.after(PAUSE, this::requestReadIndex);
     return false;
   }
 
@@ -287,10 +287,10 @@ public final class ReadIndexBarrier implements ReadBarrier {
     remindLeader(index);
     var _ =
         threads
-            .completeOnTimeout(reached.thenApply(_ -> true), patience, false)
+            .completeOnTimeout(reached.thenApply(_ -> true), timeout, false)
             .whenComplete(
-                (inTime, fault) -> {
-                  boolean fresh = fault == null && inTime;
+                (inTime, error) -> {
+                  boolean fresh = error == null && inTime;
                   if (fresh) {
                     caughtUp = true;
                   } else {
@@ -336,7 +336,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
           }
           ReplicaInfo info = current.info();
           if (info != null && !info.leads()) {
-            var _ = askOtherLeader(info);
+            var _ = requestFromRemoteLeader(info);
           }
           Duration next = pause.multipliedBy(2);
           remindAfter(next.compareTo(REMINDER_PAUSE_MAX) < 0 ? next : REMINDER_PAUSE_MAX, index);

@@ -67,7 +67,7 @@ final class Administration {
   }
 
   /** Transfers the leadership to the member. Completes when that has succeeded or failed. */
-  CompletableFuture<AdminResult> transfer(RaftGroupId groupId, String nodeId, Duration patience) {
+  CompletableFuture<AdminResult> transfer(RaftGroupId groupId, String nodeId, Duration timeout) {
     return request(
         () ->
             server.transferLeadershipAsync(
@@ -77,7 +77,7 @@ final class Administration {
                     groupId,
                     callIds.incrementAndGet(),
                     RaftPeerId.valueOf(nodeId),
-                    patience.toMillis())));
+                    timeout.toMillis())));
   }
 
   /** Keeps the replica from standing for election as long as it is open. */
@@ -106,11 +106,12 @@ final class Administration {
     return reply.handle(Administration::toResult);
   }
 
-  private static AdminResult toResult(@Nullable RaftClientReply answer, @Nullable Throwable fault) {
-    if (answer != null && answer.isSuccess()) {
+  private static AdminResult toResult(
+      @Nullable RaftClientReply response, @Nullable Throwable failure) {
+    if (response != null && response.isSuccess()) {
       return new AdminResult.Done();
     }
-    Throwable error = answer == null ? fault : answer.getException();
+    Throwable error = response == null ? failure : response.getException();
     Throwable why = error == null ? null : Futures.unwrap(error);
     if (why instanceof NotLeaderException || why instanceof LeaderNotReadyException) {
       return new AdminResult.NotLeader();

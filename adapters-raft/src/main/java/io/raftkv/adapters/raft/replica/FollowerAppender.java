@@ -59,17 +59,17 @@ final class FollowerAppender extends LogAppenderBase {
   private final RaftTransport transport;
   private final StoredEntries stored;
   private final AtomicLong callIds = new AtomicLong();
-  private final Semaphore news = new Semaphore(0); // for the appender's own thread
+  private final Semaphore wakeUps = new Semaphore(0); // for the appender's own thread
   private final Object lock = new Object(); // also guards changes of the follower's next index
   private final Map<Long, Request> underWay = new HashMap<>(); // guarded by lock
   private int entriesUnderWay; // the number of requests with entries; guarded by lock
-  private @Nullable PeerChannel line; // guarded by lock
+  private @Nullable PeerChannel channel; // guarded by lock
 
   /** The time since which entries have been under way without any response. Guarded by lock. */
   private Timestamp unansweredSince = Timestamp.currentTime();
 
   private volatile boolean keepsUp;
-  private volatile boolean dozes;
+  private volatile boolean sleeping;
 
   /**
    * A request that is under way.
@@ -125,8 +125,8 @@ final class FollowerAppender extends LogAppenderBase {
         keepsUp = false;
       }
     }
-    if (!keepsUp || dozes) {
-      news.release();
+    if (!keepsUp || sleeping) {
+      wakeUps.release();
     }
   }
 
@@ -137,7 +137,7 @@ final class FollowerAppender extends LogAppenderBase {
       while (isRunning()) {
         forgetOverdueRequests();
         if (shouldSendAppendEntries() || lacksCommit()) {
-          boolean onlyHeartbeat = asksToInstall();
+          boolean onlyHeartbeat = notifyIfSnapshotNeeded();
           synchronized (lock) {
             var _ = send(onlyHeartbeat || isFull() || !hasAppendEntries());
           }
@@ -160,15 +160,15 @@ final class FollowerAppender extends LogAppenderBase {
   /** Returns whether no more entries may be sent before a response. The caller holds the lock. */
   private boolean isFull() {
     return entriesUnderWay >= REQUESTS_MAX
-        || (entriesUnderWay > 0 && (!keepsUp || line == null || !line.isFlowing()));
+        || (entriesUnderWay > 0 && (!keepsUp || channel == null || !channel.isFlowing()));
   }
 
   /** Sends a request, if there is something to send. The caller holds the lock. */
   private boolean send(boolean heartbeat) throws IOException {
-    PeerChannel present = transport.line(getFollowerId());
-    if (!present.equals(line)) { // it has another address
+    PeerChannel present = transport.channel(getFollowerId());
+    if (!present.equals(channel)) { // it has another address
       forgetRequests();
-      line = present;
+      channel = present;
     }
     long callId = callIds.getAndIncrement();
     AppendEntriesRequestProto request = newAppendEntriesRequest(callId, heartbeat);
@@ -189,9 +189,9 @@ final class FollowerAppender extends LogAppenderBase {
     getFollower().updateLastRpcSendTime(entries == 0);
     present.append(
         request,
-        (reply, fault) -> {
+        (reply, error) -> {
           if (reply == null) {
-            failed(callId, fault);
+            failed(callId, error);
           } else {
             handle(callId, reply);
           }
@@ -220,7 +220,7 @@ final class FollowerAppender extends LogAppenderBase {
       if (entriesUnderWay == 0) {
         return;
       }
-      if (line == null || !line.isFlowing()) {
+      if (channel == null || !channel.isFlowing()) {
         unansweredSince = Timestamp.currentTime(); // the follower has not got everything yet
       } else if (unansweredSince.elapsedTimeMs() > deadline) {
         forgetRequests();
@@ -249,23 +249,23 @@ final class FollowerAppender extends LogAppenderBase {
       rest(failures <= QUICK_RETRIES ? QUICK_PAUSE_MILLIS : PAUSE_MILLIS);
     }
     if (keepsUp && getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex()) {
-      awaitNews(COMMIT_MILLIS);
+      awaitWakeUp(COMMIT_MILLIS);
       return;
     }
-    dozes = true; // before the check of what is to be sent, so that nothing is missed
+    sleeping = true; // before the check of what is to be sent, so that nothing is missed
     boolean isIdle;
     synchronized (lock) {
       isIdle = isFull() || !shouldSendAppendEntries();
     }
     if (isIdle) {
-      awaitNews(getHeartbeatWaitTimeMs());
+      awaitWakeUp(getHeartbeatWaitTimeMs());
     }
-    dozes = false;
+    sleeping = false;
   }
 
-  private void awaitNews(long millis) throws InterruptedException {
-    if (news.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
-      news.drainPermits();
+  private void awaitWakeUp(long millis) throws InterruptedException {
+    if (wakeUps.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
+      wakeUps.drainPermits();
     }
   }
 
@@ -273,21 +273,21 @@ final class FollowerAppender extends LogAppenderBase {
   private void rest(long millis) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     for (long left = millis; left > 0 && isRunning(); ) {
-      awaitNews(left);
+      awaitWakeUp(left);
       left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
     }
   }
 
-  private void failed(long callId, Throwable fault) {
+  private void failed(long callId, Throwable error) {
     synchronized (lock) {
       if (!underWay.containsKey(callId)) {
         return; // it is sent again already
       }
       forgetRequests(); // with the failed one, whose entries may be the first to be sent again
     }
-    LOG.debug("{}: the follower gave no answer", this, fault);
+    LOG.debug("{}: the follower gave no answer", this, error);
     getFollower().getErrorState().updateErrorCount(true);
-    news.release();
+    wakeUps.release();
   }
 
   private void handle(long callId, AppendEntriesReplyProto reply) {
@@ -337,7 +337,7 @@ final class FollowerAppender extends LogAppenderBase {
    * Tells the follower to fetch a snapshot, if it needs entries that the log no longer has. Returns
    * whether it does. Blocks until the response.
    */
-  private boolean asksToInstall() throws IOException, InterruptedException {
+  private boolean notifyIfSnapshotNeeded() throws IOException, InterruptedException {
     TermIndex first = shouldNotifyToInstallSnapshot();
     if (first == null) {
       return false;
@@ -346,8 +346,9 @@ final class FollowerAppender extends LogAppenderBase {
       getFollower().updateLastRpcSendTime(false);
       handle(
           transport
-              .line(getFollowerId())
-              .askToInstall(newInstallSnapshotNotificationRequest(first), transport.deadline())
+              .channel(getFollowerId())
+              .notifyInstallSnapshot(
+                  newInstallSnapshotNotificationRequest(first), transport.deadline())
               .get());
     } catch (ExecutionException e) {
       LOG.debug("{}: the follower gave no answer about its snapshot", this, e);

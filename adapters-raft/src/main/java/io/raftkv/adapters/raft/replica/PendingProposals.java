@@ -41,14 +41,14 @@ final class PendingProposals {
       }
       // Terms never decrease along a log, so no entry of an earlier term can follow this one.
       boolean there = entry.getIndex() == index && entry.getTerm() == term;
-      var _ = first.fate().complete(there ? outcome(index, reply) : new Submitted.NotLeader());
+      var _ = first.outcome().complete(there ? outcome(index, reply) : new Submitted.NotLeader());
     }
   }
 
   /** Returns a future that completes once the outcome of all present proposals is known. */
-  CompletableFuture<Void> settled() {
+  CompletableFuture<Void> allCompleted() {
     return CompletableFuture.allOf(
-        open.stream().map(Proposal::fate).toArray(CompletableFuture<?>[]::new));
+        open.stream().map(Proposal::outcome).toArray(CompletableFuture<?>[]::new));
   }
 
   private static Submitted outcome(long index, @Nullable AppliedReply reply) {
@@ -60,7 +60,7 @@ final class PendingProposals {
   /** Completes all proposals as unknown, because the log will not reveal their outcome. */
   void abandon(String why) {
     for (Proposal first = open.poll(); first != null; first = open.poll()) {
-      var _ = first.fate().complete(new Submitted.Unknown(why));
+      var _ = first.outcome().complete(new Submitted.Unknown(why));
     }
   }
 }

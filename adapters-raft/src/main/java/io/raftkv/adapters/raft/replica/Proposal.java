@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Proposal implements Message {
   private final CommandBatch batch;
   private final ByteString content;
-  private final CompletableFuture<Submitted> fate = new CompletableFuture<>();
+  private final CompletableFuture<Submitted> outcome = new CompletableFuture<>();
   private volatile @Nullable TransactionContext transaction; // Ratis's word for an entry
 
   /**
@@ -56,7 +56,7 @@ final class Proposal implements Message {
   }
 
   /** Returns the outcome of the batch, as the log reveals it. See {@link PendingProposals}. */
-  CompletableFuture<Submitted> fate() {
-    return fate;
+  CompletableFuture<Submitted> outcome() {
+    return outcome;
   }
 }

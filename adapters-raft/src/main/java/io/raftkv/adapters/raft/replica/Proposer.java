@@ -19,7 +19,7 @@ final class Proposer {
   private static final Logger LOG = LogManager.getLogger(Proposer.class);
 
   /** The time after which a node in contact with the others knows what is in the log. */
-  private static final long FATE_KNOWN_SECONDS = 5;
+  private static final long OUTCOME_KNOWN_SECONDS = 5;
 
   private final ClientId clientId;
 
@@ -51,19 +51,19 @@ final class Proposer {
       reply = CompletableFuture.failedFuture(e);
     }
     CompletableFuture<Submitted> result = new CompletableFuture<>();
-    var _ = reply.whenComplete((answer, fault) -> answered(proposal, answer, fault, result));
+    var _ = reply.whenComplete((response, error) -> answered(proposal, response, error, result));
     return result;
   }
 
   private static void answered(
       Proposal proposal,
-      @Nullable RaftClientReply answer,
-      @Nullable Throwable fault,
+      @Nullable RaftClientReply response,
+      @Nullable Throwable error,
       CompletableFuture<Submitted> result) {
-    Throwable why = answer == null ? fault : answer.getException();
-    if (answer != null
-        && answer.isSuccess()
-        && answer.getMessage() instanceof AppliedReply(long index, var outcomes)) {
+    Throwable why = response == null ? error : response.getException();
+    if (response != null
+        && response.isSuccess()
+        && response.getMessage() instanceof AppliedReply(long index, var outcomes)) {
       result.complete(new Submitted.Applied(index, outcomes));
     } else if (!proposal.mayBeInLog()) {
       result.complete(
@@ -71,7 +71,7 @@ final class Proposer {
               ? new Submitted.Overloaded()
               : new Submitted.NotLeader());
     } else if (why instanceof NotLeaderException) {
-      awaitFate(proposal, result);
+      awaitOutcome(proposal, result);
     } else {
       LOG.debug("a batch has no outcome", why);
       result.complete(new Submitted.Unknown("the log failed while the write was under way"));
@@ -79,13 +79,13 @@ final class Proposer {
   }
 
   /** Waits until the log reveals the outcome of the batch, since another node leads now. */
-  private static void awaitFate(Proposal proposal, CompletableFuture<Submitted> result) {
+  private static void awaitOutcome(Proposal proposal, CompletableFuture<Submitted> result) {
     var _ =
         proposal
-            .fate()
+            .outcome()
             .completeOnTimeout(
                 new Submitted.Unknown("leadership was lost while the write was under way"),
-                FATE_KNOWN_SECONDS,
+                OUTCOME_KNOWN_SECONDS,
                 TimeUnit.SECONDS)
             .thenAccept(result::complete);
   }

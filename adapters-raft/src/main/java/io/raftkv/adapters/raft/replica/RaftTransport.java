@@ -83,7 +83,7 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
   }
 
   /** Returns the channel to the member, at its present address. */
-  PeerChannel line(RaftPeerId member) throws IOException {
+  PeerChannel channel(RaftPeerId member) throws IOException {
     String address = addresses.get(member);
     if (address == null) {
       throw new IOException("the address of " + member + " is not known");
@@ -91,13 +91,13 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
     return network.connections().to(address);
   }
 
-  private PeerChannel lineOf(RaftRpcRequestProto request) throws IOException {
-    return line(RaftPeerId.valueOf(request.getReplyId()));
+  private PeerChannel channelOf(RaftRpcRequestProto request) throws IOException {
+    return channel(RaftPeerId.valueOf(request.getReplyId()));
   }
 
-  private static <T> T await(CompletableFuture<T> answer) throws IOException {
+  private static <T> T await(CompletableFuture<T> response) throws IOException {
     try {
-      return answer.get(); // each call has a deadline
+      return response.get(); // each call has a deadline
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (InterruptedException e) {
@@ -122,13 +122,13 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
       // As the leader, this node would count its own disk for entries that are not on it.
       throw new IOException("this node asks for no votes until its disk has cut off old entries");
     }
-    return await(lineOf(request.getServerRequest()).requestVote(request, deadline));
+    return await(channelOf(request.getServerRequest()).requestVote(request, deadline));
   }
 
   @Override
   public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
       throws IOException {
-    return await(lineOf(request.getServerRequest()).startElection(request, deadline));
+    return await(channelOf(request.getServerRequest()).startElection(request, deadline));
   }
 
   @Override
@@ -155,7 +155,7 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
   }
 
   @Override
-  public void handleException(RaftPeerId member, Exception fault, boolean reconnect) {
+  public void handleException(RaftPeerId member, Exception error, boolean reconnect) {
     // The connections notice errors by themselves.
   }
 

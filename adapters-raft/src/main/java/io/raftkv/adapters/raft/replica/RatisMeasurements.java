@@ -74,36 +74,36 @@ public final class RatisMeasurements extends MetricRegistries {
      * removal of a segment.
      */
     private Timekeeper.Context task() {
-      LogObserver told = observer;
-      if (told == null) {
+      LogObserver current = observer;
+      if (current == null) {
         return Untimed.CONTEXT;
       }
-      told.writing();
+      current.writing();
       return () -> {
-        told.written();
+        current.written();
         return 0;
       };
     }
 
     /** Times an operation that makes the log shorter. */
     private Timekeeper.Context truncation() {
-      LogObserver told = observer;
-      if (told != null) {
-        told.truncating();
+      LogObserver current = observer;
+      if (current != null) {
+        current.truncating();
       }
       return task();
     }
 
     /** Times the sync of all gathered writes, which is part of the last of these writes. */
     private Timekeeper.Context sync() {
-      LogObserver told = observer;
-      if (told == null) {
+      LogObserver current = observer;
+      if (current == null) {
         return Untimed.CONTEXT;
       }
       long began = System.nanoTime();
       return () -> {
         long nanos = System.nanoTime() - began;
-        told.synced(nanos);
+        current.synced(nanos);
         return nanos;
       };
     }

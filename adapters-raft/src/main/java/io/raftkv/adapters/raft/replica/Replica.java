@@ -313,9 +313,9 @@ public final class Replica implements Closeable {
     long first = log.getStartIndex();
     return log.purge(upTo)
         .handle(
-            (purged, fault) -> {
-              if (fault != null) {
-                LOG.warn("old segments of the log could not be removed", fault);
+            (purged, error) -> {
+              if (error != null) {
+                LOG.warn("old segments of the log could not be removed", error);
               }
               return log.getStartIndex() - first;
             });
@@ -330,20 +330,20 @@ public final class Replica implements Closeable {
   }
 
   /** Transfers the leadership to the member. Completes when that has succeeded or failed. */
-  public CompletableFuture<AdminResult> transfer(String nodeId, Duration patience) {
+  public CompletableFuture<AdminResult> transfer(String nodeId, Duration timeout) {
     RaftServer.Division open = division;
     return open == null
         ? CompletableFuture.completedFuture(new AdminResult.NotLeader())
-        : administration.transfer(open.getMemberId().getGroupId(), nodeId, patience);
+        : administration.transfer(open.getMemberId().getGroupId(), nodeId, timeout);
   }
 
   /**
    * Waits until the outcome of the batches proposed here is known, or until the timeout. A node
    * that has transferred the leadership learns it from the next leader. Blocks.
    */
-  public void awaitOutcomes(Duration patience) {
+  public void awaitOutcomes(Duration timeout) {
     try {
-      var _ = proposals.settled().get(patience.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = proposals.allCompleted().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("the outcomes of some writes under way are unknown", e);
     } catch (InterruptedException e) {

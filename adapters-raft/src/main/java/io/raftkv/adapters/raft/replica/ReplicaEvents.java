@@ -16,12 +16,12 @@ public interface ReplicaEvents extends SyncObserver {
   /**
    * Called when the log of this node can no longer be written.
    *
-   * @param fault the reason; null if Ratis gives none
+   * @param error the reason; null if Ratis gives none
    */
-  void logFailed(@Nullable Throwable fault);
+  void logFailed(@Nullable Throwable error);
 
   /** Called when an entry cannot be applied: this version does not know it, or fails on it. */
-  void cannotApply(long index, Throwable fault);
+  void cannotApply(long index, Throwable error);
 
   /**
    * Called when the leader's log may not reach back to the entries that this node needs.

@@ -185,10 +185,10 @@ final class ReplicaStateMachine extends BaseStateMachine {
       applied.advance(index);
       proposals.applied(entry.getTerm(), index, reply);
       return CompletableFuture.completedFuture(reply == null ? Message.EMPTY : reply);
-    } catch (MalformedBytesException | RuntimeException fault) {
+    } catch (MalformedBytesException | RuntimeException error) {
       stuck = true;
-      events.cannotApply(index, fault);
-      return CompletableFuture.failedFuture(fault);
+      events.cannotApply(index, error);
+      return CompletableFuture.failedFuture(error);
     }
   }
 

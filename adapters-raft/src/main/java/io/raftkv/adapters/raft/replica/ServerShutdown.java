@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerShutdown {
   private static final Logger LOG = LogManager.getLogger(ServerShutdown.class);
   private static final Duration PAUSE = Duration.ofMillis(10);
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private ServerShutdown() {}
 
@@ -29,7 +29,7 @@ final class ServerShutdown {
     Thread closing = new Thread(() -> close(server), "raft-end");
     closing.setDaemon(true);
     closing.start();
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!isClosed(replica)) {
       if (System.nanoTime() - deadline > 0) {
         LOG.warn(

@@ -23,15 +23,16 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
 /** The channel to a node over the framed protocol of a {@link PeerConnection}. */
 public final class FramedChannel implements PeerChannel {
-  private final PeerConnection link;
+  private final PeerConnection connection;
 
-  public FramedChannel(PeerConnection link) {
-    this.link = link;
+  public FramedChannel(PeerConnection connection) {
+    this.connection = connection;
   }
 
-  private <T> CompletableFuture<T> ask(
-      byte kind, Payload question, Duration deadline, Parser<T> parser) {
-    return link.ask(kind, question, deadline)
+  private <T> CompletableFuture<T> sendRequest(
+      byte kind, Payload request, Duration deadline, Parser<T> parser) {
+    return connection
+        .sendRequest(kind, request, deadline)
         .thenApply(
             payload -> {
               try {
@@ -43,27 +44,28 @@ public final class FramedChannel implements PeerChannel {
   }
 
   @Override
-  public CompletableFuture<byte[]> ask(String group, byte[] question, Duration deadline) {
-    return link.ask(MessageKinds.MESSAGE, MessageKinds.message(group, question), deadline);
+  public CompletableFuture<byte[]> sendRequest(String group, byte[] request, Duration deadline) {
+    return connection.sendRequest(
+        MessageKinds.MESSAGE, MessageKinds.message(group, request), deadline);
   }
 
   @Override
-  public InputStream snapshot(String group, byte[] question, Duration silence) throws IOException {
+  public InputStream snapshot(String group, byte[] request, Duration silence) throws IOException {
     return ResponseStream.open(
-        link, MessageKinds.SNAPSHOT, MessageKinds.message(group, question), silence);
+        connection, MessageKinds.SNAPSHOT, MessageKinds.message(group, request), silence);
   }
 
   @Override
   public CompletableFuture<RequestVoteReplyProto> requestVote(
       RequestVoteRequestProto request, Duration deadline) {
-    return ask(
+    return sendRequest(
         MessageKinds.VOTE, MessageKinds.of(request), deadline, RequestVoteReplyProto.parser());
   }
 
   @Override
   public CompletableFuture<StartLeaderElectionReplyProto> startElection(
       StartLeaderElectionRequestProto request, Duration deadline) {
-    return ask(
+    return sendRequest(
         MessageKinds.ELECTION,
         MessageKinds.of(request),
         deadline,
@@ -72,13 +74,13 @@ public final class FramedChannel implements PeerChannel {
 
   @Override
   public void append(
-      AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> answered) {
-    link.ask(
+      AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> callback) {
+    connection.sendRequest(
         MessageKinds.APPEND,
         MessageKinds.of(request),
-        (payload, fault) -> {
+        (payload, error) -> {
           AppendEntriesReplyProto reply = null;
-          Throwable why = fault;
+          Throwable why = error;
           if (payload != null) {
             try {
               reply = MessageKinds.parse(AppendEntriesReplyProto.parser(), payload);
@@ -86,14 +88,14 @@ public final class FramedChannel implements PeerChannel {
               why = e;
             }
           }
-          answered.accept(reply, why);
+          callback.accept(reply, why);
         });
   }
 
   @Override
-  public CompletableFuture<InstallSnapshotReplyProto> askToInstall(
+  public CompletableFuture<InstallSnapshotReplyProto> notifyInstallSnapshot(
       InstallSnapshotRequestProto request, Duration deadline) {
-    return ask(
+    return sendRequest(
         MessageKinds.INSTALL,
         MessageKinds.of(request),
         deadline,
@@ -102,6 +104,6 @@ public final class FramedChannel implements PeerChannel {
 
   @Override
   public boolean isFlowing() {
-    return link.isFlowing();
+    return connection.isFlowing();
   }
 }

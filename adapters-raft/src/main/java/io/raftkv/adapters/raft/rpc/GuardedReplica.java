@@ -128,10 +128,10 @@ final class GuardedReplica implements GroupsService.Replica {
       // Ask the division itself: the server's own method would block another thread meanwhile.
       var _ =
           inOrder(() -> ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(toStore))
-              .thenAccept(answer -> confirm(answer, term, System.nanoTime(), reply))
+              .thenAccept(response -> confirm(response, term, System.nanoTime(), reply))
               .exceptionally(
-                  fault -> {
-                    reply.completeExceptionally(fault);
+                  error -> {
+                    reply.completeExceptionally(error);
                     return null;
                   });
     } catch (IOException | RuntimeException e) {
@@ -146,31 +146,31 @@ final class GuardedReplica implements GroupsService.Replica {
    * waits. The wait holds neither a thread nor the lock.
    */
   private void confirm(
-      AppendEntriesReplyProto answer,
+      AppendEntriesReplyProto response,
       long leaderTerm,
       long sinceNanos,
       CompletableFuture<AppendEntriesReplyProto> reply) {
-    if (answer.getResult() != AppendResult.SUCCESS || answer.getMatchIndex() < 0) {
-      reply.complete(answer);
+    if (response.getResult() != AppendResult.SUCCESS || response.getMatchIndex() < 0) {
+      reply.complete(response);
       return;
     }
     // The term is read second: while it is the leader's, nobody else has replaced the entries.
-    boolean isOnDisk = flushIndex.getAsLong() >= answer.getMatchIndex();
+    boolean isOnDisk = flushIndex.getAsLong() >= response.getMatchIndex();
     long term = division.getInfo().getCurrentTerm();
     if (term > leaderTerm) {
-      reply.complete(notLeader(answer, term));
+      reply.complete(notLeader(response, term));
     } else if (isOnDisk) {
-      reply.complete(answer);
+      reply.complete(response);
     } else if (System.nanoTime() - sinceNanos > FLUSH_NANOS_MAX) {
       reply.completeExceptionally(new IOException("the disk has not taken the entries yet"));
     } else if (!reply.isDone()) {
-      SOON.execute(() -> confirm(answer, leaderTerm, sinceNanos, reply));
+      SOON.execute(() -> confirm(response, leaderTerm, sinceNanos, reply));
     }
   }
 
-  private static AppendEntriesReplyProto notLeader(AppendEntriesReplyProto answer, long term) {
-    return answer.toBuilder()
-        .setServerReply(answer.getServerReply().toBuilder().setSuccess(false))
+  private static AppendEntriesReplyProto notLeader(AppendEntriesReplyProto response, long term) {
+    return response.toBuilder()
+        .setServerReply(response.getServerReply().toBuilder().setSuccess(false))
         .setResult(AppendResult.NOT_LEADER)
         .setTerm(term)
         .setMatchIndex(RaftLog.INVALID_LOG_INDEX)

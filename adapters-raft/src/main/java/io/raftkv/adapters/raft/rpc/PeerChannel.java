@@ -20,14 +20,14 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
  */
 public interface PeerChannel {
   /** Sends an encoded message of our own to the group on that node. */
-  CompletableFuture<byte[]> ask(String group, byte[] question, Duration deadline);
+  CompletableFuture<byte[]> sendRequest(String group, byte[] request, Duration deadline);
 
   /**
    * Opens the node's snapshot of the group. Reading blocks, and fails after the silence.
    *
    * @throws IOException if there is no connection
    */
-  InputStream snapshot(String group, byte[] question, Duration silence) throws IOException;
+  InputStream snapshot(String group, byte[] request, Duration silence) throws IOException;
 
   /** Asks the node for its vote. */
   CompletableFuture<RequestVoteReplyProto> requestVote(
@@ -40,14 +40,14 @@ public interface PeerChannel {
   /**
    * Sends entries of the log, or a heartbeat, after those of earlier calls.
    *
-   * @param answered gets the reply or the error, on a network thread; if there is no connection, it
+   * @param callback gets the reply or the error, on a network thread; if there is no connection, it
    *     may be called at once
    */
   void append(
-      AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> answered);
+      AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> callback);
 
   /** Tells the node that it needs a snapshot. */
-  CompletableFuture<InstallSnapshotReplyProto> askToInstall(
+  CompletableFuture<InstallSnapshotReplyProto> notifyInstallSnapshot(
       InstallSnapshotRequestProto request, Duration deadline);
 
   /** Returns whether the node takes what is sent to it. */

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 /** Handles the requests that peers send to one group. Thread-safe. */
 public interface PeerHandler {
   /** Returns the response; must not block. If the future fails, the call ends with an error. */
-  CompletableFuture<PeerMessage> answer(PeerMessage question);
+  CompletableFuture<PeerMessage> handle(PeerMessage request);
 
   /**
    * Opens the newest snapshot. The caller closes it. May block.
    *
    * @throws IOException if no snapshot is new enough, or it cannot be read
    */
-  InputStream snapshot(PeerMessage.FetchSnapshot question) throws IOException;
+  InputStream snapshot(PeerMessage.FetchSnapshot request) throws IOException;
 
   /** Returns why a candidate whose log ends there gets no vote of this node; null if it may. */
   @Nullable String objectionToVote(LogPosition end);

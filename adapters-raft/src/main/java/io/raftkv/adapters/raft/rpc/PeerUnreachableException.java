@@ -32,16 +32,16 @@ public final class PeerUnreachableException extends IOException {
   }
 
   /** Returns the exception for a call to the address that has failed with this error. */
-  public static PeerUnreachableException of(String address, Throwable fault) {
-    Throwable cause = Futures.unwrap(fault);
+  public static PeerUnreachableException of(String address, Throwable error) {
+    Throwable cause = Futures.unwrap(error);
     return new PeerUnreachableException(address, reason(cause), mayHaveArrived(cause), cause);
   }
 
   /** Returns the reason on one line. The descriptions of gRPC may hold stack traces. */
-  private static String reason(Throwable fault) {
-    String text = fault.getMessage();
-    if (fault instanceof StatusException || fault instanceof StatusRuntimeException) {
-      Status status = Status.fromThrowable(fault);
+  private static String reason(Throwable error) {
+    String text = error.getMessage();
+    if (error instanceof StatusException || error instanceof StatusRuntimeException) {
+      Status status = Status.fromThrowable(error);
       if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
         return "timed out";
       }
@@ -49,16 +49,16 @@ public final class PeerUnreachableException extends IOException {
       text = cause instanceof IOException ? cause.getMessage() : status.getDescription();
     }
     return text == null
-        ? fault.getClass().getSimpleName()
-        : text.lines().findFirst().orElse(fault.getClass().getSimpleName());
+        ? error.getClass().getSimpleName()
+        : text.lines().findFirst().orElse(error.getClass().getSimpleName());
   }
 
   /** Returns whether the node may have got the request. */
-  private static boolean mayHaveArrived(Throwable fault) {
-    if (fault instanceof PeerConnectionException link) {
-      return link.wasSent();
+  private static boolean mayHaveArrived(Throwable error) {
+    if (error instanceof PeerConnectionException connection) {
+      return connection.wasSent();
     }
-    for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectException
           || cause instanceof NoRouteToHostException
           || cause instanceof UnknownHostException) {

@@ -30,29 +30,27 @@ public final class RaftRpcHandler {
   }
 
   /** Handles the request, if it is one of Raft's. Returns whether it is. */
-  public boolean answer(Frame question, ResponseSink answers) throws IOException {
-    switch (question.kind()) {
+  public boolean handle(Frame frame, ResponseSink sink) throws IOException {
+    switch (frame.kind()) {
       case MessageKinds.APPEND ->
-          append(
-              MessageKinds.parse(AppendEntriesRequestProto.parser(), question.payload()), answers);
+          append(MessageKinds.parse(AppendEntriesRequestProto.parser(), frame.payload()), sink);
       case MessageKinds.VOTE -> {
-        var request = MessageKinds.parse(RequestVoteRequestProto.parser(), question.payload());
+        var request = MessageKinds.parse(RequestVoteRequestProto.parser(), frame.payload());
         RaftRpcRequestProto header = request.getServerRequest();
-        if (!isRefused(header, request.getCandidateLastEntry(), answers)) {
-          answer(header, answers, replica -> replica.requestVote(request));
+        if (!isRefused(header, request.getCandidateLastEntry(), sink)) {
+          handle(header, sink, replica -> replica.requestVote(request));
         }
       }
       case MessageKinds.ELECTION -> {
-        var request =
-            MessageKinds.parse(StartLeaderElectionRequestProto.parser(), question.payload());
+        var request = MessageKinds.parse(StartLeaderElectionRequestProto.parser(), frame.payload());
         RaftRpcRequestProto header = request.getServerRequest();
-        if (!isRefused(header, request.getLeaderLastEntry(), answers)) {
-          answer(header, answers, replica -> replica.startLeaderElection(request));
+        if (!isRefused(header, request.getLeaderLastEntry(), sink)) {
+          handle(header, sink, replica -> replica.startLeaderElection(request));
         }
       }
       case MessageKinds.INSTALL -> {
-        var request = MessageKinds.parse(InstallSnapshotRequestProto.parser(), question.payload());
-        answer(request.getServerRequest(), answers, replica -> replica.installSnapshot(request));
+        var request = MessageKinds.parse(InstallSnapshotRequestProto.parser(), frame.payload());
+        handle(request.getServerRequest(), sink, replica -> replica.installSnapshot(request));
       }
       default -> {
         return false;
@@ -66,20 +64,20 @@ public final class RaftRpcHandler {
     MessageLite to(GroupsService.Replica replica) throws IOException;
   }
 
-  private void answer(RaftRpcRequestProto header, ResponseSink answers, Call call) {
-    GroupsService.Replica replica = find(header, answers);
+  private void handle(RaftRpcRequestProto header, ResponseSink sink, Call call) {
+    GroupsService.Replica replica = find(header, sink);
     if (replica != null) {
       try {
-        answers.answer(MessageKinds.of(call.to(replica)));
+        sink.respond(MessageKinds.of(call.to(replica)));
       } catch (IOException | RuntimeException e) {
         LOG.debug("the replica refused a message of another node", e);
-        answers.refuse(String.valueOf(e.getMessage()));
+        sink.refuse(String.valueOf(e.getMessage()));
       }
     }
   }
 
-  private void append(AppendEntriesRequestProto request, ResponseSink answers) {
-    GroupsService.Replica replica = find(request.getServerRequest(), answers);
+  private void append(AppendEntriesRequestProto request, ResponseSink sink) {
+    GroupsService.Replica replica = find(request.getServerRequest(), sink);
     if (replica == null) {
       return;
     }
@@ -87,34 +85,33 @@ public final class RaftRpcHandler {
         replica
             .appendEntriesAsync(request)
             .whenComplete(
-                (answer, fault) -> {
-                  if (answer == null) {
-                    answers.refuse(
-                        fault == null ? "no answer" : String.valueOf(fault.getMessage()));
+                (response, error) -> {
+                  if (response == null) {
+                    sink.refuse(error == null ? "no answer" : String.valueOf(error.getMessage()));
                   } else {
-                    answers.answer(MessageKinds.of(answer));
+                    sink.respond(MessageKinds.of(response));
                   }
                 });
   }
 
   /** Returns the replica of the request's group; null after the request was refused. */
-  private GroupsService.@Nullable Replica find(RaftRpcRequestProto header, ResponseSink answers) {
+  private GroupsService.@Nullable Replica find(RaftRpcRequestProto header, ResponseSink sink) {
     RaftGroupId group = ProtoUtils.toRaftGroupId(header.getRaftGroupId());
     GroupsService.Replica replica = groups.replica(group);
     if (replica == null) {
-      answers.refuse("this node takes no part in " + group + " now");
+      sink.refuse("this node takes no part in " + group + " now");
     }
     return replica;
   }
 
   /** Refuses the request if its candidate must not get this node's vote. Returns whether it did. */
-  private boolean isRefused(RaftRpcRequestProto header, TermIndexProto end, ResponseSink answers) {
-    String objection =
+  private boolean isRefused(RaftRpcRequestProto header, TermIndexProto end, ResponseSink sink) {
+    String rejectionReason =
         groups.objectionToVote(
             ProtoUtils.toRaftGroupId(header.getRaftGroupId()), TermIndex.valueOf(end));
-    if (objection != null) {
-      answers.refuse(objection); // the candidate treats this like a node that does not respond
+    if (rejectionReason != null) {
+      sink.refuse(rejectionReason); // the candidate treats this like a node that does not respond
     }
-    return objection != null;
+    return rejectionReason != null;
   }
 }

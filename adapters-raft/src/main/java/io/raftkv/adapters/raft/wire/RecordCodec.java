@@ -16,16 +16,16 @@ import java.nio.ByteBuffer;
  * @param <T> the type of the records
  */
 public final class RecordCodec<T> {
-  private final TypeCodec form;
+  private final TypeCodec codec;
 
   /** Creates a codec for a record, or for all records of a sealed interface. */
   public RecordCodec(Class<T> type) {
-    this.form = TypeCodec.of(type);
+    this.codec = TypeCodec.of(type);
   }
 
   public byte[] encode(T value) {
     GrowableBuffer out = new GrowableBuffer();
-    form.write(value, out);
+    codec.write(value, out);
     return out.toByteArray();
   }
 
@@ -38,7 +38,7 @@ public final class RecordCodec<T> {
   public T decode(ByteBuffer bytes) throws MalformedBytesException {
     Object value;
     try {
-      value = form.read(bytes.slice());
+      value = codec.read(bytes.slice());
     } catch (BufferUnderflowException | IllegalArgumentException | NullPointerException e) {
       throw new MalformedBytesException("a message about a shard cannot be read: " + e);
     }

@@ -15,7 +15,7 @@ final class RecordTypeCodec implements TypeCodec {
   private final RecordComponent[] components;
   private final Constructor<?> constructor;
   private volatile @Nullable List<TypeCodec>
-      forms; // found at the first use: records may refer to it
+      codecs; // found at the first use: records may refer to it
 
   RecordTypeCodec(Class<?> type) {
     components = type.getRecordComponents();
@@ -28,11 +28,11 @@ final class RecordTypeCodec implements TypeCodec {
     }
   }
 
-  private List<TypeCodec> forms() {
-    List<TypeCodec> known = forms;
+  private List<TypeCodec> codecs() {
+    List<TypeCodec> known = codecs;
     if (known == null) {
       known = Arrays.stream(components).map(one -> TypeCodec.of(one.getGenericType())).toList();
-      forms = known;
+      codecs = known;
     }
     return known;
   }
@@ -44,7 +44,7 @@ final class RecordTypeCodec implements TypeCodec {
     if (value == null) {
       return;
     }
-    List<TypeCodec> known = forms();
+    List<TypeCodec> known = codecs();
     for (int i = 0; i < components.length; i++) {
       try {
         known.get(i).write(components[i].getAccessor().invoke(value), out);
@@ -66,7 +66,7 @@ final class RecordTypeCodec implements TypeCodec {
     }
     ByteBuffer own = in.slice(in.position(), length);
     in.position(in.position() + length);
-    List<TypeCodec> known = forms();
+    List<TypeCodec> known = codecs();
     @Nullable Object[] values = new Object[components.length];
     for (int i = 0; i < values.length; i++) {
       values[i] = own.hasRemaining() ? known.get(i).read(own) : known.get(i).missing();

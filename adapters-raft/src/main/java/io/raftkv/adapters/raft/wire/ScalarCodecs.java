@@ -32,37 +32,37 @@ final class ScalarCodecs {
         Map.entry(Integer.class, small),
         Map.entry(boolean.class, flag),
         Map.entry(Boolean.class, flag),
-        form(
+        codec(
             String.class,
             (text, out) -> put(text.getBytes(StandardCharsets.UTF_8), out),
             in -> new String(bytes(in), StandardCharsets.UTF_8)),
-        form(
+        codec(
             UUID.class,
             (id, out) ->
                 out.room(16)
                     .putLong(id.getMostSignificantBits())
                     .putLong(id.getLeastSignificantBits()),
             in -> new UUID(in.getLong(), in.getLong())),
-        form(
+        codec(
             Duration.class,
             (time, out) -> out.room(12).putLong(time.toSeconds()).putInt(time.toNanosPart()),
             in -> Duration.ofSeconds(in.getLong(), in.getInt())),
-        form(
+        codec(
             KeyDigest.class,
             (digest, out) -> digest.writeTo(sized(KeyDigest.BYTES, out)),
             in -> KeyDigest.wrap(bytes(in))),
-        form(
+        codec(
             Key.class,
             (key, out) -> key.writeTo(sized(key.size(), out)),
             in -> Key.wrap(bytes(in))),
-        form(
+        codec(
             Value.class,
             (value, out) -> value.writeTo(sized(value.size(), out)),
             in -> Value.wrap(bytes(in))),
-        form(VersionedValue.class, ScalarCodecs::putVersioned, ScalarCodecs::versionedValue));
+        codec(VersionedValue.class, ScalarCodecs::putVersioned, ScalarCodecs::versionedValue));
   }
 
-  private static <T> Map.Entry<Type, TypeCodec> form(
+  private static <T> Map.Entry<Type, TypeCodec> codec(
       Class<T> type, BiConsumer<T, GrowableBuffer> writer, Function<ByteBuffer, Object> reader) {
     return Map.entry(
         type,

@@ -71,19 +71,19 @@ interface TypeCodec {
   }
 
   /** Returns the codec of values that may be null, which a byte says. */
-  static TypeCodec nullable(TypeCodec form) {
+  static TypeCodec nullable(TypeCodec codec) {
     return new TypeCodec() {
       @Override
       public void write(@Nullable Object value, GrowableBuffer out) {
         out.room(1).put((byte) (value == null ? 0 : 1));
         if (value != null) {
-          form.write(value, out);
+          codec.write(value, out);
         }
       }
 
       @Override
       public @Nullable Object read(ByteBuffer in) {
-        return in.get() == 0 ? null : form.read(in);
+        return in.get() == 0 ? null : codec.read(in);
       }
     };
   }

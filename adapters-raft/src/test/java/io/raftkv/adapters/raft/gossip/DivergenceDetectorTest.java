@@ -18,19 +18,19 @@ import org.junit.jupiter.api.Test;
 final class DivergenceDetectorTest {
   private static final int VOTERS = 3;
 
-  private final DivergenceDetector comparison = new DivergenceDetector();
+  private final DivergenceDetector divergence = new DivergenceDetector();
 
   DivergenceDetectorTest() {
-    comparison.applied(
+    divergence.applied(
         new StateMachine(new Retention(1, 1), ChangeListener.NONE)
             .view()); // an empty state at entry 0
   }
 
-  private Verdict told(String nodeId, boolean same) {
-    PeerStatus.Sample mine = comparison.samples().getLast();
+  private Verdict reported(String nodeId, boolean same) {
+    PeerStatus.Sample mine = divergence.samples().getLast();
     PeerStatus.Sample theirs =
         same ? mine : new PeerStatus.Sample(mine.index(), mine.high() + 1, mine.low());
-    return comparison.compare(report(nodeId, theirs), VOTERS, false);
+    return divergence.compare(report(nodeId, theirs), VOTERS, false);
   }
 
   private static PeerStatus report(String nodeId, PeerStatus.Sample sample) {
@@ -57,19 +57,19 @@ final class DivergenceDetectorTest {
 
   @Test
   void nodeContradictedByAMajorityIsWrong() {
-    assertEquals(Verdict.FINE, told("n2", false));
-    assertEquals(1, comparison.mismatches());
-    assertEquals(Verdict.WRONG, told("n3", false));
+    assertEquals(Verdict.FINE, reported("n2", false));
+    assertEquals(1, divergence.mismatches());
+    assertEquals(Verdict.WRONG, reported("n3", false));
   }
 
   /** Otherwise two replaced nodes with wrong states could outvote the nodes with the right one. */
   @Test
   void formerMemberHasNoVote() {
-    assertEquals(Verdict.FINE, told("n2", true));
-    assertEquals(Verdict.FINE, told("n3", false));
-    comparison.forget("n3");
-    assertEquals(0, comparison.mismatches());
-    assertEquals(Verdict.FINE, told("n4", false));
-    assertEquals(1, comparison.mismatches());
+    assertEquals(Verdict.FINE, reported("n2", true));
+    assertEquals(Verdict.FINE, reported("n3", false));
+    divergence.forget("n3");
+    assertEquals(0, divergence.mismatches());
+    assertEquals(Verdict.FINE, reported("n4", false));
+    assertEquals(1, divergence.mismatches());
   }
 }

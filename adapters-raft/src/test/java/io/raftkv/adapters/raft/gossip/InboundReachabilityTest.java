@@ -19,7 +19,7 @@ final class InboundReachabilityTest {
       new Members(Map.of("n1", "a:1", "n2", "b:1", "n3", "c:1"), Map.of(), 0);
   private static final List<String> BOTH = List.of("n2", "n3");
 
-  private final InboundReachability directions = new InboundReachability();
+  private final InboundReachability reachability = new InboundReachability();
 
   /** Makes checks, and returns how many of them ask for a transfer of the leadership. */
   private int check(int times, String leader, List<String> answering, List<String> calling) {
@@ -28,9 +28,9 @@ final class InboundReachabilityTest {
     ReplicaInfo info = new ReplicaInfo(leads, leads, role, leader, 1, 0, 0, 1, 0, MEMBERS);
     int transfers = 0;
     for (int i = 0; i < times; i++) {
-      answering.forEach(directions::answered);
-      calling.forEach(directions::called);
-      transfers += directions.mustYield(info) ? 1 : 0;
+      answering.forEach(reachability::answered);
+      calling.forEach(reachability::called);
+      transfers += reachability.mustYield(info) ? 1 : 0;
     }
     return transfers;
   }
@@ -42,7 +42,7 @@ final class InboundReachabilityTest {
     assertEquals(1, check(1, "n1", BOTH, List.of()));
     assertEquals(0, check(CHECKS_BETWEEN_ATTEMPTS - 1, "n1", BOTH, List.of()));
     assertEquals(1, check(1, "n1", BOTH, List.of()));
-    assertFalse(directions.cannotCallLeader());
+    assertFalse(reachability.cannotCallLeader());
   }
 
   @Test
@@ -59,17 +59,17 @@ final class InboundReachabilityTest {
   void aFollowerKnowsThatItCannotCallItsLeaderUntilAnotherNodeLeads() {
     assertEquals(0, check(100, "n2", BOTH, BOTH));
     assertEquals(0, check(CHECKS - 1, "n2", List.of("n3"), BOTH));
-    assertFalse(directions.cannotCallLeader());
+    assertFalse(reachability.cannotCallLeader());
     assertEquals(0, check(1, "n2", List.of("n3"), BOTH));
-    assertTrue(directions.cannotCallLeader());
+    assertTrue(reachability.cannotCallLeader());
     assertEquals(0, check(100, "n3", List.of("n3"), BOTH));
-    assertFalse(directions.cannotCallLeader());
+    assertFalse(reachability.cannotCallLeader());
   }
 
   @Test
   void oneAnswerOfTheLeaderIsEnough() {
     assertEquals(0, check(100, "n2", List.of(), BOTH));
     assertEquals(0, check(1, "n2", BOTH, BOTH));
-    assertFalse(directions.cannotCallLeader());
+    assertFalse(reachability.cannotCallLeader());
   }
 }

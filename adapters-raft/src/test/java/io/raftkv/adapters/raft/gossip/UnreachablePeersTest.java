@@ -11,29 +11,29 @@ import org.junit.jupiter.api.Test;
 
 final class UnreachablePeersTest {
   private final AtomicLong nanos = new AtomicLong();
-  private final UnreachablePeers silence = new UnreachablePeers(nanos::get);
+  private final UnreachablePeers unreachable = new UnreachablePeers(nanos::get);
 
   /** Notes a missing response every second. Returns how many lines were logged. */
-  private int lines(Duration away) {
-    int lines = 0;
+  private int channels(Duration away) {
+    int channels = 0;
     for (long second = 0; second < away.toSeconds(); second++) {
-      lines += silence.begin("n3", new IOException("refused")) ? 1 : 0;
+      channels += unreachable.begin("n3", new IOException("refused")) ? 1 : 0;
       nanos.addAndGet(Duration.ofSeconds(1).toNanos());
     }
-    return lines;
+    return channels;
   }
 
   @Test
   void deadNodeIsReportedOnceForEachOutage() {
-    assertEquals(1, lines(Duration.ofMinutes(10)));
-    assertTrue(silence.end("n3"));
-    assertFalse(silence.end("n3"));
-    assertEquals(1, lines(Duration.ofMinutes(1)));
+    assertEquals(1, channels(Duration.ofMinutes(10)));
+    assertTrue(unreachable.end("n3"));
+    assertFalse(unreachable.end("n3"));
+    assertEquals(1, channels(Duration.ofMinutes(1)));
   }
 
   @Test
   void restartIsNotReported() {
-    assertEquals(0, lines(UnreachablePeers.REPORTED));
-    assertFalse(silence.end("n3"));
+    assertEquals(0, channels(UnreachablePeers.REPORTED));
+    assertFalse(unreachable.end("n3"));
   }
 }

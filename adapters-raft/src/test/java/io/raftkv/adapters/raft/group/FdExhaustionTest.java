@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 final class FdExhaustionTest {
   @Test
   void shortageOfFilesIsRecognized() {
-    IOException fault =
+    IOException error =
         new IOException(
             "the segment was not begun",
             new FileNotFoundException("/data/raft/log_inprogress_7 (Too many open files)"));
-    assertTrue(FdExhaustion.explains(fault));
+    assertTrue(FdExhaustion.explains(error));
     assertTrue(FdExhaustion.explains(new IOException("Too many open files in system")));
     assertFalse(FdExhaustion.explains(new IOException("Input/output error")));
     assertFalse(FdExhaustion.explains(null));

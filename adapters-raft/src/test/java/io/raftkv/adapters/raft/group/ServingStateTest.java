@@ -15,7 +15,7 @@ final class ServingStateTest {
     assertNull(serving.refusal());
     serving.logFailed("the disk is gone");
     assertEquals(Refusal.LOG_FAILED, serving.refusal());
-    assertNotNull(serving.obstacle());
+    assertNotNull(serving.unavailableReason());
   }
 
   /** Closing a node interrupts its thread at the disk, which must not look like a broken disk. */
@@ -23,7 +23,7 @@ final class ServingStateTest {
   void closedNodeReportsNoFailedLog() {
     serving.close();
     serving.logFailed("its folders cannot be used: null");
-    assertNull(serving.obstacle());
+    assertNull(serving.unavailableReason());
     assertEquals(Refusal.SHUTTING_DOWN, serving.refusal());
   }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class PeerConnectionTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final byte ECHO = Frame.FIRST_FREE;
   private static final byte HANG = Frame.FIRST_FREE + 1;
   private static final byte REFUSE = Frame.FIRST_FREE + 2;
@@ -34,7 +34,7 @@ final class PeerConnectionTest {
   private final PeerThreads threads = new PeerThreads();
   private final CountDownLatch diskIsBack = new CountDownLatch(1);
   private final PeerListener port;
-  private final PeerConnection link;
+  private final PeerConnection peerConnection;
 
   PeerConnectionTest() throws IOException {
     port =
@@ -43,108 +43,109 @@ final class PeerConnectionTest {
             new ConnectionLimit(8, 0, System::nanoTime),
             null,
             threads,
-            this::answer,
+            this::response,
             (connection, first, tls, ended) -> connection.close());
-    link = new PeerConnection("127.0.0.1:" + port.number(), null, threads);
+    peerConnection = new PeerConnection("127.0.0.1:" + port.number(), null, threads);
   }
 
-  private void answer(Frame question, ResponseSink answers) {
-    switch (question.kind()) {
-      case ECHO -> answers.answer(Payload.of(question.payload()));
+  private void response(Frame request, ResponseSink responses) {
+    switch (request.kind()) {
+      case ECHO -> responses.respond(Payload.of(request.payload()));
       case HANG -> {
         try {
           diskIsBack.await();
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
         }
-        answers.answer(Payload.NONE);
+        responses.respond(Payload.NONE);
       }
-      default -> answers.refuse("nobody knows");
+      default -> responses.refuse("nobody knows");
     }
   }
 
   @AfterEach
   void end() {
     diskIsBack.countDown();
-    link.close();
+    peerConnection.close();
     port.close();
     threads.close();
   }
 
-  private CompletableFuture<byte[]> ask(byte kind, byte[] question) {
-    return link.ask(kind, Payload.of(question), PATIENCE);
+  private CompletableFuture<byte[]> sendRequest(byte kind, byte[] request) {
+    return peerConnection.sendRequest(kind, Payload.of(request), TIMEOUT);
   }
 
   @Test
   void responsesBelongToTheirRequests() {
-    List<CompletableFuture<byte[]>> answers = new ArrayList<>();
+    List<CompletableFuture<byte[]>> responses = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
-      answers.add(ask(ECHO, String.valueOf(i).getBytes(UTF_8)));
+      responses.add(sendRequest(ECHO, String.valueOf(i).getBytes(UTF_8)));
     }
-    for (int i = 0; i < answers.size(); i++) {
-      assertEquals(String.valueOf(i), new String(answers.get(i).join(), UTF_8));
+    for (int i = 0; i < responses.size(); i++) {
+      assertEquals(String.valueOf(i), new String(responses.get(i).join(), UTF_8));
     }
   }
 
   /** The socket takes such frames in many steps, while further ones are sent. */
   @Test
   void largeFramesArriveWhole() {
-    List<byte[]> questions = new ArrayList<>();
-    List<CompletableFuture<byte[]>> answers = new ArrayList<>();
+    List<byte[]> requests = new ArrayList<>();
+    List<CompletableFuture<byte[]>> responses = new ArrayList<>();
     Random random = new Random(1);
     for (int size : new int[] {0, 1, 64 << 10, 5 << 20, 7, 3 << 20, 65_523, 65_524}) {
-      byte[] question = new byte[size];
-      random.nextBytes(question);
-      questions.add(question);
-      answers.add(ask(ECHO, question));
+      byte[] request = new byte[size];
+      random.nextBytes(request);
+      requests.add(request);
+      responses.add(sendRequest(ECHO, request));
     }
-    for (int i = 0; i < questions.size(); i++) {
-      assertArrayEquals(questions.get(i), answers.get(i).join());
+    for (int i = 0; i < requests.size(); i++) {
+      assertArrayEquals(requests.get(i), responses.get(i).join());
     }
   }
 
   /** A node whose disk hangs still votes for another leader, and reports its status. */
   @Test
   void requestThatHangsDoesNotHoldUpOthers() {
-    CompletableFuture<byte[]> hanging = ask(HANG, new byte[0]);
-    assertEquals(3, ask(ECHO, new byte[3]).join().length);
-    CompletableFuture<byte[]> second = ask(HANG, new byte[0]);
-    assertEquals(4, ask(ECHO, new byte[4]).join().length);
+    CompletableFuture<byte[]> hanging = sendRequest(HANG, new byte[0]);
+    assertEquals(3, sendRequest(ECHO, new byte[3]).join().length);
+    CompletableFuture<byte[]> second = sendRequest(HANG, new byte[0]);
+    assertEquals(4, sendRequest(ECHO, new byte[4]).join().length);
     assertFalse(hanging.isDone() || second.isDone());
     diskIsBack.countDown();
     assertEquals(0, hanging.join().length + second.join().length);
   }
 
-  private static PeerConnectionException fault(CompletableFuture<byte[]> answer) {
+  private static PeerConnectionException error(CompletableFuture<byte[]> response) {
     return assertInstanceOf(
         PeerConnectionException.class,
-        assertThrows(CompletionException.class, answer::join).getCause());
+        assertThrows(CompletionException.class, response::join).getCause());
   }
 
   @Test
   void refusalsAndTimeoutsNameTheirReason() {
-    assertEquals("nobody knows", fault(ask(REFUSE, new byte[0])).getMessage());
-    CompletableFuture<byte[]> late = link.ask(HANG, Payload.NONE, Duration.ofMillis(50));
-    assertEquals("timed out", fault(late).getMessage());
+    assertEquals("nobody knows", error(sendRequest(REFUSE, new byte[0])).getMessage());
+    CompletableFuture<byte[]> late =
+        peerConnection.sendRequest(HANG, Payload.NONE, Duration.ofMillis(50));
+    assertEquals("timed out", error(late).getMessage());
   }
 
   @Test
   void connectionIsOpenedAgainAfterItsEnd() throws IOException {
-    assertEquals(1, ask(ECHO, new byte[1]).join().length);
+    assertEquals(1, sendRequest(ECHO, new byte[1]).join().length);
     int number = port.number();
-    CompletableFuture<byte[]> open = ask(HANG, new byte[0]);
+    CompletableFuture<byte[]> open = sendRequest(HANG, new byte[0]);
     port.close();
-    assertEquals(true, fault(open).wasSent());
-    assertFalse(fault(ask(ECHO, new byte[1])).wasSent());
+    assertEquals(true, error(open).wasSent());
+    assertFalse(error(sendRequest(ECHO, new byte[1])).wasSent());
     try (PeerListener again =
         PeerListener.open(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), number),
             new ConnectionLimit(8, 0, System::nanoTime),
             null,
             threads,
-            this::answer,
+            this::response,
             (connection, first, tls, ended) -> connection.close())) {
-      assertEquals(2, ask(ECHO, new byte[2]).join().length);
+      assertEquals(2, sendRequest(ECHO, new byte[2]).join().length);
       assertEquals(number, again.number());
     }
   }
@@ -155,7 +156,7 @@ final class PeerConnectionTest {
     try (ServerSocket older = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         PeerConnection toOlder =
             new PeerConnection("127.0.0.1:" + older.getLocalPort(), null, threads)) {
-      CompletableFuture<byte[]> answer = toOlder.ask(ECHO, Payload.NONE, PATIENCE);
+      CompletableFuture<byte[]> response = toOlder.sendRequest(ECHO, Payload.NONE, TIMEOUT);
       try (Socket connection = older.accept();
           InputStream in = connection.getInputStream();
           OutputStream out = connection.getOutputStream()) {
@@ -164,7 +165,7 @@ final class PeerConnectionTest {
       }
       assertInstanceOf(
           LegacyPeerException.class,
-          assertThrows(CompletionException.class, answer::join).getCause());
+          assertThrows(CompletionException.class, response::join).getCause());
     }
   }
 }

@@ -12,27 +12,28 @@ import org.junit.jupiter.api.io.TempDir;
 final class VoteFileTest {
   @TempDir private Path log;
 
-  private String objection(String text, long lastTerm) throws IOException {
+  private String rejectionReason(String text, long lastTerm) throws IOException {
     Path file = Files.writeString(log.resolve("raft-meta"), text);
-    return String.valueOf(new VoteFile(log).objection(lastTerm)).replace(file.toString(), "FILE");
+    return String.valueOf(new VoteFile(log).rejectionReason(lastTerm))
+        .replace(file.toString(), "FILE");
   }
 
   /** A power cut may bring back the previous file, while the log is up to date. */
   @Test
   void termBelowTheLogsTermIsRejected() throws IOException {
     String text = "#\n#Tue Dec 22 01:43:55 UTC 2026\nterm=3\nvotedFor=n2\n";
-    assertEquals("null", objection(text, 3));
-    assertEquals("null", objection(text, 0));
+    assertEquals("null", rejectionReason(text, 3));
+    assertEquals("null", rejectionReason(text, 0));
     assertEquals(
         "FILE is of term 3, and the log has an entry of term 4: this node's votes since then are"
             + " lost",
-        objection(text, 4));
+        rejectionReason(text, 4));
   }
 
   @Test
   void fileWithoutATermIsRejected() throws IOException {
-    assertEquals("FILE is empty: this node's vote is lost", objection("", 1));
-    assertEquals("FILE is damaged: it names no term", objection("votedFor=n2", 1));
-    assertEquals("FILE is damaged: it names no term", objection("term=\\u00zz", 1));
+    assertEquals("FILE is empty: this node's vote is lost", rejectionReason("", 1));
+    assertEquals("FILE is damaged: it names no term", rejectionReason("votedFor=n2", 1));
+    assertEquals("FILE is damaged: it names no term", rejectionReason("term=\\u00zz", 1));
   }
 }

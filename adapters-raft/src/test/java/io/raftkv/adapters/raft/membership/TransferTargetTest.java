@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 final class TransferTargetTest {
   private static final Duration DAY = Duration.ofDays(1);
 
-  private static PeerStatus report(String name, long lastIndex, Duration uptime, String obstacle) {
+  private static PeerStatus report(
+      String name, long lastIndex, Duration uptime, String unavailableReason) {
     return new PeerStatus(
             name,
             new Release("1.0.0", 1),
@@ -33,7 +34,7 @@ final class TransferTargetTest {
             lastIndex,
             0,
             List.of("n1", "n2", "n3"),
-            obstacle,
+            unavailableReason,
             List.of(),
             0,
             1)

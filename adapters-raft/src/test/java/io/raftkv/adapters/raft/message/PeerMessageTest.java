@@ -151,10 +151,10 @@ final class PeerMessageTest {
   void otherVersionIsReported() {
     byte[] later = new PeerMessage.Ack().toBytes();
     later[0] = 2;
-    NewerFormatException fault =
+    NewerFormatException error =
         assertThrows(NewerFormatException.class, () -> PeerMessage.of(later));
     assertTrue(
-        String.valueOf(fault.getMessage())
+        String.valueOf(error.getMessage())
             .startsWith("a peer's message was written by a newer RaftKV (format 2, "));
     later[0] = 0;
     assertThrows(MalformedBytesException.class, () -> PeerMessage.of(later));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * members.
  */
 final class RemovalCheckTest {
-  private final RemovalCheck dismissal =
+  private final RemovalCheck removalCheck =
       new RemovalCheck(new NetworkOptions("n1", "1", "n1:1", "", 1, null), mock());
 
   /** Returns the report of a node in term 2 that has committed entry 10. */
@@ -49,8 +49,8 @@ final class RemovalCheckTest {
   }
 
   private boolean followsTwice(PeerStatus... reports) {
-    assertFalse(dismissal.follows(List.of(reports)));
-    return dismissal.follows(List.of(reports));
+    assertFalse(removalCheck.follows(List.of(reports)));
+    return removalCheck.follows(List.of(reports));
   }
 
   @Test

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 final class PeerCallsTest {
-  private static PeerUnreachableException fault(CompletableFuture<PeerMessage> answer) {
-    Throwable cause = assertThrows(CompletionException.class, answer::join).getCause();
+  private static PeerUnreachableException error(CompletableFuture<PeerMessage> response) {
+    Throwable cause = assertThrows(CompletionException.class, response::join).getCause();
     return assertInstanceOf(PeerUnreachableException.class, cause);
   }
 
@@ -27,14 +27,14 @@ final class PeerCallsTest {
     try (PeerPair nodes = new PeerPair()) {
       PeerCalls calls = nodes.calls(null);
       PeerUnreachableException refused =
-          fault(calls.call(address, new PeerMessage.Ack(), Duration.ofSeconds(20)));
+          error(calls.call(address, new PeerMessage.Ack(), Duration.ofSeconds(20)));
       String message = String.valueOf(refused.getMessage());
       assertTrue(message.startsWith("the node at " + address + " gave no answer: "), message);
       assertTrue(message.contains("Connection refused"), message);
       assertEquals(1, message.lines().count(), message);
       assertFalse(refused.wasSent());
       PeerUnreachableException late =
-          fault(calls.callWhenReady(address, new PeerMessage.Ack(), Duration.ofMillis(300)));
+          error(calls.callWhenReady(address, new PeerMessage.Ack(), Duration.ofMillis(300)));
       assertEquals("the node at " + address + " gave no answer: timed out", late.getMessage());
     }
   }

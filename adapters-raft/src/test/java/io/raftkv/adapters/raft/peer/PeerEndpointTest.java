@@ -72,19 +72,19 @@ final class PeerEndpointTest {
 
   private class Echo implements PeerHandler {
     @Override
-    public CompletableFuture<PeerMessage> answer(PeerMessage question) {
-      return CompletableFuture.completedFuture(question);
+    public CompletableFuture<PeerMessage> handle(PeerMessage request) {
+      return CompletableFuture.completedFuture(request);
     }
 
     @Override
-    public InputStream snapshot(PeerMessage.FetchSnapshot question) throws IOException {
-      if (question.leastIndex() == 0) {
+    public InputStream snapshot(PeerMessage.FetchSnapshot request) throws IOException {
+      if (request.leastIndex() == 0) {
         throw new IOException("there is none");
       }
       return new InputStream() {
         @Override
         public int read() throws IOException {
-          if (question.leastIndex() == HANGS) {
+          if (request.leastIndex() == HANGS) {
             await(() -> isClosed);
           }
           return 7; // without end
@@ -121,8 +121,8 @@ final class PeerEndpointTest {
   @Test
   void senderClosesASnapshotThatIsNotReadToItsEnd() throws Exception {
     PeerCalls calls = nodes.calls(null);
-    PeerMessage.FetchSnapshot question = new PeerMessage.FetchSnapshot(new UUID(1, 2), 1);
-    try (InputStream in = calls.snapshot(nodes.address(), question)) {
+    PeerMessage.FetchSnapshot request = new PeerMessage.FetchSnapshot(new UUID(1, 2), 1);
+    try (InputStream in = calls.snapshot(nodes.address(), request)) {
       assertEquals(7, in.read());
     }
     await(() -> isClosed);
@@ -131,9 +131,9 @@ final class PeerEndpointTest {
   @Test
   void silentSenderOfASnapshotTimesOut() throws Exception {
     PeerCalls calls = nodes.calls(null);
-    PeerMessage.FetchSnapshot question = new PeerMessage.FetchSnapshot(new UUID(1, 2), HANGS);
+    PeerMessage.FetchSnapshot request = new PeerMessage.FetchSnapshot(new UUID(1, 2), HANGS);
     String address = nodes.address();
-    try (InputStream in = calls.snapshot(address, question, Duration.ofMillis(200))) {
+    try (InputStream in = calls.snapshot(address, request, Duration.ofMillis(200))) {
       assertEquals(
           address + " has sent nothing for 200 ms",
           assertThrows(IOException.class, in::read).getMessage());
@@ -188,11 +188,11 @@ final class PeerEndpointTest {
   void messagesForUnknownGroupsAreRefused() throws Exception {
     assertEquals(Status.Code.UNAVAILABLE, vote(new UUID(3, 4), 6, 1));
     PeerMessage asked = new PeerMessage.TermRequest(CLUSTER);
-    CompletableFuture<PeerMessage> answer =
+    CompletableFuture<PeerMessage> response =
         nodes.calls(null, "other").call(nodes.address(), asked, Duration.ofSeconds(10));
     assertInstanceOf(
         PeerUnreachableException.class,
-        assertThrows(CompletionException.class, answer::join).getCause());
+        assertThrows(CompletionException.class, response::join).getCause());
   }
 
   @Test
@@ -201,16 +201,16 @@ final class PeerEndpointTest {
         "other",
         new Echo() {
           @Override
-          public CompletableFuture<PeerMessage> answer(PeerMessage question) {
+          public CompletableFuture<PeerMessage> handle(PeerMessage request) {
             return CompletableFuture.completedFuture(new PeerMessage.Term(7));
           }
         });
     PeerMessage asked = new PeerMessage.TermRequest(CLUSTER);
-    Duration patience = Duration.ofSeconds(10);
-    assertEquals(asked, nodes.calls(null).call(nodes.address(), asked, patience).join());
+    Duration timeout = Duration.ofSeconds(10);
+    assertEquals(asked, nodes.calls(null).call(nodes.address(), asked, timeout).join());
     assertEquals(
         new PeerMessage.Term(7),
-        nodes.calls(null, "other").call(nodes.address(), asked, patience).join());
+        nodes.calls(null, "other").call(nodes.address(), asked, timeout).join());
   }
 
   private Status.Code vote(UUID cluster, long term, long index) {

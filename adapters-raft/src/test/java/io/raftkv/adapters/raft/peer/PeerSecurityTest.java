@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests TLS on the peers' port, from both sides. */
 final class PeerSecurityTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final TestCa AUTHORITY = TestCa.named("authority");
   private static final TestCa OTHER = TestCa.named("other");
   private static final TestIdentity NODE = AUTHORITY.issue(CertificateSpec.node("n1"));
@@ -56,12 +56,12 @@ final class PeerSecurityTest {
 
   private static final class Echo implements PeerHandler {
     @Override
-    public CompletableFuture<PeerMessage> answer(PeerMessage question) {
-      return CompletableFuture.completedFuture(question);
+    public CompletableFuture<PeerMessage> handle(PeerMessage request) {
+      return CompletableFuture.completedFuture(request);
     }
 
     @Override
-    public InputStream snapshot(PeerMessage.FetchSnapshot question) throws IOException {
+    public InputStream snapshot(PeerMessage.FetchSnapshot request) throws IOException {
       throw new IOException("there is none");
     }
 
@@ -82,7 +82,7 @@ final class PeerSecurityTest {
   }
 
   private PeerMessage ask(String host, @Nullable PeerSecurity as) {
-    return nodes.calls(as).call(host + ":" + nodes.port(), QUESTION, PATIENCE).join();
+    return nodes.calls(as).call(host + ":" + nodes.port(), QUESTION, TIMEOUT).join();
   }
 
   private void refused(String host, @Nullable PeerSecurity as) {
@@ -100,8 +100,8 @@ final class PeerSecurityTest {
   @Test
   void missingOrForeignCertificateIsRefused() {
     refused("127.0.0.1", null);
-    TestIdentity stranger = OTHER.issue(CertificateSpec.node("n1"));
-    refused("127.0.0.1", new PeerSecurity(stranger.keys(), AUTHORITY.trust()));
+    TestIdentity untrusted = OTHER.issue(CertificateSpec.node("n1"));
+    refused("127.0.0.1", new PeerSecurity(untrusted.keys(), AUTHORITY.trust()));
     refused("127.0.0.1", new PeerSecurity(NODE.keys(), OTHER.trust()));
     SSLContext nameless = AUTHORITY.context(null);
     assertThrows(IOException.class, () -> connect(nameless, "TLSv1.3"));
@@ -137,11 +137,11 @@ final class PeerSecurityTest {
     serve(BOTH);
     for (PeerSecurity as : new PeerSecurity[] {SECURITY, null}) {
       try (LegacyGrpcChannels grpc = new LegacyGrpcChannels(as)) {
-        byte[] answer =
+        byte[] response =
             new LegacyGrpcChannel(nodes.address(), grpc)
-                .ask("", QUESTION.toBytes(), PATIENCE)
+                .sendRequest("", QUESTION.toBytes(), TIMEOUT)
                 .join();
-        assertArrayEquals(QUESTION.toBytes(), answer);
+        assertArrayEquals(QUESTION.toBytes(), response);
       }
       assertEquals(as == null ? 1 : 0, nodes.plainAccepted());
     }
@@ -158,9 +158,9 @@ final class PeerSecurityTest {
   @Test
   void aRefusedCertificateShowsAsAPlainConnectionWhileThoseAreAllowed() throws IOException {
     serve(BOTH);
-    TestIdentity stranger = OTHER.issue(CertificateSpec.node("n2"));
+    TestIdentity untrusted = OTHER.issue(CertificateSpec.node("n2"));
     assertEquals(
-        QUESTION, ask("127.0.0.1", new PeerSecurity(stranger.keys(), AUTHORITY.trust(), true)));
+        QUESTION, ask("127.0.0.1", new PeerSecurity(untrusted.keys(), AUTHORITY.trust(), true)));
     assertEquals(1, nodes.plainAccepted());
   }
 
@@ -213,7 +213,7 @@ final class PeerSecurityTest {
   /** Does the TLS handshake, and reads the first byte of the server's HTTP/2. */
   private static void connect(SSLContext as, String protocol, int port) throws IOException {
     try (SSLSocket socket = (SSLSocket) as.getSocketFactory().createSocket("127.0.0.1", port)) {
-      socket.setSoTimeout((int) PATIENCE.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setApplicationProtocols(new String[] {"h2"});
       parameters.setProtocols(new String[] {protocol});

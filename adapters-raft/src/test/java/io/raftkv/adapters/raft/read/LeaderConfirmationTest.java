@@ -32,7 +32,7 @@ final class LeaderConfirmationTest {
     private final List<Asked> asked = new ArrayList<>();
     private final List<Runnable> later = new ArrayList<>();
 
-    private record Asked(String address, CompletableFuture<Long> answer) {}
+    private record Asked(String address, CompletableFuture<Long> respond) {}
 
     @Override
     public @Nullable ReplicaInfo info() {
@@ -47,9 +47,9 @@ final class LeaderConfirmationTest {
 
     @Override
     public CompletableFuture<Long> termAt(String address) {
-      Asked question = new Asked(address, new CompletableFuture<>());
-      asked.add(question);
-      return question.answer();
+      Asked request = new Asked(address, new CompletableFuture<>());
+      asked.add(request);
+      return request.respond();
     }
 
     @Override
@@ -65,17 +65,17 @@ final class LeaderConfirmationTest {
     }
 
     /** Answers all requests, even those that follow. The silent voter gives no term. */
-    void answerAll(String silent) {
+    void respondToAll(String silent) {
       for (int i = 0; i < asked.size(); i++) {
-        asked.get(i).answer().complete(asked.get(i).address().equals(silent) ? -1 : term);
+        asked.get(i).respond().complete(asked.get(i).address().equals(silent) ? -1 : term);
       }
     }
 
     /** Answers the first open request to the address. */
-    void answer(String address, long answeredTerm) {
-      for (Asked question : asked) {
-        if (question.address().equals(address) && !question.answer().isDone()) {
-          question.answer().complete(answeredTerm);
+    void respond(String address, long answeredTerm) {
+      for (Asked request : asked) {
+        if (request.address().equals(address) && !request.respond().isDone()) {
+          request.respond().complete(answeredTerm);
           return;
         }
       }
@@ -87,7 +87,7 @@ final class LeaderConfirmationTest {
   void quorumWithTheSameTermConfirmsTheLeader() {
     CompletableFuture<OptionalLong> index = confirmation.confirm();
     assertFalse(index.isDone(), "only the leader has confirmed the term");
-    voters.answer("a2", 5);
+    voters.respond("a2", 5);
     assertEquals(OptionalLong.of(100), index.join());
   }
 
@@ -95,7 +95,7 @@ final class LeaderConfirmationTest {
   void returnsTheCommitIndexFromTheTimeOfTheRequest() {
     CompletableFuture<OptionalLong> index = confirmation.confirm();
     voters.committed = 200;
-    voters.answer("a2", 5);
+    voters.respond("a2", 5);
     assertEquals(OptionalLong.of(100), index.join());
   }
 
@@ -105,11 +105,11 @@ final class LeaderConfirmationTest {
     voters.committed = 150;
     CompletableFuture<OptionalLong> second = confirmation.confirm();
     CompletableFuture<OptionalLong> third = confirmation.confirm();
-    voters.answer("a2", 5);
+    voters.respond("a2", 5);
     assertEquals(OptionalLong.of(100), first.join());
     assertFalse(second.isDone(), "an answer sent before the question proves nothing");
     assertEquals(2, voters.asked.size(), "one round serves both questions");
-    voters.answer("a2", 5);
+    voters.respond("a2", 5);
     assertEquals(OptionalLong.of(150), second.join());
     assertEquals(OptionalLong.of(150), third.join());
   }
@@ -117,16 +117,16 @@ final class LeaderConfirmationTest {
   @Test
   void voterInALaterTermEndsTheRound() {
     CompletableFuture<OptionalLong> index = confirmation.confirm();
-    voters.answer("a2", 6);
+    voters.respond("a2", 6);
     assertEquals(OptionalLong.empty(), index.join());
   }
 
   @Test
   void silentVotersConfirmNothing() {
     CompletableFuture<OptionalLong> index = confirmation.confirm();
-    voters.answer("a2", -1);
+    voters.respond("a2", -1);
     assertFalse(index.isDone());
-    voters.answer("a3", -1);
+    voters.respond("a3", -1);
     assertEquals(OptionalLong.empty(), index.join());
   }
 
@@ -134,7 +134,7 @@ final class LeaderConfirmationTest {
   void leaderWhoseTermHasChangedGivesNoIndex() {
     CompletableFuture<OptionalLong> index = confirmation.confirm();
     voters.term = 6;
-    voters.answer("a2", 5);
+    voters.respond("a2", 5);
     assertEquals(OptionalLong.empty(), index.join());
   }
 
@@ -151,10 +151,10 @@ final class LeaderConfirmationTest {
     voters.members = new Members(THREE, Map.of("n1", "a1", "n4", "a4", "n5", "a5"), 7);
     CompletableFuture<OptionalLong> index = confirmation.confirm();
     voters.pass();
-    voters.answer("a2", 5);
-    voters.answer("a3", 5);
+    voters.respond("a2", 5);
+    voters.respond("a3", 5);
     assertFalse(index.isDone(), "of n1, n4 and n5 only n1 has confirmed the term");
-    voters.answer("a5", 5);
+    voters.respond("a5", 5);
     assertEquals(OptionalLong.of(100), index.join());
   }
 
@@ -174,7 +174,7 @@ final class LeaderConfirmationTest {
           voters.members = new Members(members(1, after), old, 7);
           CompletableFuture<OptionalLong> index = confirmation.confirm();
           voters.pass();
-          voters.answerAll(silent < 2 ? "" : "a" + silent);
+          voters.respondToAll(silent < 2 ? "" : "a" + silent);
           String change = before + " to " + after + ", without n" + silent;
           assertTrue(index.isDone(), change);
           assertTrue(silent > 1 || index.join().isPresent(), change);
@@ -189,7 +189,7 @@ final class LeaderConfirmationTest {
     assertEquals(OptionalLong.empty(), brief.confirm().join());
     voters.asked.clear();
     CompletableFuture<OptionalLong> next = confirmation.confirm();
-    voters.answer("a2", 5);
+    voters.respond("a2", 5);
     assertEquals(OptionalLong.of(100), next.join());
   }
 
@@ -203,21 +203,21 @@ final class LeaderConfirmationTest {
   void senderOfAnotherTermOrWithoutAVoteDoesNotCount() {
     CompletableFuture<OptionalLong> older = confirmation.confirm("n2", 4);
     assertFalse(older.isDone());
-    voters.answer("a2", 5);
+    voters.respond("a2", 5);
     assertEquals(OptionalLong.of(100), older.join());
-    CompletableFuture<OptionalLong> stranger = confirmation.confirm("n9", 5);
-    assertFalse(stranger.isDone());
-    voters.answer("a2", 5);
-    assertEquals(OptionalLong.of(100), stranger.join());
+    CompletableFuture<OptionalLong> nonVoter = confirmation.confirm("n9", 5);
+    assertFalse(nonVoter.isDone());
+    voters.respond("a2", 5);
+    assertEquals(OptionalLong.of(100), nonVoter.join());
   }
 
   @Test
   void silentVoterIsNotAskedFirstNextTime() {
     CompletableFuture<OptionalLong> index = confirmation.confirm();
     voters.pass();
-    voters.answer("a3", 5);
+    voters.respond("a3", 5);
     assertEquals(OptionalLong.of(100), index.join());
-    voters.answer("a2", -1); // its deadline has passed
+    voters.respond("a2", -1); // its deadline has passed
     voters.asked.clear();
     var _ = confirmation.confirm();
     assertEquals(List.of("a3"), addresses());
@@ -229,12 +229,12 @@ final class LeaderConfirmationTest {
     assertEquals(List.of("a2"), addresses());
     voters.pass();
     assertEquals(List.of("a2", "a3"), addresses());
-    voters.answer("a3", 5);
+    voters.respond("a3", 5);
     assertEquals(OptionalLong.of(100), index.join());
     CompletableFuture<OptionalLong> next = confirmation.confirm();
     assertEquals(
         List.of("a2", "a3", "a3"), addresses(), "the voter that answered last is asked first");
-    voters.answer("a3", 5);
+    voters.respond("a3", 5);
     assertEquals(OptionalLong.of(100), next.join());
   }
 

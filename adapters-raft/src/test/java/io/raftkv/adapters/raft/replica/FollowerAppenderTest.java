@@ -34,9 +34,9 @@ final class FollowerAppenderTest {
   private static final long ENTRY = 5;
 
   private final RaftTransport transport = mock(RaftTransport.class);
-  private final PeerChannel line = mock(PeerChannel.class);
+  private final PeerChannel channel = mock(PeerChannel.class);
   private final List<Long> sent = new ArrayList<>();
-  private final List<BiConsumer<AppendEntriesReplyProto, Throwable>> answers = new ArrayList<>();
+  private final List<BiConsumer<AppendEntriesReplyProto, Throwable>> responses = new ArrayList<>();
   private final FollowerAppender sender;
   private long nextIndex = ENTRY;
 
@@ -57,15 +57,15 @@ final class FollowerAppenderTest {
 
   @BeforeEach
   void connect() throws IOException {
-    when(transport.line(any())).thenReturn(line);
+    when(transport.channel(any())).thenReturn(channel);
     when(transport.deadline()).thenReturn(Duration.ofHours(1));
-    when(line.isFlowing()).thenReturn(true);
+    when(channel.isFlowing()).thenReturn(true);
     doAnswer(
             call -> {
               sent.add(call.<AppendEntriesRequestProto>getArgument(0).getEntries(0).getIndex());
-              return answers.add(call.getArgument(1));
+              return responses.add(call.getArgument(1));
             })
-        .when(line)
+        .when(channel)
         .append(any(), any());
     doAnswer(_ -> nextIndex <= ENTRY).when(sender).hasAppendEntries();
     doAnswer(_ -> nextIndex <= ENTRY).when(sender).shouldSendAppendEntries();
@@ -90,7 +90,7 @@ final class FollowerAppenderTest {
     runOnce();
     runOnce();
     assertEquals(List.of(ENTRY), sent);
-    answers.getFirst().accept(null, new IOException("connection reset"));
+    responses.getFirst().accept(null, new IOException("connection reset"));
     runOnce();
     assertEquals(List.of(ENTRY, ENTRY), sent);
   }
@@ -99,10 +99,10 @@ final class FollowerAppenderTest {
   void aRequestWithoutAnyAnswerIsRepeatedOnceTheFollowerHasHadTimeForIt() throws Exception {
     runOnce();
     when(transport.deadline()).thenReturn(Duration.ofMillis(-1));
-    when(line.isFlowing()).thenReturn(false);
+    when(channel.isFlowing()).thenReturn(false);
     runOnce();
     assertEquals(List.of(ENTRY), sent);
-    when(line.isFlowing()).thenReturn(true);
+    when(channel.isFlowing()).thenReturn(true);
     runOnce();
     assertEquals(List.of(ENTRY, ENTRY), sent);
   }

@@ -58,20 +58,20 @@ final class PendingProposalsTest {
     Proposal first = appended(1, 5);
     Proposal second = appended(1, 6);
     apply(1, 4);
-    assertFalse(first.fate().isDone());
+    assertFalse(first.outcome().isDone());
     apply(1, 5);
-    assertEquals(new Submitted.Applied(5, List.of()), first.fate().join());
-    assertFalse(second.fate().isDone());
+    assertEquals(new Submitted.Applied(5, List.of()), first.outcome().join());
+    assertFalse(second.outcome().isDone());
     proposals.abandon("the end");
-    assertEquals(new Submitted.Unknown("the end"), second.fate().join());
+    assertEquals(new Submitted.Unknown("the end"), second.outcome().join());
   }
 
   @Test
   void settledWaitsForAllOpenProposals() {
-    assertTrue(proposals.settled().isDone());
+    assertTrue(proposals.allCompleted().isDone());
     var _ = appended(1, 5);
     var _ = appended(1, 6);
-    CompletableFuture<Void> settled = proposals.settled();
+    CompletableFuture<Void> settled = proposals.allCompleted();
     apply(1, 5);
     assertFalse(settled.isDone());
     proposals.applied(2, 6, null);
@@ -85,9 +85,9 @@ final class PendingProposalsTest {
     Proposal behind = appended(1, 7);
     apply(1, 5);
     proposals.applied(2, 6, null); // the first entry of the next leader
-    assertInstanceOf(Submitted.Applied.class, kept.fate().join());
-    assertEquals(new Submitted.NotLeader(), lost.fate().join());
-    assertEquals(new Submitted.NotLeader(), behind.fate().join());
+    assertInstanceOf(Submitted.Applied.class, kept.outcome().join());
+    assertEquals(new Submitted.NotLeader(), lost.outcome().join());
+    assertEquals(new Submitted.NotLeader(), behind.outcome().join());
   }
 
   /** A node may lead again with a shorter log than it once had. */
@@ -96,14 +96,14 @@ final class PendingProposalsTest {
     Proposal cutOff = appended(1, 9);
     Proposal later = appended(3, 6);
     apply(3, 6);
-    assertEquals(new Submitted.NotLeader(), cutOff.fate().join());
-    assertInstanceOf(Submitted.Applied.class, later.fate().join());
+    assertEquals(new Submitted.NotLeader(), cutOff.outcome().join());
+    assertInstanceOf(Submitted.Applied.class, later.outcome().join());
   }
 
   @Test
   void lostOutcomeIsUnknown() {
     Proposal proposal = appended(1, 5);
     proposals.applied(1, 5, null);
-    assertInstanceOf(Submitted.Unknown.class, proposal.fate().join());
+    assertInstanceOf(Submitted.Unknown.class, proposal.outcome().join());
   }
 }

@@ -61,7 +61,7 @@ final class RaftRpcHandlerTest {
   private final AtomicLong callIds = new AtomicLong();
   private final AtomicLong term = new AtomicLong(TERM);
   private final AtomicLong flushIndex = new AtomicLong(ENTRY);
-  private final AtomicInteger looksAtDisk = new AtomicInteger();
+  private final AtomicInteger flushIndexReads = new AtomicInteger();
   private final AtomicInteger calls = new AtomicInteger();
   private final AtomicInteger callsAtOnce = new AtomicInteger();
   private final AtomicInteger mostAtOnce = new AtomicInteger();
@@ -93,7 +93,7 @@ final class RaftRpcHandlerTest {
         division,
         new StoredEntries(InvertingCipher.NONE),
         () -> {
-          looksAtDisk.incrementAndGet();
+          flushIndexReads.incrementAndGet();
           return flushIndex.get();
         });
     nodes.serve(groups, null);
@@ -107,13 +107,13 @@ final class RaftRpcHandlerTest {
   }
 
   /** Stands for a replica that has checked the term and is about to act on the message. */
-  private <T> T take(T answer) throws InterruptedException {
+  private <T> T take(T response) throws InterruptedException {
     mostAtOnce.accumulateAndGet(callsAtOnce.incrementAndGet(), Math::max);
     if (calls.incrementAndGet() == 1) {
       assertTrue(firstMayGoOn.await(SECONDS, TimeUnit.SECONDS));
     }
     callsAtOnce.decrementAndGet();
-    return answer;
+    return response;
   }
 
   /** Returns what Ratis answers at once if it has the entries in memory. */
@@ -138,23 +138,24 @@ final class RaftRpcHandlerTest {
         .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(GROUP.toByteString()));
   }
 
-  private CompletableFuture<AppendEntriesReplyProto> append(PeerChannel line, boolean withEntry) {
+  private CompletableFuture<AppendEntriesReplyProto> append(
+      PeerChannel channel, boolean withEntry) {
     var request =
         AppendEntriesRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(TERM);
     if (withEntry) {
       request.addEntries(LogEntryProto.newBuilder().setTerm(TERM).setIndex(ENTRY));
     }
-    CompletableFuture<AppendEntriesReplyProto> answer = new CompletableFuture<>();
-    line.append(
+    CompletableFuture<AppendEntriesReplyProto> response = new CompletableFuture<>();
+    channel.append(
         request.build(),
-        (reply, fault) -> {
+        (reply, error) -> {
           if (reply == null) {
-            answer.completeExceptionally(fault);
+            response.completeExceptionally(error);
           } else {
-            answer.complete(reply);
+            response.complete(reply);
           }
         });
-    return answer;
+    return response;
   }
 
   private static void await(BooleanSupplier condition) {
@@ -200,10 +201,10 @@ final class RaftRpcHandlerTest {
         connect(transport).requestVote(vote, Duration.ofSeconds(SECONDS)));
   }
 
-  private CompletableFuture<AppendEntriesReplyProto> repeatUnflushedEntry(PeerChannel line) {
+  private CompletableFuture<AppendEntriesReplyProto> repeatUnflushedEntry(PeerChannel channel) {
     flushIndex.set(ENTRY - 1);
-    var repeated = append(line, true);
-    await(() -> looksAtDisk.get() > 2 || repeated.isDone());
+    var repeated = append(channel, true);
+    await(() -> flushIndexReads.get() > 2 || repeated.isDone());
     assertFalse(repeated.isDone(), "an entry that is on no disk got an answer");
     return repeated;
   }
@@ -212,9 +213,9 @@ final class RaftRpcHandlerTest {
   @EnumSource
   void aRepeatedEntryIsConfirmedOnceItIsOnDiskAndHeartbeatsPass(Transport transport)
       throws Exception {
-    PeerChannel line = connect(transport);
-    var repeated = repeatUnflushedEntry(line);
-    assertEquals(-1, append(line, false).get(SECONDS, TimeUnit.SECONDS).getMatchIndex());
+    PeerChannel channel = connect(transport);
+    var repeated = repeatUnflushedEntry(channel);
+    assertEquals(-1, append(channel, false).get(SECONDS, TimeUnit.SECONDS).getMatchIndex());
     assertFalse(repeated.isDone());
 
     flushIndex.set(ENTRY);

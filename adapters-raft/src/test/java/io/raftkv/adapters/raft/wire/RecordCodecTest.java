@@ -49,7 +49,7 @@ final class RecordCodecTest {
   private final Set<String> shapes = new TreeSet<>();
   private final Set<Type> seen = new HashSet<>();
 
-  static Stream<ShardRequest.Body> questions() {
+  static Stream<ShardRequest.Body> requests() {
     Command.Put put =
         new Command.Put(Key.of("k"), Value.of("v"), 1, new Precondition.RevisionIn(List.of(2L)), 3);
     return Stream.of(
@@ -63,11 +63,11 @@ final class RecordCodecTest {
   }
 
   @ParameterizedTest
-  @MethodSource("questions")
-  void aMessageArrivesWholeOrNotAtAll(ShardRequest.Body question) throws MalformedBytesException {
-    ShardRequest visit = new ShardRequest(3, question);
-    byte[] bytes = QUESTIONS.encode(visit);
-    assertEquals(visit, QUESTIONS.decode(ByteBuffer.wrap(bytes)));
+  @MethodSource("requests")
+  void aMessageArrivesWholeOrNotAtAll(ShardRequest.Body request) throws MalformedBytesException {
+    ShardRequest shardRequest = new ShardRequest(3, request);
+    byte[] bytes = QUESTIONS.encode(shardRequest);
+    assertEquals(shardRequest, QUESTIONS.decode(ByteBuffer.wrap(bytes)));
     for (int length = 0; length < bytes.length; length++) {
       ByteBuffer beginning = ByteBuffer.wrap(bytes, 0, length);
       assertThrows(MalformedBytesException.class, () -> QUESTIONS.decode(beginning));
@@ -157,12 +157,12 @@ final class RecordCodecTest {
     if (!seen.add(type)) {
       return;
     }
-    TypeCodec form = TypeCodec.of(type);
-    if (type instanceof ParameterizedType generic && form instanceof SealedTypeCodec) {
+    TypeCodec codec = TypeCodec.of(type);
+    if (type instanceof ParameterizedType generic && codec instanceof SealedTypeCodec) {
       walk(generic.getRawType());
     } else if (type instanceof ParameterizedType generic) {
       Stream.of(generic.getActualTypeArguments()).forEach(this::walk);
-    } else if (type instanceof Class<?> one && form instanceof SealedTypeCodec) {
+    } else if (type instanceof Class<?> one && codec instanceof SealedTypeCodec) {
       Stream.of(one.getPermittedSubclasses()).forEach(this::walk);
     } else if (type instanceof Class<?> one && one.isEnum()) {
       Stream.of(one.getEnumConstants())

@@ -109,9 +109,9 @@ final class S3BackupStore implements BackupStore {
             () -> client().deleteObject(delete -> delete.bucket(bucket.name()).key(prefix + name)));
   }
 
-  private <T> T call(Supplier<T> question) throws IOException {
+  private <T> T call(Supplier<T> request) throws IOException {
     try {
-      return question.get();
+      return request.get();
     } catch (SdkException e) {
       throw explained(e);
     }
@@ -123,9 +123,9 @@ final class S3BackupStore implements BackupStore {
     if (e instanceof NoSuchKeyException) {
       return new FileNotFoundException(bucket + ": there is no such object");
     }
-    if (e instanceof S3Exception answer && answer.awsErrorDetails() != null) {
-      message = answer.awsErrorDetails().errorMessage() + " (" + answer.statusCode() + ")";
-      if (answer.statusCode() == DENIED) {
+    if (e instanceof S3Exception response && response.awsErrorDetails() != null) {
+      message = response.awsErrorDetails().errorMessage() + " (" + response.statusCode() + ")";
+      if (response.statusCode() == DENIED) {
         message += "; let these credentials list, read, write and delete there";
       }
     } else if (message.startsWith("Unable to load credentials")) {

@@ -52,11 +52,11 @@ final class FailedUploadTest {
   private S3Client s3;
 
   @Mock private S3Access access;
-  private BackupStore place;
+  private BackupStore store;
 
   @BeforeEach
   void open() {
-    place = BackupLocation.parse("s3://backups/prod").open(access);
+    store = BackupLocation.parse("s3://backups/prod").open(access);
     when(access.client()).thenReturn(s3);
   }
 
@@ -82,7 +82,7 @@ final class FailedUploadTest {
     return String.valueOf(
         assertThrows(
                 IOException.class,
-                () -> place.write("a", out -> out.write(new byte[3 * PART_BYTES])))
+                () -> store.write("a", out -> out.write(new byte[3 * PART_BYTES])))
             .getMessage());
   }
 
@@ -126,7 +126,7 @@ final class FailedUploadTest {
     assertThrows(
         IOException.class,
         () ->
-            place.write(
+            store.write(
                 "a",
                 out -> {
                   out.write(new byte[PART_BYTES]);

@@ -31,9 +31,9 @@ final class FolderBackupStoreTest extends BackupStoreContract {
 
   @Test
   void doesNotCreateAMissingFolder() {
-    BackupStore place = new FolderBackupStore(folder.resolve("unmounted"));
-    assertThrows(NoSuchFileException.class, place::list);
-    assertThrows(NoSuchFileException.class, () -> place.write(NAME, _ -> {}));
+    BackupStore store = new FolderBackupStore(folder.resolve("unmounted"));
+    assertThrows(NoSuchFileException.class, store::list);
+    assertThrows(NoSuchFileException.class, () -> store.write(NAME, _ -> {}));
     assertTrue(Files.notExists(folder.resolve("unmounted")));
   }
 
@@ -48,25 +48,25 @@ final class FolderBackupStoreTest extends BackupStoreContract {
   @Test
   void ignoresLinksAndFolders() throws IOException {
     Path secret = Files.writeString(folder.resolve("secret"), "s");
-    Path place = Files.createDirectory(folder.resolve("place"));
-    Files.createSymbolicLink(place.resolve(NAME), secret);
-    Files.createSymbolicLink(place.resolve(NAME + ".part"), secret);
-    Files.createDirectory(place.resolve("raftkv-0a1b2c3d-20261217T192303Z-r12.rkv"));
-    BackupStore backups = new FolderBackupStore(place);
+    Path store = Files.createDirectory(folder.resolve("place"));
+    Files.createSymbolicLink(store.resolve(NAME), secret);
+    Files.createSymbolicLink(store.resolve(NAME + ".part"), secret);
+    Files.createDirectory(store.resolve("raftkv-0a1b2c3d-20261217T192303Z-r12.rkv"));
+    BackupStore backups = new FolderBackupStore(store);
     assertEquals(List.of(), backups.list());
     assertThrows(FileNotFoundException.class, () -> backups.read(NAME).close());
     backups.write(NAME, out -> out.write('n')); // replaces the link instead of following it
     assertEquals("s", Files.readString(secret));
-    assertEquals("n", Files.readString(place.resolve(NAME)));
+    assertEquals("n", Files.readString(store.resolve(NAME)));
   }
 
   @Test
   void refusesNamesThatLeadOutOfTheFolder() {
     for (String name : List.of("", ".", "..", "../secret", "/etc/passwd", "a/b")) {
-      BackupStore place = create();
-      assertThrows(FileNotFoundException.class, () -> place.read(name).close(), name);
-      assertThrows(FileNotFoundException.class, () -> place.remove(name), name);
-      assertThrows(FileNotFoundException.class, () -> place.write(name, _ -> {}), name);
+      BackupStore store = create();
+      assertThrows(FileNotFoundException.class, () -> store.read(name).close(), name);
+      assertThrows(FileNotFoundException.class, () -> store.remove(name), name);
+      assertThrows(FileNotFoundException.class, () -> store.write(name, _ -> {}), name);
     }
   }
 
@@ -75,9 +75,9 @@ final class FolderBackupStoreTest extends BackupStoreContract {
     Path old = Files.writeString(folder.resolve(NAME + ".part"), "half");
     Path fresh = Files.writeString(folder.resolve(NAME + ".age.part"), "under way elsewhere");
     Files.setLastModifiedTime(old, FileTime.from(Instant.now().minus(Duration.ofDays(2))));
-    BackupStore place = create();
-    assertEquals(List.of(), place.list());
-    place.write("other", _ -> {});
+    BackupStore store = create();
+    assertEquals(List.of(), store.list());
+    store.write("other", _ -> {});
     assertTrue(Files.notExists(old));
     assertTrue(Files.exists(fresh));
   }

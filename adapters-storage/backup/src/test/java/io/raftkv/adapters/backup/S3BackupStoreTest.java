@@ -68,11 +68,11 @@ final class S3BackupStoreTest extends BackupStoreContract {
 
   @Test
   void errorNamesTheBucketAndTheReason() {
-    BackupStore place = BackupLocation.parse("s3://missing-bucket/x").open(access());
-    String listing = String.valueOf(assertThrows(IOException.class, place::list).getMessage());
+    BackupStore store = BackupLocation.parse("s3://missing-bucket/x").open(access());
+    String listing = String.valueOf(assertThrows(IOException.class, store::list).getMessage());
     assertTrue(listing.matches("s3://missing-bucket/x: .*missing-bucket.* \\(404\\)"), listing);
     IOException writing =
-        assertThrows(IOException.class, () -> place.write("a", out -> out.write(1)));
+        assertThrows(IOException.class, () -> store.write("a", out -> out.write(1)));
     assertTrue(String.valueOf(writing.getMessage()).startsWith("s3://missing-bucket/x: "));
   }
 }

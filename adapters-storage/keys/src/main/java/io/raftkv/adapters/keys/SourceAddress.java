@@ -15,17 +15,17 @@ interface SourceAddress {
   static SourceAddress parse(String text) {
     int colon = text.indexOf(':');
     String kind = colon < 0 || text.contains(",") ? "" : text.substring(0, colon);
-    String place = text.substring(colon + 1);
+    String location = text.substring(colon + 1);
     // Addresses appear in messages, so a key must not pass for the name of a file or variable.
-    if (LocalKey.parse(place.strip()).isPresent()) {
+    if (LocalKey.parse(location.strip()).isPresent()) {
       throw new IllegalArgumentException(
           "the place of a key, such as file:PATH or env:NAME, and not the key itself");
     }
     return switch (kind) {
-      case "file" -> KeyFile.parse(place);
-      case "env" -> KeyVariable.parse(place);
-      case "aws-kms" -> KmsAddress.parse(place);
-      case "vault" -> VaultAddress.parse(place);
+      case "file" -> KeyFile.parse(location);
+      case "env" -> KeyVariable.parse(location);
+      case "aws-kms" -> KmsAddress.parse(location);
+      case "vault" -> VaultAddress.parse(location);
       default ->
           throw new IllegalArgumentException(
               "file:PATH, env:NAME, aws-kms:KEY or vault:URL, or several of them with commas");

@@ -51,9 +51,9 @@ final class VaultAccess {
   }
 
   /** Checks a header's value, because the HTTP client's own check would show it in a message. */
-  private static String word(String value, String complaint) throws IOException {
+  private static String word(String value, String message) throws IOException {
     if (!WORD.matcher(value).matches()) {
-      throw new IOException(complaint);
+      throw new IOException(message);
     }
     return value;
   }
@@ -68,16 +68,16 @@ final class VaultAccess {
     if (ServiceCall.isPlain(url)) {
       builder.proxy(HttpClient.Builder.NO_PROXY);
     }
-    Optional<String> authorities = variables.get("VAULT_CACERT");
-    if (authorities.isPresent()) {
-      builder.sslContext(trusting(authorities.get()));
+    Optional<String> caFile = variables.get("VAULT_CACERT");
+    if (caFile.isPresent()) {
+      builder.sslContext(trusting(caFile.get()));
     }
     return builder.build();
   }
 
   private static SSLContext trusting(String file) throws IOException {
     byte[] pem = SmallFile.read("VAULT_CACERT file", file).getBytes(UTF_8);
-    String complaint = "the VAULT_CACERT file " + file + " must contain certificates in PEM";
+    String message = "the VAULT_CACERT file " + file + " must contain certificates in PEM";
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -87,7 +87,7 @@ final class VaultAccess {
         store.setCertificateEntry("authority-" + store.size(), certificate);
       }
       if (store.size() == 0) {
-        throw new IOException(complaint);
+        throw new IOException(message);
       }
       TrustManagerFactory trust =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -96,7 +96,7 @@ final class VaultAccess {
       context.init(null, trust.getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IOException(complaint, e);
+      throw new IOException(message, e);
     }
   }
 }

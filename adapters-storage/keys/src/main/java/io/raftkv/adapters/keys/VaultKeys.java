@@ -20,7 +20,7 @@ import javax.net.ssl.SSLException;
 /** The versions of one key in the Transit engine of Vault. Each call has its own connection. */
 final class VaultKeys implements MasterKeys {
   private static final Pattern CIPHERTEXT = Pattern.compile("vault:v([0-9]+):[!-~]+");
-  private static final int ANSWER_BYTES_MAX = 64 * 1024;
+  private static final int RESPONSE_BYTES_MAX = 64 * 1024;
 
   private final VaultAddress address;
   private final VaultAccess access;
@@ -87,18 +87,19 @@ final class VaultKeys implements MasterKeys {
     try (client) {
       response =
           client.send(
-              request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
+              request.build(),
+              BodyHandlers.limiting(BodyHandlers.ofByteArray(), RESPONSE_BYTES_MAX));
     } catch (IOException e) {
       // The exception is no cause, because it may quote a response that repeats the token.
       throw TransientException.of(
           ServiceCall.isTransient(e), withoutToken(failure(e), token), null);
     }
-    Map<String, String> answer = VaultJson.strings(response.body());
+    Map<String, String> fields = VaultJson.strings(response.body());
     int status = response.statusCode();
     if (status == 200) {
-      return answer;
+      return fields;
     }
-    String error = withoutToken(answer.getOrDefault("/errors/0", ""), token);
+    String error = withoutToken(fields.getOrDefault("/errors/0", ""), token);
     // A standby node responds with 412 until it knows a new token.
     boolean isTransient = status == 412 || ServiceCall.isTransient(status);
     throw TransientException.of(isTransient, refusal(operation, status, error), null);

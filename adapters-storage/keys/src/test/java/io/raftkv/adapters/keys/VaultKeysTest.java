@@ -162,10 +162,10 @@ final class VaultKeysTest extends MasterKeysContract {
 
   @Test
   void trustsOnlyTheGivenCas() throws IOException {
-    TestCa authority = TestCa.named("vault");
+    TestCa authContext = TestCa.named("vault");
     HttpsServer server = HttpsServer.create();
     server.setHttpsConfigurator(
-        new HttpsConfigurator(authority.context(authority.issue(CertificateSpec.server()))));
+        new HttpsConfigurator(authContext.context(authContext.issue(CertificateSpec.server()))));
     Path file = folder.resolve("ca.pem");
     try (VaultStandIn secure = new VaultStandIn(server)) {
       assertWrapFails(open(secure.url() + PATH), "TLS with Vault failed");
@@ -181,7 +181,7 @@ final class VaultKeysTest extends MasterKeysContract {
           assertThrows(IOException.class, () -> keys.wrap(dataKey(1))).getClass(),
           "not transient");
       assertEquals(List.of(), secure.requests);
-      Files.writeString(file, stranger + authority.text());
+      Files.writeString(file, stranger + authContext.text());
       assertArrayEquals(dataKey(1), keys.unwrap(keys.wrap(dataKey(1))).orElseThrow());
     }
   }

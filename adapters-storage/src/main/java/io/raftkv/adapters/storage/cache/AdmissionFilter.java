@@ -28,9 +28,9 @@ final class AdmissionFilter {
   /** Notes a read of the key, and returns whether the key was read lately. */
   boolean isRepeated(Key key) {
     int hash = key.hashCode() * 0x9E3779B9; // spreads the bits of similar keys
-    int place = hash >>> Integer.numberOfLeadingZeros(hashes.length - 1);
-    boolean repeated = hashes[place] == hash;
-    hashes[place] = hash;
+    int slot = hash >>> Integer.numberOfLeadingZeros(hashes.length - 1);
+    boolean repeated = hashes[slot] == hash;
+    hashes[slot] = hash;
     return repeated;
   }
 }

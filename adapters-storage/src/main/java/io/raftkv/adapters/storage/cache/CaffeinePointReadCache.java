@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CaffeinePointReadCache implements PointReadCache {
   private final Caffeine<Object, Object> builder;
-  private final AdmissionFilter reads;
+  private final AdmissionFilter admission;
 
   /**
    * The cache in use. A new one takes its place when the key space is replaced. A load under way
@@ -59,7 +59,7 @@ public final class CaffeinePointReadCache implements PointReadCache {
     if (!timeToLive.isZero()) {
       builder.expireAfterWrite(timeToLive);
     }
-    reads = new AdmissionFilter(maxEntries);
+    admission = new AdmissionFilter(maxEntries);
     generation = new Generation(builder.build(), CacheStats.empty());
   }
 
@@ -70,7 +70,7 @@ public final class CaffeinePointReadCache implements PointReadCache {
     if (cached != null) {
       return cached;
     }
-    return reads.isRepeated(key) ? cache.get(key, load) : load.apply(key);
+    return admission.isRepeated(key) ? cache.get(key, load) : load.apply(key);
   }
 
   @Override

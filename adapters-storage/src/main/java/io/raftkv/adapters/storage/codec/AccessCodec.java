@@ -36,7 +36,7 @@ final class AccessCodec {
   private static final byte ADD_KEY = 8;
   private static final byte DELETE_KEY = 9;
   private static final byte REVOKE = 10;
-  private static final byte NOTE_USE = 11;
+  private static final byte RECORD_KEY_USE = 11;
   private static final byte RESET_ADMIN = 12;
   private static final byte ADD_ROLE = 13;
   private static final byte DELETE_ROLE = 14;
@@ -44,17 +44,17 @@ final class AccessCodec {
   private static final byte REVOKE_PERMISSION = 16;
   private static final byte GRANT_ROLE = 17;
   private static final byte REVOKE_ROLE = 18;
-  private static final byte DEMAND_CREDENTIALS = 19;
-  private static final byte END_DEMAND = 20;
+  private static final byte ENABLE_AUTH = 19;
+  private static final byte DISABLE_AUTH = 20;
 
   private static final int ID_BYTES = 16;
 
   private AccessCodec() {}
 
-  static int size(AuthContext authority) {
+  static int size(AuthContext authContext) {
     return ID_BYTES
         + 1
-        + switch (authority.actor().credential()) {
+        + switch (authContext.actor().credential()) {
           case Credential.Key _ -> ID_BYTES;
           case Credential.Token _ -> ID_BYTES + 8;
           case Credential.Certificate _ -> 0;
@@ -62,9 +62,9 @@ final class AccessCodec {
         + 8;
   }
 
-  static void encode(AuthContext authority, ByteBuffer out) {
-    AuthStateCodec.put(authority.actor().userId(), out);
-    switch (authority.actor().credential()) {
+  static void encode(AuthContext authContext, ByteBuffer out) {
+    AuthStateCodec.put(authContext.actor().userId(), out);
+    switch (authContext.actor().credential()) {
       case Credential.Key(UUID id) -> AuthStateCodec.put(id, out.put(KEY));
       case Credential.Token(UUID id, long epoch) -> {
         AuthStateCodec.put(id, out.put(TOKEN));
@@ -72,11 +72,11 @@ final class AccessCodec {
       }
       case Credential.Certificate _ -> out.put(CERTIFICATE);
     }
-    out.putLong(authority.directoryRevision());
+    out.putLong(authContext.authRevision());
   }
 
   /** Reads an auth context; throws as {@link AuthStateCodec#decode}. */
-  static AuthContext authority(ByteBuffer in) {
+  static AuthContext authContext(ByteBuffer in) {
     UUID userId = AuthStateCodec.id(in);
     byte tag = in.get();
     Credential credential =
@@ -103,8 +103,8 @@ final class AccessCodec {
               ID_BYTES + AuthStateCodec.size(set.passwordHash()) + 16;
           case AccessChange.AddKey(ApiKey key) -> AuthStateCodec.size(key);
           case AccessChange.Revoke _ -> 2 * ID_BYTES + 8;
-          case AccessChange.RecordKeyUse note -> 4 + (ID_BYTES + 8) * note.uses().size();
-          case AccessChange.RoleChange forRoles -> size(forRoles);
+          case AccessChange.RecordKeyUse keyUse -> 4 + (ID_BYTES + 8) * keyUse.uses().size();
+          case AccessChange.RoleChange roleChange -> size(roleChange);
         };
   }
 
@@ -118,7 +118,8 @@ final class AccessCodec {
           AuthStateCodec.size(role) + RangeCodec.size(range);
       case AccessChange.GrantRole grant -> ID_BYTES + AuthStateCodec.size(grant.role()) + 8;
       case AccessChange.RevokeRole revoke -> ID_BYTES + AuthStateCodec.size(revoke.role()) + 8;
-      case AccessChange.EnableAuth demand -> AuthStateCodec.size(demand.demand().tokenSecret());
+      case AccessChange.EnableAuth enable ->
+          AuthStateCodec.size(enable.authEnabled().tokenSecret());
       case AccessChange.DisableAuth _ -> 0;
     };
   }
@@ -152,14 +153,14 @@ final class AccessCodec {
       case AccessChange.AddKey(ApiKey key) -> AuthStateCodec.put(key, out.put(ADD_KEY));
       case AccessChange.DeleteKey(UUID id) -> AuthStateCodec.put(id, out.put(DELETE_KEY));
       case AccessChange.Revoke revoke -> AuthStateCodec.put(revoke.token(), out.put(REVOKE));
-      case AccessChange.RecordKeyUse note -> {
-        out.put(NOTE_USE).putInt(note.uses().size());
-        for (AccessChange.Use use : note.uses()) {
+      case AccessChange.RecordKeyUse keyUse -> {
+        out.put(RECORD_KEY_USE).putInt(keyUse.uses().size());
+        for (AccessChange.Use use : keyUse.uses()) {
           AuthStateCodec.put(use.keyId(), out);
           out.putLong(use.atMillis());
         }
       }
-      case AccessChange.RoleChange forRoles -> encode(forRoles, out);
+      case AccessChange.RoleChange roleChange -> encode(roleChange, out);
     }
   }
 
@@ -185,9 +186,9 @@ final class AccessCodec {
         AuthStateCodec.put(revoke.role(), out);
         out.putLong(revoke.atMillis());
       }
-      case AccessChange.EnableAuth demand ->
-          AuthStateCodec.put(demand.demand().tokenSecret(), out.put(DEMAND_CREDENTIALS));
-      case AccessChange.DisableAuth _ -> out.put(END_DEMAND);
+      case AccessChange.EnableAuth enable ->
+          AuthStateCodec.put(enable.authEnabled().tokenSecret(), out.put(ENABLE_AUTH));
+      case AccessChange.DisableAuth _ -> out.put(DISABLE_AUTH);
     }
   }
 
@@ -221,7 +222,7 @@ final class AccessCodec {
       case ADD_KEY -> new AccessChange.AddKey(AuthStateCodec.apiKey(in));
       case DELETE_KEY -> new AccessChange.DeleteKey(AuthStateCodec.id(in));
       case REVOKE -> new AccessChange.Revoke(AuthStateCodec.revokedToken(in));
-      case NOTE_USE -> noteUse(in);
+      case RECORD_KEY_USE -> recordKeyUse(in);
       case ADD_ROLE -> new AccessChange.AddRole(AuthStateCodec.namedRole(in));
       case DELETE_ROLE -> new AccessChange.DeleteRole(AuthStateCodec.text(in));
       case GRANT_PERMISSION ->
@@ -232,9 +233,8 @@ final class AccessCodec {
           new AccessChange.GrantRole(AuthStateCodec.id(in), AuthStateCodec.text(in), in.getLong());
       case REVOKE_ROLE ->
           new AccessChange.RevokeRole(AuthStateCodec.id(in), AuthStateCodec.text(in), in.getLong());
-      case DEMAND_CREDENTIALS ->
-          new AccessChange.EnableAuth(new AuthEnabled(AuthStateCodec.text(in)));
-      case END_DEMAND -> new AccessChange.DisableAuth();
+      case ENABLE_AUTH -> new AccessChange.EnableAuth(new AuthEnabled(AuthStateCodec.text(in)));
+      case DISABLE_AUTH -> new AccessChange.DisableAuth();
       default -> throw new IllegalArgumentException("unknown change of the directory " + tag);
     };
   }
@@ -247,7 +247,7 @@ final class AccessCodec {
     return flag == 1;
   }
 
-  private static AccessChange noteUse(ByteBuffer in) {
+  private static AccessChange recordKeyUse(ByteBuffer in) {
     int count = in.getInt();
     if (count < 0 || count > in.remaining() / (ID_BYTES + 8)) {
       throw new BufferUnderflowException();

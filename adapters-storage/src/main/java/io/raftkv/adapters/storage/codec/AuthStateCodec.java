@@ -23,7 +23,7 @@ import java.util.UUID;
  * Encodes and decodes the entries of the auth state. The package description specifies the format.
  */
 public final class AuthStateCodec {
-  private static final byte HEAD = 1;
+  private static final byte REVISION = 1;
   private static final byte USER = 2;
   private static final byte API_KEY = 3;
   private static final byte REVOKED_TOKEN = 4;
@@ -32,7 +32,7 @@ public final class AuthStateCodec {
   /** A user with named roles. A user without any has the tag that it always had. */
   private static final byte USER_WITH_ROLES = 6;
 
-  private static final byte DEMAND = 7;
+  private static final byte AUTH_ENABLED = 7;
 
   private static final int DISABLED = 1;
   private static final int LOOPBACK_ONLY = 2;
@@ -106,9 +106,9 @@ public final class AuthStateCodec {
   /** Writes the entry at the buffer's position. */
   public static void encode(AuthEntry entry, ByteBuffer out) {
     switch (entry) {
-      case AuthRevision head -> out.put(HEAD).putLong(head.revision());
+      case AuthRevision authRevision -> out.put(REVISION).putLong(authRevision.revision());
       case NamedRole role -> put(role, out.put(NAMED_ROLE));
-      case AuthEnabled(String secret) -> put(secret, out.put(DEMAND));
+      case AuthEnabled(String secret) -> put(secret, out.put(AUTH_ENABLED));
       case User user when user.roles().isEmpty() -> put(user, out.put(USER));
       case User user -> {
         put(user, out.put(USER_WITH_ROLES));
@@ -198,11 +198,11 @@ public final class AuthStateCodec {
   public static AuthEntry decode(ByteBuffer in) {
     byte tag = in.get();
     return switch (tag) {
-      case HEAD -> new AuthRevision(in.getLong());
+      case REVISION -> new AuthRevision(in.getLong());
       case USER -> user(in);
       case USER_WITH_ROLES -> userWithRoles(in);
       case NAMED_ROLE -> namedRole(in);
-      case DEMAND -> new AuthEnabled(text(in));
+      case AUTH_ENABLED -> new AuthEnabled(text(in));
       case API_KEY -> apiKey(in);
       case REVOKED_TOKEN -> revokedToken(in);
       default -> throw new IllegalArgumentException("unknown part of the directory " + tag);

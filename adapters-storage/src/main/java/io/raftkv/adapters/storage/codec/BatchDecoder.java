@@ -78,28 +78,28 @@ public final class BatchDecoder {
         yield checked(() -> new Command.Txn(comparisons, then, otherwise));
       }
       case BatchEncoder.SET_DEADLINE -> new Command.SetDeadline(key(), in.getLong());
-      case BatchEncoder.ONCE, BatchEncoder.FENCED_ONCE -> once(tag);
-      case BatchEncoder.BY -> {
-        AuthContext authority = checked(() -> AccessCodec.authority(in));
+      case BatchEncoder.IDEMPOTENT, BatchEncoder.FENCED_IDEMPOTENT -> idempotent(tag);
+      case BatchEncoder.AUTHENTICATED -> {
+        AuthContext authContext = checked(() -> AccessCodec.authContext(in));
         byte inner = in.get();
-        if (inner == BatchEncoder.BY || isInternal(inner)) {
+        if (inner == BatchEncoder.AUTHENTICATED || isInternal(inner)) {
           throw malformed("a command that no user can send, in a user's name");
         }
-        yield new Command.Authenticated(authority, command(inner));
+        yield new Command.Authenticated(authContext, command(inner));
       }
       case BatchEncoder.CHANGE_ACCESS ->
           new Command.ChangeAccess(checked(() -> AccessCodec.change(in)));
       case BatchEncoder.EXPIRE -> {
         int count = count(3 + 8);
-        List<Command.ExpiredKey> lapsed = new ArrayList<>(count);
+        List<Command.ExpiredKey> expired = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-          lapsed.add(new Command.ExpiredKey(key(), in.getLong()));
+          expired.add(new Command.ExpiredKey(key(), in.getLong()));
         }
-        yield new Command.Expire(lapsed);
+        yield new Command.Expire(expired);
       }
-      case BatchEncoder.NAME_STORE -> checked(() -> new Command.SetStoreId(in.getLong()));
-      case BatchEncoder.FOR_SHARDS -> checked(() -> new Command.ShardOp(ShardCodec.step(in)));
-      case BatchEncoder.FOR_CLAIMS -> checked(() -> new Command.TwoPhaseOp(IntentCodec.step(in)));
+      case BatchEncoder.SET_STORE_ID -> checked(() -> new Command.SetStoreId(in.getLong()));
+      case BatchEncoder.SHARD_OP -> checked(() -> new Command.ShardOp(ShardCodec.step(in)));
+      case BatchEncoder.TWO_PHASE_OP -> checked(() -> new Command.TwoPhaseOp(IntentCodec.step(in)));
       case BatchEncoder.GRANT_LEASE, BatchEncoder.GRANT_OWNED_LEASE -> checked(() -> grant(tag));
       case BatchEncoder.REVOKE_LEASE -> new Command.RevokeLease(in.getLong());
       case BatchEncoder.END_LEASES -> {
@@ -122,27 +122,27 @@ public final class BatchDecoder {
                       in.getLong()));
       case BatchEncoder.ORDERED_TXN -> orderedTxn();
       case BatchEncoder.COMPACT -> checked(() -> new Command.Compact(in.getLong()));
-      case BatchEncoder.LEAP_AHEAD -> checked(() -> new Command.BumpRevision(in.getLong()));
+      case BatchEncoder.BUMP_REVISION -> checked(() -> new Command.BumpRevision(in.getLong()));
       default -> throw malformed("unknown command " + tag);
     };
   }
 
-  private Command once(byte tag) throws MalformedBatchException {
+  private Command idempotent(byte tag) throws MalformedBatchException {
     RequestId id = requestId();
     Fence fence =
-        tag == BatchEncoder.ONCE
+        tag == BatchEncoder.IDEMPOTENT
             ? null
             : new Fence(in.getLong(), in.get() == 0 ? null : requestId());
     byte inner = in.get();
-    if (inner == BatchEncoder.ONCE
-        || inner == BatchEncoder.FENCED_ONCE
-        || inner == BatchEncoder.BY
+    if (inner == BatchEncoder.IDEMPOTENT
+        || inner == BatchEncoder.FENCED_IDEMPOTENT
+        || inner == BatchEncoder.AUTHENTICATED
         || inner == BatchEncoder.CHANGE_ACCESS
         || inner == BatchEncoder.GRANT_LEASE
         || inner == BatchEncoder.GRANT_OWNED_LEASE
         || inner == BatchEncoder.REVOKE_LEASE
         || inner == BatchEncoder.COMPACT
-        || inner == BatchEncoder.LEAP_AHEAD
+        || inner == BatchEncoder.BUMP_REVISION
         || isInternal(inner)) {
       throw malformed("a command that cannot have a request id");
     }
@@ -184,10 +184,10 @@ public final class BatchDecoder {
   /** Returns whether the tag belongs to a {@link Command.Internal}. */
   private static boolean isInternal(byte tag) {
     return tag == BatchEncoder.EXPIRE
-        || tag == BatchEncoder.NAME_STORE
+        || tag == BatchEncoder.SET_STORE_ID
         || tag == BatchEncoder.END_LEASES
-        || tag == BatchEncoder.FOR_SHARDS
-        || tag == BatchEncoder.FOR_CLAIMS;
+        || tag == BatchEncoder.SHARD_OP
+        || tag == BatchEncoder.TWO_PHASE_OP;
   }
 
   /** Returns what the supplier reads, and reports invalid values as malformed. */

@@ -19,11 +19,11 @@ public final class BatchEncoder {
   static final byte BATCH = 3;
   static final byte SET_DEADLINE = 4;
   static final byte EXPIRE = 5;
-  static final byte ONCE = 6;
-  static final byte BY = 7;
+  static final byte IDEMPOTENT = 6;
+  static final byte AUTHENTICATED = 7;
   static final byte CHANGE_ACCESS = 8;
   static final byte TXN = 9;
-  static final byte NAME_STORE = 10;
+  static final byte SET_STORE_ID = 10;
   static final byte GRANT_LEASE = 11;
   static final byte REVOKE_LEASE = 12;
   static final byte END_LEASES = 13;
@@ -34,11 +34,11 @@ public final class BatchEncoder {
   static final byte DELETE_RANGE = 20;
   static final byte ORDERED_TXN = 21;
   static final byte COMPACT = 22;
-  static final byte LEAP_AHEAD = 23;
-  static final byte FOR_SHARDS = 24;
-  static final byte FOR_CLAIMS = 25;
+  static final byte BUMP_REVISION = 23;
+  static final byte SHARD_OP = 24;
+  static final byte TWO_PHASE_OP = 25;
   static final byte GRANT_OWNED_LEASE = 34;
-  static final byte FENCED_ONCE = 35;
+  static final byte FENCED_IDEMPOTENT = 35;
   static final byte NONE = 0;
   static final byte EXISTS = 1;
   static final byte ABSENT = 2;
@@ -73,14 +73,15 @@ public final class BatchEncoder {
             yield Math.addExact(size, ComparisonCodec.size(txn.comparisons()));
           }
           case Command.SetDeadline set -> size(set.key()) + 8;
-          case Command.Idempotent(RequestId id, Command once, Fence fence) ->
-              size(id) + size(fence) + size(once);
-          case Command.Authenticated by -> AccessCodec.size(by.authority()) + size(by.command());
+          case Command.Idempotent(RequestId id, Command inner, Fence fence) ->
+              size(id) + size(fence) + size(inner);
+          case Command.Authenticated authenticated ->
+              AccessCodec.size(authenticated.authContext()) + size(authenticated.command());
           case Command.ChangeAccess access -> AccessCodec.size(access.change());
           case Command.Expire expire -> {
             int size = 4;
-            for (Command.ExpiredKey lapsed : expire.lapsed()) {
-              size = Math.addExact(size, size(lapsed.key()) + 8);
+            for (Command.ExpiredKey expired : expire.expired()) {
+              size = Math.addExact(size, size(expired.key()) + 8);
             }
             yield size;
           }
@@ -148,16 +149,16 @@ public final class BatchEncoder {
         encode(set.key(), out.put(SET_DEADLINE));
         out.putLong(set.deadlineMillis());
       }
-      case Command.Idempotent(RequestId id, Command once, Fence fence) -> {
-        encode(id, out.put(fence == null ? ONCE : FENCED_ONCE));
+      case Command.Idempotent(RequestId id, Command inner, Fence fence) -> {
+        encode(id, out.put(fence == null ? IDEMPOTENT : FENCED_IDEMPOTENT));
         if (fence != null) {
           encode(fence, out);
         }
-        encode(once, out);
+        encode(inner, out);
       }
-      case Command.Authenticated by -> {
-        AccessCodec.encode(by.authority(), out.put(BY));
-        encode(by.command(), out);
+      case Command.Authenticated authenticated -> {
+        AccessCodec.encode(authenticated.authContext(), out.put(AUTHENTICATED));
+        encode(authenticated.command(), out);
       }
       case Command.ChangeAccess access ->
           AccessCodec.encode(access.change(), out.put(CHANGE_ACCESS));
@@ -179,7 +180,7 @@ public final class BatchEncoder {
       case Command.OrderedTxn txn ->
           TxnTreeCodec.encode(txn.branches(), out.put(ORDERED_TXN).putInt(txn.keysAtMost()));
       case Command.Compact(long revision) -> out.put(COMPACT).putLong(revision);
-      case Command.BumpRevision(long above) -> out.put(LEAP_AHEAD).putLong(above);
+      case Command.BumpRevision(long above) -> out.put(BUMP_REVISION).putLong(above);
     }
   }
 
@@ -189,7 +190,7 @@ public final class BatchEncoder {
   }
 
   private static void encode(Fence fence, ByteBuffer out) {
-    out.putLong(fence.nextAttempt()).put((byte) (fence.partOf() == null ? 0 : 1));
+    out.putLong(fence.nextEpoch()).put((byte) (fence.partOf() == null ? 0 : 1));
     if (fence.partOf() != null) {
       encode(fence.partOf(), out);
     }
@@ -215,15 +216,15 @@ public final class BatchEncoder {
   private static void encode(Command.Internal command, ByteBuffer out) {
     switch (command) {
       case Command.Expire expire -> {
-        out.put(EXPIRE).putInt(expire.lapsed().size());
-        for (Command.ExpiredKey lapsed : expire.lapsed()) {
-          encode(lapsed.key(), out);
-          out.putLong(lapsed.revision());
+        out.put(EXPIRE).putInt(expire.expired().size());
+        for (Command.ExpiredKey expired : expire.expired()) {
+          encode(expired.key(), out);
+          out.putLong(expired.revision());
         }
       }
-      case Command.SetStoreId(long id) -> out.put(NAME_STORE).putLong(id);
-      case Command.ShardOp(var step) -> ShardCodec.encode(step, out.put(FOR_SHARDS));
-      case Command.TwoPhaseOp(var step) -> IntentCodec.encode(step, out.put(FOR_CLAIMS));
+      case Command.SetStoreId(long id) -> out.put(SET_STORE_ID).putLong(id);
+      case Command.ShardOp(var step) -> ShardCodec.encode(step, out.put(SHARD_OP));
+      case Command.TwoPhaseOp(var step) -> IntentCodec.encode(step, out.put(TWO_PHASE_OP));
       case Command.EndLeases(long term, List<Command.OverdueLease> leases) -> {
         out.put(END_LEASES).putLong(term).putInt(leases.size());
         leases.forEach(lease -> out.putLong(lease.id()).putLong(lease.grantIndex()));

@@ -59,8 +59,8 @@ final class BatchFormat {
       case Command.ShardOp(ShardCommand step) -> step instanceof ShardCommand.RequireFences;
       case Command.TwoPhaseOp(TwoPhaseCommand step) ->
           step instanceof TwoPhaseCommand.RecordOutcome;
-      case Command.Authenticated by -> needsSixth(by.command());
-      case Command.Idempotent once -> once.fence() != null;
+      case Command.Authenticated authenticated -> needsSixth(authenticated.command());
+      case Command.Idempotent idempotent -> idempotent.fence() != null;
       default -> false;
     };
   }
@@ -69,7 +69,7 @@ final class BatchFormat {
     return switch (command) {
       case Command.ShardOp(ShardCommand.KeepExpired _) -> true;
       case Command.ShardOp(ShardCommand step) -> ShardCodec.needsFifthFormat(step);
-      case Command.Authenticated by -> needsFifth(by.command());
+      case Command.Authenticated authenticated -> needsFifth(authenticated.command());
       case Command.GrantLease grant -> grant.owner() != null;
       default -> false;
     };
@@ -77,7 +77,7 @@ final class BatchFormat {
 
   private static boolean needsThird(Command command) {
     return switch (command) {
-      case Command.Authenticated by -> needsThird(by.command());
+      case Command.Authenticated authenticated -> needsThird(authenticated.command());
       case Command.ChangeAccess(AccessChange change) ->
           switch (change) {
             case AccessChange.RoleChange _ -> true;
@@ -104,14 +104,14 @@ final class BatchFormat {
       case Command.Delete delete -> KeyCodec.isLong(delete.key());
       case Command.SetDeadline set -> KeyCodec.isLong(set.key());
       case Command.Expire expire ->
-          expire.lapsed().stream().anyMatch(lapsed -> KeyCodec.isLong(lapsed.key()));
+          expire.expired().stream().anyMatch(expired -> KeyCodec.isLong(expired.key()));
       case Command.Batch batch -> anyNeedsSecond(batch.changes());
       case Command.Txn txn ->
           txn.comparisons().stream().anyMatch(BatchFormat::needsSecond)
               || anyNeedsSecond(txn.then())
               || anyNeedsSecond(txn.otherwise());
-      case Command.Idempotent once -> needsSecond(once.command());
-      case Command.Authenticated by -> needsSecond(by.command());
+      case Command.Idempotent idempotent -> needsSecond(idempotent.command());
+      case Command.Authenticated authenticated -> needsSecond(authenticated.command());
       case Command.LeaseCommand _,
           Command.EndLeases _,
           Command.ShardOp _,

@@ -16,12 +16,12 @@ import java.util.UUID;
  * description specifies the format.
  */
 final class IntentCodec {
-  private static final byte TAKE = 1;
+  private static final byte PREPARE = 1;
   private static final byte COMMIT = 2;
-  private static final byte SETTLE = 3;
+  private static final byte RESOLVE = 3;
   private static final byte FORGET = 4;
-  private static final byte PAUSE = 5;
-  private static final byte REMEMBER = 6;
+  private static final byte PAUSE_PREPARES = 5;
+  private static final byte RECORD_OUTCOME = 6;
 
   private static final byte PUT = 1;
   private static final byte PUT_SAME_VALUE = 2;
@@ -29,45 +29,50 @@ final class IntentCodec {
 
   private IntentCodec() {}
 
-  static int size(TxnIntent claim) {
-    return 24 + RangeCodec.size(claim.keys().parts()) + sizeOfShares(claim.owed());
+  static int size(TxnIntent intent) {
+    return 24
+        + RangeCodec.size(intent.keys().parts())
+        + sizeOfShardWrites(intent.secondaryWrites());
   }
 
   static int size(TwoPhaseCommand step) {
     return 1
         + switch (step) {
-          case TwoPhaseCommand.Prepare take -> 24 + RangeCodec.size(take.keys().parts());
+          case TwoPhaseCommand.Prepare prepare -> 24 + RangeCodec.size(prepare.keys().parts());
           case TwoPhaseCommand.Commit(
                   _,
-                  var own,
-                  var owed,
-                  TwoPhaseCommand.RecordedOutcome answer) ->
-              17 + sizeOfEdits(own) + sizeOfShares(owed) + (answer == null ? 0 : size(answer));
-          case TwoPhaseCommand.RecordOutcome(var keys, var answer) ->
-              RangeCodec.size(keys.parts()) + size(answer);
-          case TwoPhaseCommand.Resolve settle -> 16 + sizeOfEdits(settle.edits());
+                  var primaryWrites,
+                  var secondaryWrites,
+                  TwoPhaseCommand.RecordedOutcome recorded) ->
+              17
+                  + sizeOfMutations(primaryWrites)
+                  + sizeOfShardWrites(secondaryWrites)
+                  + (recorded == null ? 0 : size(recorded));
+          case TwoPhaseCommand.RecordOutcome(var keys, var recorded) ->
+              RangeCodec.size(keys.parts()) + size(recorded);
+          case TwoPhaseCommand.Resolve resolve -> 16 + sizeOfMutations(resolve.mutations());
           case TwoPhaseCommand.Forget _ -> 16;
           case TwoPhaseCommand.PausePrepares _ -> 8;
         };
   }
 
-  private static int size(TwoPhaseCommand.RecordedOutcome answer) {
-    return AuthStateCodec.size(answer.client()) + 8 + OutcomeCodec.size(answer.outcome());
+  private static int size(TwoPhaseCommand.RecordedOutcome recorded) {
+    return AuthStateCodec.size(recorded.client()) + 8 + OutcomeCodec.size(recorded.outcome());
   }
 
-  private static int sizeOfShares(List<TxnIntent.ShardWrites> shares) {
-    return shares.stream()
-        .mapToInt(share -> 8 + sizeOfEdits(share.edits()))
+  private static int sizeOfShardWrites(List<TxnIntent.ShardWrites> shardWritesList) {
+    return shardWritesList.stream()
+        .mapToInt(shardWrites -> 8 + sizeOfMutations(shardWrites.mutations()))
         .reduce(4, Math::addExact);
   }
 
-  private static int sizeOfEdits(List<Mutation> edits) {
+  private static int sizeOfMutations(List<Mutation> mutations) {
     int size = 4;
-    for (Mutation edit : edits) {
+    for (Mutation mutation : mutations) {
       size =
           Math.addExact(
               size,
-              switch (edit) {
+              switch (mutation) {
                 case Mutation.Put(Key key, Value value, _, _) ->
                     17 + KeyCodec.size(key) + (value == null ? 0 : 4 + value.size());
                 case Mutation.Delete(KeyRange range) -> 1 + RangeCodec.size(range);
@@ -76,58 +81,59 @@ final class IntentCodec {
     return size;
   }
 
-  static void encode(TxnIntent claim, ByteBuffer out) {
-    RangeCodec.encode(claim.keys().parts(), putId(claim.id(), out).putLong(claim.home()));
-    putShares(claim.owed(), out);
+  static void encode(TxnIntent intent, ByteBuffer out) {
+    RangeCodec.encode(intent.keys().parts(), putId(intent.id(), out).putLong(intent.primary()));
+    putShardWrites(intent.secondaryWrites(), out);
   }
 
   static void encode(TwoPhaseCommand step, ByteBuffer out) {
     switch (step) {
-      case TwoPhaseCommand.Prepare(UUID id, long home, KeyRanges keys) ->
-          RangeCodec.encode(keys.parts(), putId(id, out.put(TAKE)).putLong(home));
+      case TwoPhaseCommand.Prepare(UUID id, long primary, KeyRanges keys) ->
+          RangeCodec.encode(keys.parts(), putId(id, out.put(PREPARE)).putLong(primary));
       case TwoPhaseCommand.Commit(
               UUID id,
-              var own,
-              var owed,
-              TwoPhaseCommand.RecordedOutcome answer) -> {
-        putEdits(own, putId(id, out.put(COMMIT)));
-        putShares(owed, out);
-        out.put((byte) (answer == null ? 0 : 1));
-        if (answer != null) {
-          putAnswer(answer, out);
+              var primaryWrites,
+              var secondaryWrites,
+              TwoPhaseCommand.RecordedOutcome recorded) -> {
+        putMutations(primaryWrites, putId(id, out.put(COMMIT)));
+        putShardWrites(secondaryWrites, out);
+        out.put((byte) (recorded == null ? 0 : 1));
+        if (recorded != null) {
+          putRecorded(recorded, out);
         }
       }
       case TwoPhaseCommand.RecordOutcome(
               KeyRanges keys,
-              TwoPhaseCommand.RecordedOutcome answer) -> {
-        RangeCodec.encode(keys.parts(), out.put(REMEMBER));
-        putAnswer(answer, out);
+              TwoPhaseCommand.RecordedOutcome recorded) -> {
+        RangeCodec.encode(keys.parts(), out.put(RECORD_OUTCOME));
+        putRecorded(recorded, out);
       }
-      case TwoPhaseCommand.Resolve(UUID id, var edits) ->
-          putEdits(edits, putId(id, out.put(SETTLE)));
+      case TwoPhaseCommand.Resolve(UUID id, var mutations) ->
+          putMutations(mutations, putId(id, out.put(RESOLVE)));
       case TwoPhaseCommand.Forget(UUID id) -> putId(id, out.put(FORGET));
-      case TwoPhaseCommand.PausePrepares(long millis) -> out.put(PAUSE).putLong(millis);
+      case TwoPhaseCommand.PausePrepares(long millis) -> out.put(PAUSE_PREPARES).putLong(millis);
     }
   }
 
-  private static void putAnswer(TwoPhaseCommand.RecordedOutcome answer, ByteBuffer out) {
-    AuthStateCodec.put(answer.client(), out);
-    OutcomeCodec.encode(answer.outcome(), out.putLong(answer.sequence()));
+  private static void putRecorded(TwoPhaseCommand.RecordedOutcome recorded, ByteBuffer out) {
+    AuthStateCodec.put(recorded.client(), out);
+    OutcomeCodec.encode(recorded.outcome(), out.putLong(recorded.sequence()));
   }
 
   private static ByteBuffer putId(UUID id, ByteBuffer out) {
     return out.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
   }
 
-  private static void putShares(List<TxnIntent.ShardWrites> shares, ByteBuffer out) {
-    out.putInt(shares.size());
-    shares.forEach(share -> putEdits(share.edits(), out.putLong(share.group())));
+  private static void putShardWrites(List<TxnIntent.ShardWrites> shardWritesList, ByteBuffer out) {
+    out.putInt(shardWritesList.size());
+    shardWritesList.forEach(
+        shardWrites -> putMutations(shardWrites.mutations(), out.putLong(shardWrites.group())));
   }
 
-  private static void putEdits(List<Mutation> edits, ByteBuffer out) {
-    out.putInt(edits.size());
-    for (Mutation edit : edits) {
-      switch (edit) {
+  private static void putMutations(List<Mutation> mutations, ByteBuffer out) {
+    out.putInt(mutations.size());
+    for (Mutation mutation : mutations) {
+      switch (mutation) {
         case Mutation.Put(Key key, Value value, long deadline, long lease) -> {
           KeyCodec.encode(key, out.put(value == null ? PUT_SAME_VALUE : PUT));
           if (value != null) {
@@ -141,30 +147,31 @@ final class IntentCodec {
   }
 
   /** Works as {@link ShardEntryCodec#entry}, for an intent. */
-  static TxnIntent claim(ByteBuffer in) {
-    return new TxnIntent(id(in), in.getLong(), new KeyRanges(RangeCodec.decodeAll(in)), shares(in));
+  static TxnIntent intent(ByteBuffer in) {
+    return new TxnIntent(
+        id(in), in.getLong(), new KeyRanges(RangeCodec.decodeAll(in)), shardWritesList(in));
   }
 
   /** Works as {@link ShardEntryCodec#entry}, for a step. */
   static TwoPhaseCommand step(ByteBuffer in) {
     byte tag = in.get();
     return switch (tag) {
-      case TAKE ->
+      case PREPARE ->
           new TwoPhaseCommand.Prepare(
               id(in), in.getLong(), new KeyRanges(RangeCodec.decodeAll(in)));
       case COMMIT ->
           new TwoPhaseCommand.Commit(
-              id(in), edits(in), shares(in), in.get() == 0 ? null : answer(in));
-      case REMEMBER ->
-          new TwoPhaseCommand.RecordOutcome(new KeyRanges(RangeCodec.decodeAll(in)), answer(in));
-      case SETTLE -> new TwoPhaseCommand.Resolve(id(in), edits(in));
+              id(in), mutations(in), shardWritesList(in), in.get() == 0 ? null : recorded(in));
+      case RECORD_OUTCOME ->
+          new TwoPhaseCommand.RecordOutcome(new KeyRanges(RangeCodec.decodeAll(in)), recorded(in));
+      case RESOLVE -> new TwoPhaseCommand.Resolve(id(in), mutations(in));
       case FORGET -> new TwoPhaseCommand.Forget(id(in));
-      case PAUSE -> new TwoPhaseCommand.PausePrepares(in.getLong());
+      case PAUSE_PREPARES -> new TwoPhaseCommand.PausePrepares(in.getLong());
       default -> throw new IllegalArgumentException("unknown step of a claim " + tag);
     };
   }
 
-  private static TwoPhaseCommand.RecordedOutcome answer(ByteBuffer in) {
+  private static TwoPhaseCommand.RecordedOutcome recorded(ByteBuffer in) {
     return new TwoPhaseCommand.RecordedOutcome(
         AuthStateCodec.text(in), in.getLong(), OutcomeCodec.decode(in));
   }
@@ -173,15 +180,15 @@ final class IntentCodec {
     return new UUID(in.getLong(), in.getLong());
   }
 
-  private static List<TxnIntent.ShardWrites> shares(ByteBuffer in) {
-    return ShardCodec.list(in, _ -> new TxnIntent.ShardWrites(in.getLong(), edits(in)));
+  private static List<TxnIntent.ShardWrites> shardWritesList(ByteBuffer in) {
+    return ShardCodec.list(in, _ -> new TxnIntent.ShardWrites(in.getLong(), mutations(in)));
   }
 
-  private static List<Mutation> edits(ByteBuffer in) {
-    return ShardCodec.list(in, IntentCodec::edit);
+  private static List<Mutation> mutations(ByteBuffer in) {
+    return ShardCodec.list(in, IntentCodec::mutation);
   }
 
-  private static Mutation edit(ByteBuffer in) {
+  private static Mutation mutation(ByteBuffer in) {
     byte tag = in.get();
     return switch (tag) {
       case PUT, PUT_SAME_VALUE ->

@@ -26,7 +26,7 @@ public final class OutcomeCodec {
   private static final byte ACCESS_REFUSED = 12;
   private static final byte DENIED = 13;
   private static final byte TXN_APPLIED = 14;
-  private static final byte STORE_NAMED = 15;
+  private static final byte STORE_ID_SET = 15;
   private static final byte LEASE_GRANTED = 16;
   private static final byte LEASE_EXISTS = 17;
   private static final byte LEASE_NOT_FOUND = 18;
@@ -37,9 +37,9 @@ public final class OutcomeCodec {
   private static final byte COMPACTED = 27;
   private static final byte ALREADY_COMPACTED = 28;
   private static final byte REVISION_NOT_REACHED = 29;
-  private static final byte ELSEWHERE = 30;
-  private static final byte SHARD_STEP_DONE = 31;
-  private static final byte SHARD_STEP_REFUSED = 32;
+  private static final byte WRONG_SHARD = 30;
+  private static final byte SHARD_COMMAND_APPLIED = 31;
+  private static final byte SHARD_COMMAND_REJECTED = 32;
 
   /** The size of an effect: the key's version, and whether the key existed. */
   private static final int EFFECT_BYTES = 9;
@@ -101,7 +101,7 @@ public final class OutcomeCodec {
       case Outcome.DeadlineSet(long revision) -> out.put(DEADLINE_SET).putLong(revision);
       case Outcome.Expired(long revision, int keys) ->
           out.put(EXPIRED).putLong(revision).putInt(keys);
-      case Outcome.StoreIdSet(long id) -> out.put(STORE_NAMED).putLong(id);
+      case Outcome.StoreIdSet(long id) -> out.put(STORE_ID_SET).putLong(id);
       case Outcome.PreconditionFailed(int change, long version, long revision) ->
           out.put(PRECONDITION_FAILED).putInt(change).putLong(version).putLong(revision);
       case Outcome.KeyNotFound _ -> out.put(KEY_NOT_FOUND);
@@ -123,10 +123,10 @@ public final class OutcomeCodec {
         }
       }
       case Outcome.TooManyKeys _ -> out.put(TOO_MANY_KEYS);
-      case Outcome.WrongShard _ -> out.put(ELSEWHERE);
+      case Outcome.WrongShard _ -> out.put(WRONG_SHARD);
       case Outcome.ShardCommandApplied(long number, boolean hasMore) ->
-          out.put(SHARD_STEP_DONE).putLong(number).put(flag(hasMore));
-      case Outcome.ShardCommandRejected _ -> out.put(SHARD_STEP_REFUSED);
+          out.put(SHARD_COMMAND_APPLIED).putLong(number).put(flag(hasMore));
+      case Outcome.ShardCommandRejected _ -> out.put(SHARD_COMMAND_REJECTED);
       case Outcome.Compacted(long revision) -> out.put(COMPACTED).putLong(revision);
       case Outcome.AlreadyCompacted(long floor) -> out.put(ALREADY_COMPACTED).putLong(floor);
       case Outcome.RevisionNotReached(long revision) ->
@@ -167,7 +167,7 @@ public final class OutcomeCodec {
       }
       case DEADLINE_SET -> new Outcome.DeadlineSet(in.getLong());
       case EXPIRED -> new Outcome.Expired(in.getLong(), in.getInt());
-      case STORE_NAMED -> new Outcome.StoreIdSet(in.getLong());
+      case STORE_ID_SET -> new Outcome.StoreIdSet(in.getLong());
       case PRECONDITION_FAILED ->
           new Outcome.PreconditionFailed(in.getInt(), in.getLong(), in.getLong());
       case KEY_NOT_FOUND -> new Outcome.KeyNotFound();
@@ -185,9 +185,9 @@ public final class OutcomeCodec {
           new Outcome.RangeDeleted(
               in.getLong(), in.getLong(), in.get() == 0 ? null : RangeCodec.key(in));
       case TOO_MANY_KEYS -> new Outcome.TooManyKeys();
-      case ELSEWHERE -> new Outcome.WrongShard();
-      case SHARD_STEP_DONE -> new Outcome.ShardCommandApplied(in.getLong(), in.get() != 0);
-      case SHARD_STEP_REFUSED -> new Outcome.ShardCommandRejected();
+      case WRONG_SHARD -> new Outcome.WrongShard();
+      case SHARD_COMMAND_APPLIED -> new Outcome.ShardCommandApplied(in.getLong(), in.get() != 0);
+      case SHARD_COMMAND_REJECTED -> new Outcome.ShardCommandRejected();
       case COMPACTED -> new Outcome.Compacted(in.getLong());
       case ALREADY_COMPACTED -> new Outcome.AlreadyCompacted(in.getLong());
       case REVISION_NOT_REACHED -> new Outcome.RevisionNotReached(in.getLong());

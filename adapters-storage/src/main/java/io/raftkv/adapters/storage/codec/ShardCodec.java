@@ -18,26 +18,26 @@ import java.util.function.Function;
 final class ShardCodec {
 
   private static final byte ADD = 1;
-  private static final byte ADVANCE = 2;
+  private static final byte SET_STAGE = 2;
   private static final byte REMOVE = 3;
   private static final byte RELEASE = 4;
-  private static final byte ADOPT = 5;
-  private static final byte HOLD = 6;
+  private static final byte INGEST = 5;
+  private static final byte ACQUIRE = 6;
   private static final byte DISCARD = 7;
-  private static final byte ADOPT_DIRECTORY = 8;
+  private static final byte INSTALL_AUTH_STATE = 8;
   private static final byte COPY_LEASE = 9;
   private static final byte END_COPIES = 10;
-  private static final byte PLACE = 11;
+  private static final byte SET_REPLICAS = 11;
   private static final byte ADD_AUTOMATIC = 12;
   private static final byte MERGE = 13;
   private static final byte KEEP_TOGETHER = 14;
-  private static final byte LET_SPLIT = 15;
-  private static final byte LEND = 16;
+  private static final byte ALLOW_SPLIT = 15;
+  private static final byte REGISTER_LEASES = 16;
   private static final byte APPEND = 17;
-  private static final byte AMEND_DIRECTORY = 18;
+  private static final byte AMEND_AUTH_STATE = 18;
   private static final byte RENUMBER = 19;
   private static final byte CANCEL = 20;
-  private static final byte KEEP_LAPSED = 37;
+  private static final byte KEEP_EXPIRED = 37;
   private static final byte REQUIRE_FENCES = 38;
 
   private static final int CONTENT_BYTES = 4 + 5 * Long.BYTES;
@@ -56,12 +56,12 @@ final class ShardCodec {
           case ShardCommand.KeepTogether(var keys) -> 8 + RangeCodec.size(keys.range());
           case ShardCommand.AllowSplit(KeyRange range) -> RangeCodec.size(range);
           case ShardCommand.Release release -> 17 + RangeCodec.size(release.range());
-          case ShardCommand.Acquire hold -> 25 + RangeCodec.size(hold.range());
+          case ShardCommand.Acquire acquire -> 25 + RangeCodec.size(acquire.range());
           case ShardCommand.Discard discard -> 12 + RangeCodec.size(discard.range());
-          case ShardCommand.Ingest adopt -> {
-            int size = 24 + 16 * adopt.leases().size();
-            for (TransferredKey arrival : adopt.arrivals()) {
-              size = Math.addExact(size, size(arrival));
+          case ShardCommand.Ingest ingest -> {
+            int size = 24 + 16 * ingest.leases().size();
+            for (TransferredKey transferredKey : ingest.transferredKeys()) {
+              size = Math.addExact(size, size(transferredKey));
             }
             yield size;
           }
@@ -69,7 +69,7 @@ final class ShardCodec {
               16 + KeyCodec.size(append.key()) + append.part().size();
           case ShardCommand.InstallAuthState(List<AuthEntry> entries) -> size(entries);
           case ShardCommand.AmendAuthState amend -> 8 + size(amend.removed()) + size(amend.added());
-          case ShardCommand.RegisterLeases lend -> 12 + 8 * lend.leases().size();
+          case ShardCommand.RegisterLeases register -> 12 + 8 * register.leases().size();
           case ShardCommand.CopyLease _ -> 16;
           case ShardCommand.KeepExpired _, ShardCommand.RequireFences _ -> 0;
           case ShardCommand.EndCopies end -> 4 + 16 * end.leases().size();
@@ -92,9 +92,9 @@ final class ShardCodec {
         || step instanceof ShardCommand.Cancel;
   }
 
-  private static int size(TransferredKey arrival) {
-    TransferredKey.Content content = arrival.content();
-    return KeyCodec.size(arrival.key())
+  private static int size(TransferredKey transferredKey) {
+    TransferredKey.Content content = transferredKey.content();
+    return KeyCodec.size(transferredKey.key())
         + 1
         + (content == null ? 0 : CONTENT_BYTES + content.value().size());
   }
@@ -106,51 +106,52 @@ final class ShardCodec {
         ShardEntryCodec.encode(replicas, out);
       }
       case ShardCommand.SetStage(long id, Shard.Stage stage, boolean next) ->
-          out.put(ADVANCE).putLong(id).put((byte) stage.code()).put((byte) (next ? 1 : 0));
+          out.put(SET_STAGE).putLong(id).put((byte) stage.code()).put((byte) (next ? 1 : 0));
       case ShardCommand.SetReplicas(long id, var replicas) ->
-          ShardEntryCodec.encode(replicas, out.put(PLACE).putLong(id));
+          ShardEntryCodec.encode(replicas, out.put(SET_REPLICAS).putLong(id));
       case ShardCommand.Merge(long id, long into) -> out.put(MERGE).putLong(id).putLong(into);
       case ShardCommand.KeepTogether(var keys) ->
-          ShardEntryCodec.together(keys, out.put(KEEP_TOGETHER));
-      case ShardCommand.AllowSplit(KeyRange range) -> RangeCodec.encode(range, out.put(LET_SPLIT));
+          ShardEntryCodec.noSplitRange(keys, out.put(KEEP_TOGETHER));
+      case ShardCommand.AllowSplit(KeyRange range) ->
+          RangeCodec.encode(range, out.put(ALLOW_SPLIT));
       case ShardCommand.Remove(long id) -> out.put(REMOVE).putLong(id);
-      case ShardCommand.Release(long attempt, RangeTransfer move, KeyRange range) -> {
-        encode(move, out.put(RELEASE).putLong(attempt));
+      case ShardCommand.Release(long epoch, RangeTransfer transfer, KeyRange range) -> {
+        encode(transfer, out.put(RELEASE).putLong(epoch));
         RangeCodec.encode(range, out);
       }
-      case ShardCommand.Ingest(long attempt, var leases, var arrivals, long revision) -> {
-        out.put(ADOPT).putLong(attempt).putLong(revision).putInt(leases.size());
+      case ShardCommand.Ingest(long epoch, var leases, var transferredKeys, long revision) -> {
+        out.put(INGEST).putLong(epoch).putLong(revision).putInt(leases.size());
         leases.forEach(lease -> encode(lease, out));
-        out.putInt(arrivals.size());
-        arrivals.forEach(arrival -> encode(arrival, out));
+        out.putInt(transferredKeys.size());
+        transferredKeys.forEach(transferredKey -> encode(transferredKey, out));
       }
       case ShardCommand.Acquire(
-              long attempt,
-              RangeTransfer move,
+              long epoch,
+              RangeTransfer transfer,
               KeyRange range,
               long revision) -> {
-        encode(move, out.put(HOLD).putLong(attempt).putLong(revision));
+        encode(transfer, out.put(ACQUIRE).putLong(epoch).putLong(revision));
         RangeCodec.encode(range, out);
       }
-      case ShardCommand.Discard(long attempt, KeyRange range, int keysAtMost) ->
-          RangeCodec.encode(range, out.put(DISCARD).putLong(attempt).putInt(keysAtMost));
-      case ShardCommand.Append(long attempt, Key key, int offset, Value part) -> {
-        KeyCodec.encode(key, out.put(APPEND).putLong(attempt));
+      case ShardCommand.Discard(long epoch, KeyRange range, int keysAtMost) ->
+          RangeCodec.encode(range, out.put(DISCARD).putLong(epoch).putInt(keysAtMost));
+      case ShardCommand.Append(long epoch, Key key, int offset, Value part) -> {
+        KeyCodec.encode(key, out.put(APPEND).putLong(epoch));
         part.writeTo(out.putInt(offset).putInt(part.size()));
       }
-      case ShardCommand.InstallAuthState(var entries) -> encode(entries, out.put(ADOPT_DIRECTORY));
+      case ShardCommand.InstallAuthState(var entries) ->
+          encode(entries, out.put(INSTALL_AUTH_STATE));
       case ShardCommand.AmendAuthState(long base, var removed, var added) -> {
-        encode(removed, out.put(AMEND_DIRECTORY).putLong(base));
+        encode(removed, out.put(AMEND_AUTH_STATE).putLong(base));
         encode(added, out);
       }
       case ShardCommand.Renumber(long id, long from) -> out.put(RENUMBER).putLong(id).putLong(from);
-      case ShardCommand.Cancel(long id, long attempt) ->
-          out.put(CANCEL).putLong(id).putLong(attempt);
+      case ShardCommand.Cancel(long id, long epoch) -> out.put(CANCEL).putLong(id).putLong(epoch);
       case ShardCommand.RegisterLeases(long shard, var leases) -> {
-        out.put(LEND).putLong(shard).putInt(leases.size());
+        out.put(REGISTER_LEASES).putLong(shard).putInt(leases.size());
         leases.forEach(out::putLong);
       }
-      case ShardCommand.KeepExpired _ -> out.put(KEEP_LAPSED);
+      case ShardCommand.KeepExpired _ -> out.put(KEEP_EXPIRED);
       case ShardCommand.RequireFences _ -> out.put(REQUIRE_FENCES);
       case ShardCommand.CopyLease(var lease) -> encode(lease, out.put(COPY_LEASE));
       case ShardCommand.EndCopies(var leases) -> {
@@ -165,11 +166,11 @@ final class ShardCodec {
     entries.forEach(entry -> AuthStateCodec.encode(entry, out));
   }
 
-  private static void encode(RangeTransfer move, ByteBuffer out) {
-    out.putLong(move.shard()).put((byte) (move.back() ? 1 : 0));
+  private static void encode(RangeTransfer transfer, ByteBuffer out) {
+    out.putLong(transfer.shard()).put((byte) (transfer.back() ? 1 : 0));
   }
 
-  private static RangeTransfer move(ByteBuffer in) {
+  private static RangeTransfer transfer(ByteBuffer in) {
     return new RangeTransfer(in.getLong(), in.get() != 0);
   }
 
@@ -181,9 +182,9 @@ final class ShardCodec {
     return new TransferredKey.LeaseCopy(in.getLong(), in.getLong());
   }
 
-  private static void encode(TransferredKey arrival, ByteBuffer out) {
-    KeyCodec.encode(arrival.key(), out);
-    TransferredKey.Content content = arrival.content();
+  private static void encode(TransferredKey transferredKey, ByteBuffer out) {
+    KeyCodec.encode(transferredKey.key(), out);
+    TransferredKey.Content content = transferredKey.content();
     out.put((byte) (content == null ? 0 : 1));
     if (content != null) {
       content.value().writeTo(out.putInt(content.value().size()));
@@ -203,40 +204,43 @@ final class ShardCodec {
           new ShardCommand.Add(
               RangeCodec.decode(in), ShardEntryCodec.replicas(in), tag == ADD_AUTOMATIC);
       case MERGE -> new ShardCommand.Merge(in.getLong(), in.getLong());
-      case KEEP_TOGETHER -> new ShardCommand.KeepTogether(ShardEntryCodec.together(in));
-      case LET_SPLIT -> new ShardCommand.AllowSplit(RangeCodec.decode(in));
-      case ADVANCE ->
+      case KEEP_TOGETHER -> new ShardCommand.KeepTogether(ShardEntryCodec.noSplitRange(in));
+      case ALLOW_SPLIT -> new ShardCommand.AllowSplit(RangeCodec.decode(in));
+      case SET_STAGE ->
           new ShardCommand.SetStage(in.getLong(), ShardEntryCodec.stage(in), in.get() != 0);
-      case PLACE -> new ShardCommand.SetReplicas(in.getLong(), ShardEntryCodec.replicas(in));
+      case SET_REPLICAS -> new ShardCommand.SetReplicas(in.getLong(), ShardEntryCodec.replicas(in));
       case REMOVE -> new ShardCommand.Remove(in.getLong());
-      case RELEASE -> new ShardCommand.Release(in.getLong(), move(in), RangeCodec.decode(in));
-      case ADOPT -> {
-        long attempt = in.getLong();
+      case RELEASE -> new ShardCommand.Release(in.getLong(), transfer(in), RangeCodec.decode(in));
+      case INGEST -> {
+        long epoch = in.getLong();
         long revision = in.getLong();
         List<TransferredKey.LeaseCopy> leases = list(in, ShardCodec::lease);
-        yield new ShardCommand.Ingest(attempt, leases, list(in, ShardCodec::arrival), revision);
+        yield new ShardCommand.Ingest(
+            epoch, leases, list(in, ShardCodec::transferredKey), revision);
       }
-      case HOLD -> {
-        long attempt = in.getLong();
+      case ACQUIRE -> {
+        long epoch = in.getLong();
         long revision = in.getLong();
-        RangeTransfer move = move(in);
-        yield new ShardCommand.Acquire(attempt, move, RangeCodec.decode(in), revision);
+        RangeTransfer transfer = transfer(in);
+        yield new ShardCommand.Acquire(epoch, transfer, RangeCodec.decode(in), revision);
       }
       case DISCARD -> {
-        long attempt = in.getLong();
+        long epoch = in.getLong();
         int keysAtMost = in.getInt();
-        yield new ShardCommand.Discard(attempt, RangeCodec.decode(in), keysAtMost);
+        yield new ShardCommand.Discard(epoch, RangeCodec.decode(in), keysAtMost);
       }
-      case ADOPT_DIRECTORY -> new ShardCommand.InstallAuthState(list(in, AuthStateCodec::decode));
-      case AMEND_DIRECTORY ->
+      case INSTALL_AUTH_STATE ->
+          new ShardCommand.InstallAuthState(list(in, AuthStateCodec::decode));
+      case AMEND_AUTH_STATE ->
           new ShardCommand.AmendAuthState(
               in.getLong(), list(in, AuthStateCodec::decode), list(in, AuthStateCodec::decode));
       case APPEND ->
           new ShardCommand.Append(in.getLong(), KeyCodec.decode(in), in.getInt(), value(in));
       case RENUMBER -> new ShardCommand.Renumber(in.getLong(), in.getLong());
       case CANCEL -> new ShardCommand.Cancel(in.getLong(), in.getLong());
-      case LEND -> new ShardCommand.RegisterLeases(in.getLong(), list(in, ByteBuffer::getLong));
-      case KEEP_LAPSED -> new ShardCommand.KeepExpired();
+      case REGISTER_LEASES ->
+          new ShardCommand.RegisterLeases(in.getLong(), list(in, ByteBuffer::getLong));
+      case KEEP_EXPIRED -> new ShardCommand.KeepExpired();
       case REQUIRE_FENCES -> new ShardCommand.RequireFences();
       case COPY_LEASE -> new ShardCommand.CopyLease(lease(in));
       case END_COPIES -> new ShardCommand.EndCopies(list(in, ShardCodec::lease));
@@ -256,7 +260,7 @@ final class ShardCodec {
     return list;
   }
 
-  private static TransferredKey arrival(ByteBuffer in) {
+  private static TransferredKey transferredKey(ByteBuffer in) {
     Key key = KeyCodec.decode(in);
     if (in.get() == 0) {
       return new TransferredKey(key, null);

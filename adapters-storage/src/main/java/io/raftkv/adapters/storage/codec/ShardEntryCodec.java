@@ -11,16 +11,16 @@ import java.util.TreeMap;
 
 /** Encodes and decodes the entries about shards. The package description specifies the format. */
 public final class ShardEntryCodec {
-  private static final byte HOLDING = 1;
+  private static final byte OWNED_RANGES = 1;
   private static final byte LAST_ID = 2;
   private static final byte SHARD = 3;
   private static final byte SHARD_WITH_PARTNER = 4;
-  private static final byte TOGETHER = 5;
-  private static final byte HANDOVER = 6;
-  private static final byte CLAIM_GATE = 7;
-  private static final byte CLAIM = 8;
-  private static final byte LOAN = 9;
-  private static final byte KEEPS_LAPSED = 30;
+  private static final byte NO_SPLIT_RANGE = 5;
+  private static final byte COMPLETED_TRANSFER = 6;
+  private static final byte PREPARE_GATE = 7;
+  private static final byte INTENT = 8;
+  private static final byte LEASE_SHARD = 9;
+  private static final byte KEEPS_EXPIRED = 30;
   private static final byte REQUIRES_FENCES = 31;
 
   private ShardEntryCodec() {}
@@ -29,13 +29,14 @@ public final class ShardEntryCodec {
   public static int size(ShardEntry entry) {
     return 1
         + switch (entry) {
-          case ShardEntry.OwnedRanges(KeyRanges held, _) -> 8 + RangeCodec.size(held.parts());
+          case ShardEntry.OwnedRanges(KeyRanges ownedRanges, _) ->
+              8 + RangeCodec.size(ownedRanges.parts());
           case ShardEntry.LastId _ -> 8;
           case ShardEntry.KeepsExpired _, ShardEntry.RequiresFences _ -> 0;
           case ShardEntry.NoSplitRange keys -> 8 + RangeCodec.size(keys.range());
-          case ShardEntry.CompletedTransfer move -> 24 + RangeCodec.size(move.range());
+          case ShardEntry.CompletedTransfer transfer -> 24 + RangeCodec.size(transfer.range());
           case ShardEntry.PrepareGate _, ShardEntry.LeaseShard _ -> 16;
-          case TxnIntent claim -> IntentCodec.size(claim);
+          case TxnIntent intent -> IntentCodec.size(intent);
           case Shard shard -> 34 + RangeCodec.size(shard.range()) + size(shard.replicas());
         };
   }
@@ -43,30 +44,30 @@ public final class ShardEntryCodec {
   /** Writes the entry at the buffer's position. */
   public static void encode(ShardEntry entry, ByteBuffer out) {
     switch (entry) {
-      case ShardEntry.OwnedRanges(KeyRanges held, long attempt) ->
-          RangeCodec.encode(held.parts(), out.put(HOLDING).putLong(attempt));
+      case ShardEntry.OwnedRanges(KeyRanges ownedRanges, long epoch) ->
+          RangeCodec.encode(ownedRanges.parts(), out.put(OWNED_RANGES).putLong(epoch));
       case ShardEntry.LastId(long id) -> out.put(LAST_ID).putLong(id);
-      case ShardEntry.KeepsExpired _ -> out.put(KEEPS_LAPSED);
+      case ShardEntry.KeepsExpired _ -> out.put(KEEPS_EXPIRED);
       case ShardEntry.RequiresFences _ -> out.put(REQUIRES_FENCES);
       case Shard shard -> {
         out.put(SHARD_WITH_PARTNER)
             .putLong(shard.id())
-            .putLong(shard.attempt())
+            .putLong(shard.epoch())
             .putLong(shard.sinceMillis());
         RangeCodec.encode(shard.range(), out.put((byte) shard.stage().code()));
         encode(shard.replicas(), out);
         out.putLong(shard.partner()).put((byte) (shard.automatic() ? 1 : 0));
       }
-      case ShardEntry.NoSplitRange keys -> together(keys, out.put(TOGETHER));
-      case ShardEntry.CompletedTransfer(KeyRange range, long source, long attempt, long at) -> {
-        RangeCodec.encode(range, out.put(HANDOVER));
-        out.putLong(source).putLong(attempt).putLong(at);
+      case ShardEntry.NoSplitRange keys -> noSplitRange(keys, out.put(NO_SPLIT_RANGE));
+      case ShardEntry.CompletedTransfer(KeyRange range, long source, long epoch, long at) -> {
+        RangeCodec.encode(range, out.put(COMPLETED_TRANSFER));
+        out.putLong(source).putLong(epoch).putLong(at);
       }
       case ShardEntry.PrepareGate(long granted, long until) ->
-          out.put(CLAIM_GATE).putLong(granted).putLong(until);
-      case TxnIntent claim -> IntentCodec.encode(claim, out.put(CLAIM));
+          out.put(PREPARE_GATE).putLong(granted).putLong(until);
+      case TxnIntent intent -> IntentCodec.encode(intent, out.put(INTENT));
       case ShardEntry.LeaseShard(long lease, long shard) ->
-          out.put(LOAN).putLong(lease).putLong(shard);
+          out.put(LEASE_SHARD).putLong(lease).putLong(shard);
     }
   }
 
@@ -79,35 +80,35 @@ public final class ShardEntryCodec {
   public static ShardEntry entry(ByteBuffer in) {
     byte tag = in.get();
     return switch (tag) {
-      case HOLDING -> {
-        long attempt = in.getLong();
-        yield new ShardEntry.OwnedRanges(new KeyRanges(RangeCodec.decodeAll(in)), attempt);
+      case OWNED_RANGES -> {
+        long epoch = in.getLong();
+        yield new ShardEntry.OwnedRanges(new KeyRanges(RangeCodec.decodeAll(in)), epoch);
       }
       case LAST_ID -> new ShardEntry.LastId(in.getLong());
-      case KEEPS_LAPSED -> new ShardEntry.KeepsExpired();
+      case KEEPS_EXPIRED -> new ShardEntry.KeepsExpired();
       case REQUIRES_FENCES -> new ShardEntry.RequiresFences();
       case SHARD, SHARD_WITH_PARTNER -> {
         long id = in.getLong();
-        long attempt = in.getLong();
+        long epoch = in.getLong();
         long since = in.getLong();
         Shard.Stage stage = stage(in);
         yield new Shard(
             id,
             RangeCodec.decode(in),
             stage,
-            attempt,
+            epoch,
             since,
             replicas(in),
             tag == SHARD ? 0 : in.getLong(),
             tag != SHARD && in.get() != 0);
       }
-      case TOGETHER -> together(in);
-      case HANDOVER ->
+      case NO_SPLIT_RANGE -> noSplitRange(in);
+      case COMPLETED_TRANSFER ->
           new ShardEntry.CompletedTransfer(
               RangeCodec.decode(in), in.getLong(), in.getLong(), in.getLong());
-      case CLAIM_GATE -> new ShardEntry.PrepareGate(in.getLong(), in.getLong());
-      case LOAN -> new ShardEntry.LeaseShard(in.getLong(), in.getLong());
-      case CLAIM -> IntentCodec.claim(in);
+      case PREPARE_GATE -> new ShardEntry.PrepareGate(in.getLong(), in.getLong());
+      case LEASE_SHARD -> new ShardEntry.LeaseShard(in.getLong(), in.getLong());
+      case INTENT -> IntentCodec.intent(in);
       default -> throw new IllegalArgumentException("unknown entry about shards " + tag);
     };
   }
@@ -148,12 +149,12 @@ public final class ShardEntryCodec {
     return replicas;
   }
 
-  static void together(ShardEntry.NoSplitRange keys, ByteBuffer out) {
+  static void noSplitRange(ShardEntry.NoSplitRange keys, ByteBuffer out) {
     RangeCodec.encode(keys.range(), out);
     out.putLong(keys.quotaBytes());
   }
 
-  static ShardEntry.NoSplitRange together(ByteBuffer in) {
+  static ShardEntry.NoSplitRange noSplitRange(ByteBuffer in) {
     return new ShardEntry.NoSplitRange(RangeCodec.decode(in), in.getLong());
   }
 }

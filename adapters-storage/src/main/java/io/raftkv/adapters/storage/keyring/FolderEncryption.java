@@ -106,7 +106,7 @@ public final class FolderEncryption {
       opened =
           Keyring.open(
               new KeyringFiles(files.keyring()), found.content(), masters, files.describe());
-      resume(opened, found.faults());
+      resume(opened, found.defects());
     } else if (enabled) {
       // Without keys this changes no data, but finds encrypted files whose keyring is lost.
       var _ = files.rewrite(DataKeys.none());
@@ -129,9 +129,9 @@ public final class FolderEncryption {
     return null;
   }
 
-  private void resume(Keyring opened, List<String> faults) throws IOException {
-    if (!faults.isEmpty()) {
-      LOG.warn("{}; writing the keyring again from its other file", String.join(", and ", faults));
+  private void resume(Keyring opened, List<String> defects) throws IOException {
+    if (!defects.isEmpty()) {
+      LOG.warn("{}; writing the keyring again from its other file", String.join(", and ", defects));
       opened.repair();
     }
     if (!enabled) {

@@ -52,9 +52,9 @@ final class KeyringFiles {
   /**
    * A keyring as it was found.
    *
-   * @param faults a line for each file that is missing, damaged or outdated
+   * @param defects a line for each file that is missing, damaged or outdated
    */
-  record Found(Content content, List<String> faults) {}
+  record Found(Content content, List<String> defects) {}
 
   /**
    * Reads the first intact file. Returns null if there is no keyring.
@@ -63,29 +63,29 @@ final class KeyringFiles {
    */
   @Nullable Found read() throws IOException, NewerFormatException {
     Content found = null;
-    List<String> faults = new ArrayList<>();
+    List<String> defects = new ArrayList<>();
     int missing = 0;
     for (String name : NAMES) {
       try {
         Content content = read(name);
         if (content == null) {
-          faults.add(folder.describe(name) + " is corrupt: its checksum does not match");
+          defects.add(folder.describe(name) + " is corrupt: its checksum does not match");
         } else if (found == null) {
           found = content;
         } else if (!content.equals(found)) {
-          faults.add(folder.describe(name) + " is outdated");
+          defects.add(folder.describe(name) + " is outdated");
         }
       } catch (NoSuchFileException e) {
         missing++;
-        faults.add(folder.describe(name) + " is missing");
+        defects.add(folder.describe(name) + " is missing");
       } catch (IOException e) {
-        faults.add(folder.describe(name) + " cannot be read: " + e);
+        defects.add(folder.describe(name) + " cannot be read: " + e);
       }
     }
     if (found == null && missing < NAMES.size()) {
-      throw new IOException(String.join(", and ", faults) + "; no data can be read without them");
+      throw new IOException(String.join(", and ", defects) + "; no data can be read without them");
     }
-    return found == null ? null : new Found(found, faults);
+    return found == null ? null : new Found(found, defects);
   }
 
   private @Nullable Content read(String name) throws IOException, NewerFormatException {

@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keys keys that read the folder's files, and write new ones as its server would
  * @param status the state of the keyring; null if the folder is not encrypted
- * @param faults a line for each defect of the keyring that a start repairs
+ * @param defects a line for each defect of the keyring that a start repairs
  */
 public record StoredKeys(
-    DataKeys keys, FolderEncryption.@Nullable Status status, List<String> faults) {
+    DataKeys keys, FolderEncryption.@Nullable Status status, List<String> defects) {
   /** The number of folders from a shard's snapshot up to the data folder. */
   private static final int LEVELS = 4;
 
   private static final int BEGINNING_BYTES = 64;
 
   public StoredKeys {
-    faults = List.copyOf(faults);
+    defects = List.copyOf(defects);
   }
 
   /** Reads the keyring of a data folder, if it has one. Changes nothing. */
@@ -49,7 +49,7 @@ public record StoredKeys(
     return new StoredKeys(
         keys,
         new FolderEncryption.Status(keyring.masterKey(), keyring.isComplete()),
-        found.faults());
+        found.defects());
   }
 
   /**

@@ -61,7 +61,7 @@ public final class MemberSnapshots implements SnapshotStore {
   private volatile @Nullable AppliedState newest;
   private volatile long oldest = NONE;
 
-  private record Parts(SnapshotFolder folder, Snapshotter keeper, Closeable lock) {}
+  private record Parts(SnapshotFolder folder, Snapshotter snapshotter, Closeable lock) {}
 
   /**
    * Creates the store in a data folder. Opening the store creates the folder if need be; nothing is
@@ -107,12 +107,12 @@ public final class MemberSnapshots implements SnapshotStore {
       AppliedState loaded = loadNewest(folder, state, entries);
       folder.removeUnfinished();
       newest = loaded;
-      Snapshotter keeper =
+      Snapshotter snapshotter =
           new Snapshotter(
               folder, compactableLog(listener), every, observer, state, this::run, this::end);
-      keeper.recovered(0, 0);
+      snapshotter.recovered(0, 0);
       synchronized (gate) {
-        parts = new Parts(folder, keeper, lock);
+        parts = new Parts(folder, snapshotter, lock);
       }
       opened = true;
       return new Opened.Loaded(loaded);
@@ -211,7 +211,7 @@ public final class MemberSnapshots implements SnapshotStore {
   private void end() {
     synchronized (gate) {
       if (parts != null && !closed) {
-        parts.keeper().snapshotEnded();
+        parts.snapshotter().snapshotEnded();
       }
     }
   }
@@ -220,7 +220,7 @@ public final class MemberSnapshots implements SnapshotStore {
   public void applied(long writes, long logBytes) {
     synchronized (gate) {
       if (parts != null && !closed) {
-        parts.keeper().applied(writes, logBytes);
+        parts.snapshotter().applied(writes, logBytes);
       }
     }
   }
@@ -229,7 +229,7 @@ public final class MemberSnapshots implements SnapshotStore {
   public void request(CompletableFuture<SnapshotReply> reply) {
     synchronized (gate) {
       if (parts != null && !closed) {
-        parts.keeper().request(reply);
+        parts.snapshotter().request(reply);
         return;
       }
     }
@@ -310,7 +310,7 @@ public final class MemberSnapshots implements SnapshotStore {
       closed = true;
       open = parts;
       if (open != null) {
-        open.keeper().close();
+        open.snapshotter().close();
       }
     }
     executor.shutdownNow();
@@ -320,7 +320,7 @@ public final class MemberSnapshots implements SnapshotStore {
       Thread.currentThread().interrupt();
     }
     if (open != null) {
-      open.keeper().refuseUnstarted();
+      open.snapshotter().refuseUnstarted();
       open.lock().close();
     }
   }

@@ -13,15 +13,15 @@ public final class IoErrors {
   private IoErrors() {}
 
   /** Returns a description in one line, with the path if it is known. */
-  public static String describe(IOException fault) {
-    String message = fault.getMessage();
+  public static String describe(IOException error) {
+    String message = error.getMessage();
     if (message == null) {
-      return fault.getClass().getSimpleName();
+      return error.getClass().getSimpleName();
     }
-    if (fault instanceof FileSystemException system && system.getReason() != null) {
+    if (error instanceof FileSystemException system && system.getReason() != null) {
       return message;
     }
-    return switch (fault) {
+    return switch (error) {
       case NoSuchFileException _ -> message + ": no such file";
       case AccessDeniedException _ -> message + ": permission denied";
       case NotDirectoryException _ -> message + ": not a folder";

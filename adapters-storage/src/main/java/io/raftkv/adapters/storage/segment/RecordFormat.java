@@ -66,7 +66,7 @@ public final class RecordFormat {
    *
    * @throws NewerFormatException if a later version wrote the segment
    */
-  static @Nullable String faultOfHeader(ByteBuffer header, long fileBytes, long firstIndex)
+  static @Nullable String headerError(ByteBuffer header, long fileBytes, long firstIndex)
       throws NewerFormatException {
     if (header.remaining() < SEGMENT_HEADER_BYTES) {
       return "the file is shorter than a segment header";

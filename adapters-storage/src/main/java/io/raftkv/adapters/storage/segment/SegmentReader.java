@@ -103,12 +103,12 @@ public final class SegmentReader {
       long size = disk.size();
       ByteBuffer header = ByteBuffer.allocate(RecordFormat.SEGMENT_HEADER_BYTES);
       disk.read(header, 0);
-      String fault = faultOfHeader(header.flip(), size);
-      if (fault == null && size > Integer.MAX_VALUE) {
-        fault = "it is longer than any segment";
+      String error = headerError(header.flip(), size);
+      if (error == null && size > Integer.MAX_VALUE) {
+        error = "it is longer than any segment";
       }
-      if (fault != null) {
-        return corrupt(0, fault, file.firstIndex());
+      if (error != null) {
+        return corrupt(0, error, file.firstIndex());
       }
       ByteBuffer bytes = arena.allocate(size).asByteBuffer();
       disk.read(bytes, 0);
@@ -116,10 +116,10 @@ public final class SegmentReader {
     }
   }
 
-  private @Nullable String faultOfHeader(ByteBuffer header, long size)
+  private @Nullable String headerError(ByteBuffer header, long size)
       throws UnreadableBytesException {
     try {
-      return RecordFormat.faultOfHeader(header, size, file.firstIndex());
+      return RecordFormat.headerError(header, size, file.firstIndex());
     } catch (UnreadableBytesException e) {
       throw e.in(folder.describe(file.name()));
     }

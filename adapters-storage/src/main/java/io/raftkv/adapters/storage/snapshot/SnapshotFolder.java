@@ -40,11 +40,11 @@ public final class SnapshotFolder {
   private static final String INDEX_MAX = String.format("%020d", Long.MAX_VALUE);
 
   private final Folder folder;
-  private final SnapshotRefCounts readers;
+  private final SnapshotRefCounts refCounts;
 
   public SnapshotFolder(Folder folder) {
     this.folder = folder;
-    this.readers = new SnapshotRefCounts(folder);
+    this.refCounts = new SnapshotRefCounts(folder);
   }
 
   /**
@@ -84,7 +84,7 @@ public final class SnapshotFolder {
 
   /** Returns the size of the snapshot on disk, in bytes. */
   public long bytes(Stored stored) throws IOException {
-    try (DiskFile file = readers.open(stored.name())) {
+    try (DiskFile file = refCounts.open(stored.name())) {
       return file.size();
     }
   }
@@ -102,7 +102,7 @@ public final class SnapshotFolder {
   }
 
   private InputStream read(String name) throws IOException, MissingKeyException {
-    return folder.keys().decrypt(new DiskInputStream(readers.open(name)), folder.describe(name));
+    return folder.keys().decrypt(new DiskInputStream(refCounts.open(name)), folder.describe(name));
   }
 
   /**
@@ -207,9 +207,9 @@ public final class SnapshotFolder {
   /**
    * A snapshot that came from elsewhere and is now stored here.
    *
-   * @param directory the users, API keys and revoked tokens in the snapshot
+   * @param authState the users, API keys and revoked tokens in the snapshot
    */
-  public record Adopted(Stored stored, SnapshotHeader header, long bytes, AuthState directory) {}
+  public record Adopted(Stored stored, SnapshotHeader header, long bytes, AuthState authState) {}
 
   /**
    * Stores a snapshot from elsewhere. The bytes are checked while they are written, and the file
@@ -267,7 +267,7 @@ public final class SnapshotFolder {
     Stored stored = new Stored(name(header.view().appliedIndex()), header.view().appliedIndex());
     folder.rename(temporary, stored.name());
     folder.sync();
-    return new Adopted(stored, header, bytes, state.directory());
+    return new Adopted(stored, header, bytes, state.authState());
   }
 
   /** Returns whether the name belongs to an unfinished snapshot. */
@@ -338,7 +338,7 @@ public final class SnapshotFolder {
     List<Stored> stored = newestFirst();
     for (Stored old : stored.subList(Math.min(Math.max(count, 1), stored.size()), stored.size())) {
       String temporary = old.name() + TEMPORARY;
-      if (readers.withdraw(old.name(), temporary)) {
+      if (refCounts.withdraw(old.name(), temporary)) {
         IncrementalDelete.remove(folder, temporary);
       } else {
         folder.delete(temporary);

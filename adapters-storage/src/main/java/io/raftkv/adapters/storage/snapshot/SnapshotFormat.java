@@ -45,7 +45,7 @@ final class SnapshotFormat {
 
   static final byte KEYS = 1;
   static final byte CLIENTS = 2;
-  static final byte DIRECTORY = 3;
+  static final byte AUTH_STATE = 3;
   static final byte STORE = 4;
   static final byte LEASES = 5;
   static final byte LEASED_KEYS = 6;

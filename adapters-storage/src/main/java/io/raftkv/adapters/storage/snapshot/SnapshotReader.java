@@ -253,8 +253,8 @@ public final class SnapshotReader {
         checkOrder(SnapshotFormat.KEYS, "keys behind the directory or the clients", start);
         parse(payload, start, () -> entry(payload, into, true));
       }
-      case SnapshotFormat.DIRECTORY -> {
-        checkOrder(SnapshotFormat.DIRECTORY, "the directory behind the clients", start);
+      case SnapshotFormat.AUTH_STATE -> {
+        checkOrder(SnapshotFormat.AUTH_STATE, "the directory behind the clients", start);
         parse(payload, start, () -> into.add(AuthStateCodec.decode(payload)));
       }
       case SnapshotFormat.CLIENTS -> {

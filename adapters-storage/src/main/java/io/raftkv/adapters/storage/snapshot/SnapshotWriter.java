@@ -86,8 +86,8 @@ public final class SnapshotWriter {
       writer.endBlock(keys);
       checkNotVoid(image);
       writer.beginBlock();
-      image.directory().forEach(writer::add);
-      writer.endBlock(SnapshotFormat.DIRECTORY);
+      image.authEntries().forEach(writer::add);
+      writer.endBlock(SnapshotFormat.AUTH_STATE);
       writer.beginBlock();
       image.clients().forEach(writer::add);
       writer.endBlock(SnapshotFormat.CLIENTS);
@@ -122,7 +122,7 @@ public final class SnapshotWriter {
     if (!image.shards().isEmpty()) {
       return SnapshotFormat.VERSION_WITH_SHARDS;
     }
-    if (image.directory().stream().anyMatch(AuthStateCodec::isNewerThanFirstRelease)) {
+    if (image.authEntries().stream().anyMatch(AuthStateCodec::isNewerThanFirstRelease)) {
       return SnapshotFormat.VERSION_WITH_ROLES;
     }
     return needsLeases(image)
@@ -198,9 +198,9 @@ public final class SnapshotWriter {
   }
 
   private void add(AuthEntry entry) {
-    makeRoom(SnapshotFormat.DIRECTORY, AuthStateCodec.size(entry));
+    makeRoom(SnapshotFormat.AUTH_STATE, AuthStateCodec.size(entry));
     AuthStateCodec.encode(entry, block);
-    endFullBlock(SnapshotFormat.DIRECTORY);
+    endFullBlock(SnapshotFormat.AUTH_STATE);
   }
 
   private void add(ClientSession client) {

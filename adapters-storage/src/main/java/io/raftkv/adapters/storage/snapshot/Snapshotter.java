@@ -187,8 +187,8 @@ public final class Snapshotter {
             if (reply == null) {
               reply = new SnapshotReply.Failed("keys moved from shard to shard all the time");
             }
-          } catch (RuntimeException | Error fault) { // the callers need a reply in either case
-            LOG.error("a snapshot failed unexpectedly; the log goes on", fault);
+          } catch (RuntimeException | Error error) { // the callers need a reply in either case
+            LOG.error("a snapshot failed unexpectedly; the log goes on", error);
             reply = new SnapshotReply.Failed("the snapshot failed; see the log of the node");
           }
           for (CompletableFuture<SnapshotReply> caller : callers) {

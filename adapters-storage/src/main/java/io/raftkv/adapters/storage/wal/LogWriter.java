@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes gathered entries to the write-ahead log together, syncs once, applies them and replies to
- * their callers. Only the log's thread uses this class, except for {@link #obstacle()}.
+ * their callers. Only the log's thread uses this class, except for {@link #unavailableReason()}.
  */
 final class LogWriter {
   private static final Logger LOG = LogManager.getLogger(LogWriter.class);
@@ -101,7 +101,7 @@ final class LogWriter {
   }
 
   /** Returns why appends are refused now, or null if they can succeed. Thread-safe. */
-  @Nullable Refusal obstacle() {
+  @Nullable Refusal unavailableReason() {
     if (failed) {
       return Refusal.LOG_FAILED;
     }
@@ -161,7 +161,7 @@ final class LogWriter {
   }
 
   private void refuse(Entry entry) {
-    Refusal why = obstacle();
+    Refusal why = unavailableReason();
     entry.reply().complete(new AppendReply.Refused(why == null ? Refusal.DISK_FULL : why));
   }
 
@@ -179,16 +179,16 @@ final class LogWriter {
     try {
       if (write(current, entries)) {
         sync(current, entries.size());
-        entries.forEach(this::applyAndAnswer);
+        entries.forEach(this::applyAndReply);
       }
     } catch (IOException e) {
       fail(e);
-      answerUnknown(entries, "the log could not be written or synced");
+      replyUnknown(entries, "the log could not be written or synced");
     }
     buffer.clear();
   }
 
-  private static void answerUnknown(List<Entry> entries, String why) {
+  private static void replyUnknown(List<Entry> entries, String why) {
     entries.forEach(entry -> entry.reply().complete(new AppendReply.Unknown(why)));
   }
 
@@ -205,7 +205,7 @@ final class LogWriter {
         entries.forEach(this::refuse);
       } else {
         bytesToErase = bytes;
-        answerUnknown(
+        replyUnknown(
             entries, "the disk was full; a restart may find what was written and apply it");
       }
       return false;
@@ -231,7 +231,7 @@ final class LogWriter {
     }
   }
 
-  private void applyAndAnswer(Entry entry) {
+  private void applyAndReply(Entry entry) {
     long index = nextIndex++;
     int commands = entry.batch().commands().size();
     observer.batchAppended(commands);
@@ -244,9 +244,9 @@ final class LogWriter {
           .reply()
           .complete(
               new AppendReply.Applied(index, state.apply(new LogEntry(index, entry.batch()))));
-    } catch (RuntimeException fault) {
-      fail(new IOException("entry " + index + " could not be applied", fault));
-      entry.reply().completeExceptionally(fault);
+    } catch (RuntimeException error) {
+      fail(new IOException("entry " + index + " could not be applied", error));
+      entry.reply().completeExceptionally(error);
     }
   }
 
@@ -367,9 +367,9 @@ final class LogWriter {
   }
 
   /** Stops the log after an internal error. The outcome of all added entries is unknown. */
-  void abandon(Throwable fault) {
-    fail(fault);
-    answerUnknown(buffered, "the log stopped because of an internal error");
+  void abandon(Throwable error) {
+    fail(error);
+    replyUnknown(buffered, "the log stopped because of an internal error");
     buffered.clear();
     buffer.clear();
   }

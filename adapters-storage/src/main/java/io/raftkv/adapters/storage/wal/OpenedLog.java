@@ -25,21 +25,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A recovered write-ahead log: its writer, its snapshots and its lock. It has no thread of its own,
- * so tests can run it step by step. For one thread, except for {@link #obstacle()}.
+ * so tests can run it step by step. For one thread, except for {@link #unavailableReason()}.
  */
 final class OpenedLog {
   private static final Logger LOG = LogManager.getLogger(OpenedLog.class);
 
   private final LogWriter writer;
-  private final Snapshotter keeper;
+  private final Snapshotter snapshotter;
   private final WalThreads threads;
   private final Closeable lock;
   private long countedWrites;
   private long countedBytes;
 
-  private OpenedLog(LogWriter writer, Snapshotter keeper, WalThreads threads, Closeable lock) {
+  private OpenedLog(LogWriter writer, Snapshotter snapshotter, WalThreads threads, Closeable lock) {
     this.writer = writer;
-    this.keeper = keeper;
+    this.snapshotter = snapshotter;
     this.threads = threads;
     this.lock = lock;
   }
@@ -104,7 +104,7 @@ final class OpenedLog {
                   environment.salts(),
                   segment,
                   recovered.lastIndex());
-          Snapshotter keeper =
+          Snapshotter snapshotter =
               new Snapshotter(
                   snapshots,
                   new LogCompaction(folder, segments, options, observer),
@@ -113,9 +113,10 @@ final class OpenedLog {
                   state,
                   threads.snapshots(),
                   snapshotEnded);
-          keeper.recovered(recovered.replayed(), recovered.replayedBytes());
+          snapshotter.recovered(recovered.replayed(), recovered.replayedBytes());
           opened = true;
-          yield new Result.Opened(new OpenedLog(writer, keeper, threads, lock), ready(recovered));
+          yield new Result.Opened(
+              new OpenedLog(writer, snapshotter, threads, lock), ready(recovered));
         }
       };
     } catch (UnreadableBytesException e) {
@@ -174,8 +175,8 @@ final class OpenedLog {
   }
 
   /** Returns why appends are refused now, or null if they can succeed. Thread-safe. */
-  @Nullable Refusal obstacle() {
-    return writer.obstacle();
+  @Nullable Refusal unavailableReason() {
+    return writer.unavailableReason();
   }
 
   /** Adds the entry to the next write. */
@@ -186,12 +187,12 @@ final class OpenedLog {
   /** Makes all added entries durable, applies them and replies to their callers. */
   void flush() {
     writer.flush();
-    if (writer.obstacle() == Refusal.LOG_FAILED) {
+    if (writer.unavailableReason() == Refusal.LOG_FAILED) {
       return; // the error may have left the state half changed, so take no snapshot of it
     }
     long writes = writer.appliedWrites();
     long bytes = writer.appliedBytes();
-    keeper.applied(writes - countedWrites, bytes - countedBytes);
+    snapshotter.applied(writes - countedWrites, bytes - countedBytes);
     countedWrites = writes;
     countedBytes = bytes;
   }
@@ -199,14 +200,14 @@ final class OpenedLog {
   /** Takes a snapshot that includes all entries added before. */
   void snapshot(CompletableFuture<SnapshotReply> reply) {
     writer.flush();
-    keeper.request(reply);
+    snapshotter.request(reply);
   }
 
   /**
    * Notes that the current snapshot has ended, and starts the next one if a caller waits for it.
    */
   void snapshotEnded() {
-    keeper.snapshotEnded();
+    snapshotter.snapshotEnded();
   }
 
   /** Returns whether {@link #maintain} has anything to do. */
@@ -220,15 +221,15 @@ final class OpenedLog {
   }
 
   /** Stops the log after an internal error. The outcome of all added entries is unknown. */
-  void abandon(Throwable fault) {
-    writer.abandon(fault);
+  void abandon(Throwable error) {
+    writer.abandon(error);
   }
 
   /** Makes all entries durable, closes the log and unlocks the folder. */
   void close() throws IOException {
-    keeper.close();
+    snapshotter.close();
     threads.close();
-    keeper.refuseUnstarted();
+    snapshotter.refuseUnstarted();
     try (Closeable _ = lock) {
       writer.close();
     }

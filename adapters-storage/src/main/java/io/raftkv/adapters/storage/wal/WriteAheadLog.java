@@ -101,7 +101,7 @@ public final class WriteAheadLog implements ReplicatedLog {
 
   private @Nullable Refusal offer(Task task) {
     synchronized (gate) { // no task may follow the end
-      Refusal refusal = obstacleToTasks();
+      Refusal refusal = taskRefusal();
       if (refusal == null) {
         queue.add(task);
       }
@@ -109,7 +109,7 @@ public final class WriteAheadLog implements ReplicatedLog {
     }
   }
 
-  private @Nullable Refusal obstacleToTasks() {
+  private @Nullable Refusal taskRefusal() {
     OpenedLog opened = log.get();
     if (closed) {
       return Refusal.SHUTTING_DOWN;
@@ -117,7 +117,7 @@ public final class WriteAheadLog implements ReplicatedLog {
     if (opened == null) {
       return Refusal.RECOVERING;
     }
-    return opened.obstacle() == Refusal.LOG_FAILED ? Refusal.LOG_FAILED : null;
+    return opened.unavailableReason() == Refusal.LOG_FAILED ? Refusal.LOG_FAILED : null;
   }
 
   @Override
@@ -126,11 +126,11 @@ public final class WriteAheadLog implements ReplicatedLog {
   }
 
   @Override
-  public @Nullable Refusal obstacle() {
+  public @Nullable Refusal unavailableReason() {
     synchronized (gate) {
-      Refusal refusal = obstacleToTasks();
+      Refusal refusal = taskRefusal();
       OpenedLog opened = log.get();
-      return refusal == null && opened != null ? opened.obstacle() : refusal;
+      return refusal == null && opened != null ? opened.unavailableReason() : refusal;
     }
   }
 
@@ -155,10 +155,10 @@ public final class WriteAheadLog implements ReplicatedLog {
           runAtDisk(opened::maintain);
           lastMaintenance = System.nanoTime();
         }
-      } catch (RuntimeException | Error fault) {
-        opened.abandon(fault);
+      } catch (RuntimeException | Error error) {
+        opened.abandon(error);
         ended = taken.contains(END);
-        taken.forEach(task -> answerAfterFault(task));
+        taken.forEach(task -> replyAfterError(task));
       }
       taken.clear();
     }
@@ -170,7 +170,7 @@ public final class WriteAheadLog implements ReplicatedLog {
   }
 
   /** Replies to the caller of a task that an internal error has interrupted. */
-  private static void answerAfterFault(Task task) {
+  private static void replyAfterError(Task task) {
     switch (task) {
       case Task.Append(LogWriter.Entry entry) ->
           entry

@@ -134,11 +134,11 @@ final class DataKeysTest {
     MemoryMasterKeys masters = new MemoryMasterKeys();
     DataKeys node = new DataKeys(masters);
     node.use(DataKey.random());
-    ByteArrayOutputStream place = new ByteArrayOutputStream();
-    try (OutputStream out = node.encryptBackup(place)) {
+    ByteArrayOutputStream environment = new ByteArrayOutputStream();
+    try (OutputStream out = node.encryptBackup(environment)) {
       out.write(bytes(50));
     }
-    byte[] backup = place.toByteArray();
+    byte[] backup = environment.toByteArray();
     assertArrayEquals(bytes(50), read(new DataKeys(masters), backup));
     String missing =
         String.valueOf(

@@ -67,7 +67,7 @@ final class BatchCodecTest {
     assertEquals(2, format(new Command.Batch(List.of(plain, leased))));
     assertEquals(2, format(new Command.Txn(List.of(), List.of(), List.of(leased))));
     assertEquals(
-        2, format(new Command.Authenticated(authority(), new Command.Idempotent(id(), leased))));
+        2, format(new Command.Authenticated(authContext(), new Command.Idempotent(id(), leased))));
     assertEquals(2, format(new Command.GrantLease(7, 8)));
     assertEquals(5, format(new Command.GrantLease(7, 8, LeaseOwner.NO_ROOT)));
     assertEquals(2, format(new Command.RevokeLease(7)));
@@ -77,7 +77,7 @@ final class BatchCodecTest {
         3,
         format(
             new Command.Authenticated(
-                authority(), new Command.ChangeAccess(new AccessChange.DeleteRole("app")))));
+                authContext(), new Command.ChangeAccess(new AccessChange.DeleteRole("app")))));
   }
 
   private static int format(Command command) {
@@ -131,7 +131,7 @@ final class BatchCodecTest {
             case 8 -> txn();
             case 9 -> new Command.SetStoreId(random.nextLong(1, Long.MAX_VALUE));
             case 5 -> new Command.Idempotent(id(), change());
-            case 6 -> new Command.Authenticated(authority(), by());
+            case 6 -> new Command.Authenticated(authContext(), by());
             case 7 -> new Command.ChangeAccess(accessChange());
             case 0 -> new Command.SetDeadline(key(), random.nextLong());
             case 1 -> new Command.Expire(List.of(new Command.ExpiredKey(key(), random.nextLong())));
@@ -205,7 +205,7 @@ final class BatchCodecTest {
     Command first = change();
     assertEquals(1, encode(new CommandBatch(1, List.of(first, txn())))[0]);
     Command later =
-        new Command.Authenticated(authority(), new Command.Idempotent(id(), deleteRange()));
+        new Command.Authenticated(authContext(), new Command.Idempotent(id(), deleteRange()));
     assertEquals(2, encode(new CommandBatch(1, List.of(first, later)))[0]);
   }
 
@@ -253,7 +253,7 @@ final class BatchCodecTest {
     };
   }
 
-  private AuthContext authority() {
+  private AuthContext authContext() {
     Credential credential =
         switch (random.nextInt(3)) {
           case 0 -> new Credential.Key(uuid());

@@ -43,27 +43,27 @@ final class ShardCodecTest {
       new User(new UUID(1, 2), "ann", "$", Role.WRITE, Scope.ALL, false, false, 0, 1, 1);
 
   private static final UUID ID = new UUID(3, 4);
-  private static final List<Mutation> EDITS =
+  private static final List<Mutation> MUTATIONS =
       List.of(
           new Mutation.Put(Key.of("a"), Value.of("v"), 1, 2),
           new Mutation.Put(Key.of("b"), null, 3, 4),
           new Mutation.Delete(RANGE));
-  private static final List<TxnIntent.ShardWrites> OWED =
-      List.of(new TxnIntent.ShardWrites(2, EDITS), new TxnIntent.ShardWrites(0, List.of()));
+  private static final List<TxnIntent.ShardWrites> SECONDARY_WRITES =
+      List.of(new TxnIntent.ShardWrites(2, MUTATIONS), new TxnIntent.ShardWrites(0, List.of()));
 
   static Stream<Command> commands() {
     return Stream.concat(
         steps().map(Command.ShardOp::new),
         Stream.of(
                 new TwoPhaseCommand.Prepare(ID, 5, KeyRanges.ALL.without(RANGE)),
-                new TwoPhaseCommand.Commit(ID, EDITS, OWED, null),
+                new TwoPhaseCommand.Commit(ID, MUTATIONS, SECONDARY_WRITES, null),
                 new TwoPhaseCommand.Commit(
                     ID,
                     List.of(),
-                    OWED,
+                    SECONDARY_WRITES,
                     new TwoPhaseCommand.RecordedOutcome(
                         "c", 6, new Outcome.BatchApplied(7, List.of(8L)))),
-                new TwoPhaseCommand.Resolve(ID, EDITS),
+                new TwoPhaseCommand.Resolve(ID, MUTATIONS),
                 new TwoPhaseCommand.Forget(ID),
                 new TwoPhaseCommand.PausePrepares(9))
             .map(Command.TwoPhaseOp::new));
@@ -168,7 +168,7 @@ final class ShardCodecTest {
         new ShardEntry.NoSplitRange(RANGE, 5),
         new ShardEntry.CompletedTransfer(RANGE, 1, 2, 3),
         new ShardEntry.PrepareGate(6, 7),
-        new TxnIntent(ID, 1, KeyRanges.ALL, OWED),
+        new TxnIntent(ID, 1, KeyRanges.ALL, SECONDARY_WRITES),
         new Shard(5, RANGE, Shard.Stage.FILLING, 2, 5, NODES, 4, true),
         new Shard(4, RANGE, Shard.Stage.RETURNING, 2, 5, NODES));
   }

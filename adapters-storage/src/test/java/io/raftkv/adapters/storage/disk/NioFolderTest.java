@@ -80,8 +80,8 @@ final class NioFolderTest {
   }
 
   private void assertNames(String name, Executable operation) {
-    IOException fault = assertThrows(IOException.class, operation);
-    assertTrue(String.valueOf(fault.getMessage()).contains(path.resolve(name).toString()));
+    IOException error = assertThrows(IOException.class, operation);
+    assertTrue(String.valueOf(error.getMessage()).contains(path.resolve(name).toString()));
   }
 
   /** The file system of /proc reports no free space, just as a full disk does. */
@@ -96,9 +96,9 @@ final class NioFolderTest {
   @EnabledOnOs(OS.LINUX)
   void fullDiskIsReportedAsNoSpace() throws IOException {
     try (DiskFile full = NioFolder.existing(Path.of("/dev")).open("full")) {
-      NoSpaceException fault =
+      NoSpaceException error =
           assertThrows(NoSpaceException.class, () -> full.write(ByteBuffer.allocate(1), 0));
-      assertTrue(String.valueOf(fault.getMessage()).startsWith("/dev/full: "));
+      assertTrue(String.valueOf(error.getMessage()).startsWith("/dev/full: "));
     }
   }
 

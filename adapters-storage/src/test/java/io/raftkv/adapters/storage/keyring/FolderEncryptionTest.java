@@ -291,18 +291,22 @@ final class FolderEncryptionTest {
   @Test
   void aMissingKeyIsNamed() throws IOException {
     var _ = started(masters, true);
-    String needs = "data is encrypted with the master key " + masters.currentName();
+    String accesses = "data is encrypted with the master key " + masters.currentName();
     assertEquals(
-        needs + ", and no key was given" + INTACT + "name that key in encryption.key",
+        accesses + ", and no key was given" + INTACT + "name that key in encryption.key",
         refusal(null, false));
     MemoryMasterKeys other = new MemoryMasterKeys();
     assertEquals(
-        needs + ", which is not in " + other.describe() + INTACT + "add that key to encryption.key",
+        accesses
+            + ", which is not in "
+            + other.describe()
+            + INTACT
+            + "add that key to encryption.key",
         refusal(other, true));
     masters.fail(true);
     assertEquals(
         "%s, which cannot be used (%s is not reachable)%srepair that"
-            .formatted(needs, masters.describe(), INTACT),
+            .formatted(accesses, masters.describe(), INTACT),
         refusal(masters, true));
   }
 

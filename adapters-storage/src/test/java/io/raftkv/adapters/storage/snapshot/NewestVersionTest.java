@@ -141,9 +141,9 @@ final class NewestVersionTest {
     StateMachine restarted = machine();
     StateLoader loader = restarted.loader();
     restarted.install(loader, folder.load(stored, loader).view());
-    assertEquals(machine.territory().shards(), restarted.territory().shards());
-    assertEquals(machine.territory().held(), restarted.territory().held());
-    assertFalse(restarted.territory().holds(Key.of("m/a")));
+    assertEquals(machine.ownership().shards(), restarted.ownership().shards());
+    assertEquals(machine.ownership().ownedRanges(), restarted.ownership().ownedRanges());
+    assertFalse(restarted.ownership().owns(Key.of("m/a")));
   }
 
   @Test
@@ -162,14 +162,14 @@ final class NewestVersionTest {
     StateLoader loader = restarted.loader();
     AppliedState view = folder.load(stored, loader).view();
     restarted.install(loader, view);
-    assertEquals(machine.directory().entries(), restarted.directory().entries());
-    assertTrue(restarted.directory().demandsCredentials());
+    assertEquals(machine.authState().entries(), restarted.authState().entries());
+    assertTrue(restarted.authState().isAuthEnabled());
     SnapshotFolder.Adopted seed =
         folder.adoptSeed(
             SnapshotReader.Source.of(
                 new DiskInputStream(disk.folder("snapshots").openToRead(stored.name()))),
             true);
-    assertEquals(machine.directory().entries(), seed.directory().entries());
+    assertEquals(machine.authState().entries(), seed.authState().entries());
   }
 
   private boolean hasShards(SnapshotFolder.Stored stored) throws IOException {
@@ -214,7 +214,7 @@ final class NewestVersionTest {
     StateMachine restarted = machine();
     StateLoader loader = restarted.loader();
     restarted.install(loader, folder.load(stored, loader).view());
-    assertTrue(restarted.territory().requiresFences());
+    assertTrue(restarted.ownership().requiresFences());
   }
 
   @Test

@@ -103,11 +103,13 @@ final class CraftedFolder {
   }
 
   OpenedLog.Result open(StateMachine machine) throws IOException {
-    return open(new SimulatedPlace(disk), machine);
+    return open(new SimulatedWalEnvironment(disk), machine);
   }
 
-  static OpenedLog.Result open(WalEnvironment place, StateMachine machine) throws IOException {
-    return OpenedLog.open(place, OPTIONS, WalObserver.NONE, ReplicatedState.of(machine), () -> {});
+  static OpenedLog.Result open(WalEnvironment environment, StateMachine machine)
+      throws IOException {
+    return OpenedLog.open(
+        environment, OPTIONS, WalObserver.NONE, ReplicatedState.of(machine), () -> {});
   }
 
   /** Checks that a start refuses with this message, followed by the advice, and changes nothing. */

@@ -81,7 +81,11 @@ final class DamageTest {
 
   private OpenedLog.Result open(StateMachine machine) throws IOException {
     return OpenedLog.open(
-        new SimulatedPlace(disk), OPTIONS, WalObserver.NONE, ReplicatedState.of(machine), () -> {});
+        new SimulatedWalEnvironment(disk),
+        OPTIONS,
+        WalObserver.NONE,
+        ReplicatedState.of(machine),
+        () -> {});
   }
 
   private OpenedLog opened() throws IOException {

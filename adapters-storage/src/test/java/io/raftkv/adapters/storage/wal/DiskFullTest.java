@@ -35,7 +35,7 @@ final class DiskFullTest {
         assertInstanceOf(
                 OpenedLog.Result.Opened.class,
                 OpenedLog.open(
-                    new SimulatedPlace(disk),
+                    new SimulatedWalEnvironment(disk),
                     OPTIONS,
                     WalObserver.NONE,
                     ReplicatedState.of(machine),
@@ -64,11 +64,11 @@ final class DiskFullTest {
     long index = machine.view().appliedIndex();
     for (int i = 0; i < 5; i++) {
       log.maintain();
-      assertEquals(Refusal.DISK_FULL, log.obstacle(), "after " + i + " tries");
+      assertEquals(Refusal.DISK_FULL, log.unavailableReason(), "after " + i + " tries");
     }
     disk.capacity(Long.MAX_VALUE);
     log.maintain();
-    assertNull(log.obstacle());
+    assertNull(log.unavailableReason());
     assertEquals(index + 1, assertInstanceOf(AppendReply.Applied.class, append(500)).index());
     StateMachine before = machine;
     log.close();
@@ -84,7 +84,7 @@ final class DiskFullTest {
     long before = disk.writtenBytes();
     for (int i = 0; i < 5; i++) {
       log.maintain();
-      assertEquals(Refusal.DISK_FULL, log.obstacle());
+      assertEquals(Refusal.DISK_FULL, log.unavailableReason());
     }
     assertTrue(disk.writtenBytes() - before <= 512, "no more than the mark is written");
   }
@@ -95,7 +95,7 @@ final class DiskFullTest {
     long index = machine.view().appliedIndex();
     assertEquals(index + 1, assertInstanceOf(AppendReply.Applied.class, append(1)).index());
     log.maintain();
-    assertEquals(Refusal.DISK_FULL, log.obstacle());
+    assertEquals(Refusal.DISK_FULL, log.unavailableReason());
   }
 
   @Test

@@ -100,7 +100,7 @@ final class DiskTurnsTest {
 
     @Override
     public IntSupplier salts() {
-      return () -> SimulatedPlace.SALT;
+      return () -> SimulatedWalEnvironment.SALT;
     }
 
     @Override

@@ -20,7 +20,7 @@ final class FailedSyncTest {
 
   private OpenedLog.Result open(StateMachine machine) throws IOException {
     return OpenedLog.open(
-        new SimulatedPlace(disk),
+        new SimulatedWalEnvironment(disk),
         new WalOptions(1 << 20, true, 1_000_000, true, 0),
         WalObserver.NONE,
         ReplicatedState.of(machine),

@@ -181,7 +181,7 @@ final class GoldenBytesTest {
     return assertInstanceOf(
         OpenedLog.Result.Opened.class,
         OpenedLog.open(
-            new SimulatedPlace(disk),
+            new SimulatedWalEnvironment(disk),
             new WalOptions(4096, true, 1_000_000, true, 0),
             WalObserver.NONE,
             ReplicatedState.of(machine),
@@ -252,7 +252,7 @@ final class GoldenBytesTest {
   }
 
   /** Returns the same state with a user, an API key and a revoked token. */
-  private static StateMachine stateWithDirectory() {
+  private static StateMachine stateWithAuth() {
     StateMachine machine = state();
     User user =
         new User(new UUID(0x11, 0x12), "root", "$2b", Role.ADMIN, Scope.ALL, false, true, 3, 4, 5);
@@ -297,7 +297,7 @@ final class GoldenBytesTest {
   @Test
   void snapshotIsWrittenWithTheExpectedBytes() throws IOException {
     ByteArrayOutputStream written = new ByteArrayOutputStream();
-    try (StateImage image = stateWithDirectory().image()) {
+    try (StateImage image = stateWithAuth().image()) {
       long bytes =
           SnapshotWriter.write(
               image,
@@ -314,15 +314,15 @@ final class GoldenBytesTest {
   void expectedSnapshotBytesAreRead()
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
     assertEquals(
-        stateWithDirectory().directory().entries(),
-        assertRead(SNAPSHOT, stateWithDirectory()).directory().entries());
+        stateWithAuth().authState().entries(),
+        assertRead(SNAPSHOT, stateWithAuth()).authState().entries());
   }
 
   /** Format 2 has no auth state. Backups in it can still be restored. */
   @Test
   void thePrintedSnapshotOfFormat2IsRead()
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    assertEquals(List.of(), assertRead(SNAPSHOT_2, state()).directory().entries());
+    assertEquals(List.of(), assertRead(SNAPSHOT_2, state()).authState().entries());
   }
 
   private static StateMachine assertRead(byte[] snapshot, StateMachine expected)

@@ -41,7 +41,7 @@ final class LogCompactionTest {
     return assertInstanceOf(
         OpenedLog.Result.Opened.class,
         OpenedLog.open(
-            new SimulatedPlace(disk),
+            new SimulatedWalEnvironment(disk),
             options,
             WalObserver.NONE,
             ReplicatedState.of(machine),

@@ -161,7 +161,7 @@ final class PowerLossTest {
       try {
         result =
             OpenedLog.open(
-                new SimulatedPlace(disk),
+                new SimulatedWalEnvironment(disk),
                 options,
                 WalObserver.NONE,
                 ReplicatedState.of(machine),
@@ -242,7 +242,7 @@ final class PowerLossTest {
 
     private void maintain() {
       open().maintain();
-      if (open().obstacle() == null && !open().needsMaintenance()) {
+      if (open().unavailableReason() == null && !open().needsMaintenance()) {
         durable = acknowledged.size(); // the log is synced, and the mark says so
       }
     }
@@ -300,11 +300,11 @@ final class PowerLossTest {
       if (close) {
         try {
           open().close();
-          if (open().obstacle() != Refusal.LOG_FAILED) {
+          if (open().unavailableReason() != Refusal.LOG_FAILED) {
             durable = acknowledged.size();
           }
         } catch (IOException e) {
-          assertTrue(disk.isOff() || open().obstacle() != null, e::toString);
+          assertTrue(disk.isOff() || open().unavailableReason() != null, e::toString);
         }
       }
       if (disk.isOff() || random.nextBoolean()) {

@@ -319,7 +319,8 @@ final class RecoveryRowsTest {
     OpenedLog.Result.Opened opened =
         assertInstanceOf(
             OpenedLog.Result.Opened.class,
-            CraftedFolder.open(new UnreadablePlace(folder, newest, badDisk()), Batches.machine()));
+            CraftedFolder.open(
+                new UnreadableWalEnvironment(folder, newest, badDisk()), Batches.machine()));
     assertEquals(new LogStart.Ready(4, 1, 3, 0), opened.ready());
     assertEquals(
         Set.of(CraftedFolder.snapshotName(1), newest + ".bad"),
@@ -336,7 +337,7 @@ final class RecoveryRowsTest {
             IOException.class,
             () ->
                 CraftedFolder.open(
-                    new UnreadablePlace(folder, name, badDisk()), Batches.machine()));
+                    new UnreadableWalEnvironment(folder, name, badDisk()), Batches.machine()));
     assertTrue(thrown.toString().contains("Input/output error"), thrown::toString);
     folder.assertStartsAndWrites(new LogStart.Ready(4, 2, 2, 0)); // the folder is unlocked
   }
@@ -345,7 +346,8 @@ final class RecoveryRowsTest {
   void row33FailsWithoutThePermissionToReadASnapshot() throws IOException {
     folder.segment(1, CraftedFolder.entries(1, 4).bytes()).snapshot(1).snapshot(2).mark(4);
     String newest = CraftedFolder.snapshotName(2);
-    UnreadablePlace denied = new UnreadablePlace(folder, newest, new AccessDeniedException(newest));
+    UnreadableWalEnvironment denied =
+        new UnreadableWalEnvironment(folder, newest, new AccessDeniedException(newest));
     assertThrows(AccessDeniedException.class, () -> CraftedFolder.open(denied, Batches.machine()));
     folder.assertStartsAndWrites(new LogStart.Ready(4, 2, 2, 0)); // the snapshot has its name
   }

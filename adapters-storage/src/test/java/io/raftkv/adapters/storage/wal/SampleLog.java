@@ -78,7 +78,11 @@ public final class SampleLog {
   private static OpenedLog.Result result(SimulatedDisk disk, StateMachine machine)
       throws IOException {
     return OpenedLog.open(
-        new SimulatedPlace(disk), OPTIONS, WalObserver.NONE, ReplicatedState.of(machine), () -> {});
+        new SimulatedWalEnvironment(disk),
+        OPTIONS,
+        WalObserver.NONE,
+        ReplicatedState.of(machine),
+        () -> {});
   }
 
   private static void write(OpenedLog log, int from, int to) {

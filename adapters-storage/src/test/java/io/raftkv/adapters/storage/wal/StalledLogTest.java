@@ -78,7 +78,7 @@ final class StalledLogTest {
 
     @Override
     public IntSupplier salts() {
-      return () -> SimulatedPlace.SALT;
+      return () -> SimulatedWalEnvironment.SALT;
     }
 
     @Override
@@ -113,13 +113,13 @@ final class StalledLogTest {
       appended++;
       assertTrue(appended < 100, "the log continues without new segments");
     }
-    assertEquals(Refusal.LOG_STALLED, log.obstacle());
+    assertEquals(Refusal.LOG_STALLED, log.unavailableReason());
     assertEquals(new AppendReply.Refused(Refusal.LOG_STALLED), append());
     log.maintain();
-    assertEquals(Refusal.LOG_STALLED, log.obstacle());
+    assertEquals(Refusal.LOG_STALLED, log.unavailableReason());
     createFails = false;
     log.maintain();
-    assertNull(log.obstacle());
+    assertNull(log.unavailableReason());
     assertEquals(appended + 1, assertInstanceOf(AppendReply.Applied.class, append()).index());
     StateMachine before = machine;
     log.close();

@@ -33,7 +33,7 @@ final class TornTailTest {
 
   private OpenedLog.Result open() throws IOException {
     return OpenedLog.open(
-        new SimulatedPlace(disk),
+        new SimulatedWalEnvironment(disk),
         new WalOptions(1 << 20, true, 1_000_000, true, 0),
         WalObserver.NONE,
         ReplicatedState.of(Batches.machine()),

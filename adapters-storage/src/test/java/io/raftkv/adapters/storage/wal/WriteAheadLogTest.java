@@ -125,13 +125,13 @@ final class WriteAheadLogTest {
   @Test
   void closeRefusesAppendsAndUnlocksTheFolder() throws IOException {
     WriteAheadLog first = log();
-    assertEquals(Refusal.RECOVERING, first.obstacle());
+    assertEquals(Refusal.RECOVERING, first.unavailableReason());
     start(first);
     LogStart.Refused inUse = assertInstanceOf(LogStart.Refused.class, start(log()));
     assertTrue(inUse.reason().contains("in use"), inUse::reason);
     first.close();
     first.close();
-    assertEquals(Refusal.SHUTTING_DOWN, first.obstacle());
+    assertEquals(Refusal.SHUTTING_DOWN, first.unavailableReason());
     assertEquals(
         new AppendReply.Refused(Refusal.SHUTTING_DOWN), first.append(Batches.put(1, 1)).join());
     assertEquals(new SnapshotReply.Refused(Refusal.SHUTTING_DOWN), first.snapshot().join());
@@ -186,7 +186,7 @@ final class WriteAheadLogTest {
     append(log, 3, 10);
     assertEquals(new SnapshotReply.Refused(Refusal.LOG_FAILED), log.snapshot().join());
     assertEquals(new AppendReply.Refused(Refusal.LOG_FAILED), log.append(Batches.put(4, 1)).join());
-    assertEquals(Refusal.LOG_FAILED, log.obstacle());
+    assertEquals(Refusal.LOG_FAILED, log.unavailableReason());
     log.close();
     WriteAheadLog again = log();
     assertEquals(new LogStart.Ready(3, 0, 3, 0), start(again));
@@ -227,13 +227,14 @@ final class WriteAheadLogTest {
 
   @Test
   void snapshotsInterruptedByCloseAreAnswered() throws IOException {
-    SimulatedPlace place = new SimulatedPlace(new SimulatedDisk(new SplittableRandom(1)));
+    SimulatedWalEnvironment environment =
+        new SimulatedWalEnvironment(new SimulatedDisk(new SplittableRandom(1)));
     WalThreads deaf = new WalThreads(Runnable::run, neverRun -> {}, () -> {});
     OpenedLog opened =
         assertInstanceOf(
                 OpenedLog.Result.Opened.class,
                 OpenedLog.open(
-                    new WithThreads(place, deaf),
+                    new WithThreads(environment, deaf),
                     SMALL,
                     WalObserver.NONE,
                     ReplicatedState.of(machine),
@@ -248,25 +249,26 @@ final class WriteAheadLogTest {
     assertEquals(new SnapshotReply.Refused(Refusal.SHUTTING_DOWN), waiting.getNow(null));
   }
 
-  private record WithThreads(WalEnvironment place, WalThreads threads) implements WalEnvironment {
+  private record WithThreads(WalEnvironment environment, WalThreads threads)
+      implements WalEnvironment {
     @Override
     public Folder log() throws IOException {
-      return place.log();
+      return environment.log();
     }
 
     @Override
     public Folder snapshots() throws IOException {
-      return place.snapshots();
+      return environment.snapshots();
     }
 
     @Override
     public DataKeys keys() {
-      return place.keys();
+      return environment.keys();
     }
 
     @Override
     public IntSupplier salts() {
-      return place.salts();
+      return environment.salts();
     }
   }
 
@@ -310,7 +312,7 @@ final class WriteAheadLogTest {
     for (int i = 0; i < 20; i++) {
       append(log, 60, 100);
     }
-    assertNull(log.obstacle());
+    assertNull(log.unavailableReason());
     log.close();
     assertTrue(taken.get() > 3, () -> taken + " snapshots");
     StateMachine expected = machine;

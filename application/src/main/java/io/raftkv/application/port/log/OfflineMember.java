@@ -91,7 +91,7 @@ public interface OfflineMember {
    *
    * @throws IOException if a file cannot be read
    */
-  @Nullable String objection() throws IOException;
+  @Nullable String rejectionReason() throws IOException;
 
   /**
    * Writes each file of the log again whose batches lack the current key of the node. The entries

@@ -36,7 +36,7 @@ public interface ReadBarrier {
   /**
    * Returns why even a stale read of the local state would be wrong, or null if it would not be.
    */
-  default @Nullable Refusal obstacle() {
+  default @Nullable Refusal unavailableReason() {
     return null;
   }
 

@@ -53,7 +53,7 @@ public interface ReplicatedLog {
   CompletableFuture<SnapshotReply> snapshot();
 
   /** Returns why the log would refuse an append now, or null if it would not. */
-  @Nullable Refusal obstacle();
+  @Nullable Refusal unavailableReason();
 
   /**
    * Completes the appends in progress, syncs, and releases the storage. Later appends are refused.

@@ -65,7 +65,7 @@ public interface ReplicatedState {
 
       @Override
       public int formatInUse() {
-        return machine.territory().requiresFences()
+        return machine.ownership().requiresFences()
             ? BatchCodec.FENCES_FORMAT
             : BatchCodec.OLDEST_FORMAT;
       }

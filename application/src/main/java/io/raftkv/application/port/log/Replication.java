@@ -19,7 +19,7 @@ public interface Replication {
   LogStart start(ReplicatedState state) throws IOException;
 
   /** Returns the log, which {@link #start} starts. */
-  ReplicatedLog log();
+  ReplicatedLog router();
 
   /** Returns the barrier that makes reads linearizable. */
   ReadBarrier barrier();

@@ -78,7 +78,7 @@ final class ConsistentCut implements AutoCloseable {
     doubt = groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal();
     Map<Shard, CompletableFuture<ShardResponse.Ownership>> asked = new LinkedHashMap<>();
     for (Shard shard : groups.map().live()) {
-      if (shard.attempt() > 0) { // else its group has no keys, and may not even exist
+      if (shard.epoch() > 0) { // else its group has no keys, and may not even exist
         asked.put(shard, ShardLocator.ownGroup(shard, groups).holds(shard.range()));
       }
     }

@@ -57,7 +57,7 @@ public final class PinnedImages {
             : group.readGate().whenReadable(consistency);
     // The barrier may end on the apply thread, which must not wait for an image.
     return readable.<@Nullable StateImage>thenApplyAsync(
-        reached -> reached.refusal() == null ? group.image().forHeldKeys() : null,
+        reached -> reached.refusal() == null ? group.image().forOwnedKeys() : null,
         groups.waiting());
   }
 
@@ -82,7 +82,7 @@ public final class PinnedImages {
     Future<?> expiry =
         groups.waiting().schedule(() -> release(id), kept.toMillis(), TimeUnit.MILLISECONDS);
     images.put(id, new Pinned(image, expiry));
-    return new ImageResponse.Pinned(image.held(), image.revision(), image.longestKeyBytes());
+    return new ImageResponse.Pinned(image.ownedRanges(), image.revision(), image.longestKeyBytes());
   }
 
   private synchronized ShardResponse renew(UUID id) {

@@ -82,7 +82,7 @@ final class RemoteImageReader implements OwnedKeys {
   }
 
   @Override
-  public KeyRanges held() {
+  public KeyRanges ownedRanges() {
     return pinned.held();
   }
 

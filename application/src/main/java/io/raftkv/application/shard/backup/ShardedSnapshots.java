@@ -59,7 +59,7 @@ public final class ShardedSnapshots implements Snapshots {
 
   @Override
   public CompletableFuture<BackupReply> backup(Executor files) {
-    long attempt = groups.first().stateMachine().territory().attempt();
+    long attempt = groups.first().stateMachine().ownership().epoch();
     if (!hasAllKeysSince(attempt)) {
       return CompletableFuture.supplyAsync(this::write, files);
     }
@@ -81,8 +81,8 @@ public final class ShardedSnapshots implements Snapshots {
 
   /** Returns whether the first group has all keys, and none has moved after that attempt. */
   private boolean hasAllKeysSince(long attempt) {
-    ShardOwnership territory = groups.first().stateMachine().territory();
-    return territory.map().live().isEmpty() && territory.attempt() == attempt;
+    ShardOwnership territory = groups.first().stateMachine().ownership();
+    return territory.map().live().isEmpty() && territory.epoch() == attempt;
   }
 
   private static void discard(BackupReply.Opened opened) {

@@ -55,7 +55,8 @@ public final class ReplicaReconciler {
   /** Begins the changes that are due. Does not block. */
   public void look() {
     changes.values().removeIf(CompletableFuture::isDone);
-    if (groups.map().all().isEmpty() || groups.first().replication().log().obstacle() != null) {
+    if (groups.map().all().isEmpty()
+        || groups.first().replication().router().unavailableReason() != null) {
       return;
     }
     List<Member> nodes = nodes();

@@ -160,7 +160,7 @@ public final class ShardAdminService implements Shards {
   public List<NoSplitRange> kept() {
     ShardMap map = groups.map();
     List<NoSplitRange> all = new ArrayList<>();
-    for (ShardEntry.NoSplitRange keys : map.together()) {
+    for (ShardEntry.NoSplitRange keys : map.noSplitRanges()) {
       long id = AdminPlanner.groupOf(map, keys.range());
       Shard shard = map.find(id);
       all.add(

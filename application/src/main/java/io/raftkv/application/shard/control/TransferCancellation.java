@@ -153,7 +153,7 @@ final class TransferCancellation {
       return CompletableFuture.completedFuture(
           hasMoved ? tooLate(asked) : new Reply.Begun(asked.id()));
     }
-    if (shard.attempt() == 0) {
+    if (shard.epoch() == 0) {
       return drop(shard, new ShardCommand.Remove(shard.id()));
     }
     // The first question spares a move that has released its keys another attempt.
@@ -162,7 +162,7 @@ final class TransferCancellation {
 
   private CompletableFuture<Reply> fence(Shard shard) {
     return LocalShard.first(groups)
-        .submit(new Command.ShardOp(new ShardCommand.Renumber(shard.id(), shard.attempt())))
+        .submit(new Command.ShardOp(new ShardCommand.Renumber(shard.id(), shard.epoch())))
         .thenCompose(
             reply ->
                 reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)

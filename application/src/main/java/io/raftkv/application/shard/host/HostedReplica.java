@@ -113,7 +113,7 @@ public final class HostedReplica {
     boolean isDue = nanoTime.getAsLong() - dueNanos >= 0;
     if (leaving
         || shard == null
-        || (open != null && open.replication().log().obstacle() == Refusal.REMOVED)) {
+        || (open != null && open.replication().router().unavailableReason() == Refusal.REMOVED)) {
       if (!leaving || isDue) {
         begin(this::leave);
       }
@@ -123,7 +123,7 @@ public final class HostedReplica {
     boolean founds =
         isWanted
             && shard.stage() == Shard.Stage.FILLING
-            && shard.attempt() == 0
+            && shard.epoch() == 0
             && (isUntouched || files.hasMember(id));
     if (!isWanted || open == null || !shard.isLive() || founds) {
       starting = false;
@@ -157,7 +157,7 @@ public final class HostedReplica {
     if (nanoTime.getAsLong() - ledNanos > ELECTION.toNanos()) {
       starting = false;
     }
-    if (open.replication().log().obstacle() == null
+    if (open.replication().router().unavailableReason() == null
         && (catchingUp == null || catchingUp.isDone())) {
       catchingUp = open.readGate().whenCaughtUp();
     }
@@ -251,7 +251,7 @@ public final class HostedReplica {
   static void close(Group group, ServerLog log) {
     group.commit().close();
     try {
-      group.replication().log().close();
+      group.replication().router().close();
     } catch (IOException e) {
       log.error(
           HostedReplica.class, "the log was not closed cleanly; the next start recovers it", e);

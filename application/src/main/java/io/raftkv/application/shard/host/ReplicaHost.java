@@ -240,7 +240,7 @@ public final class ReplicaHost implements LocalReplicas {
    */
   private void shareMemory(ShardMap table) {
     Map<KeyRange, Long> quotas = new HashMap<>();
-    table.together().stream()
+    table.noSplitRanges().stream()
         .filter(kept -> kept.quotaBytes() > 0)
         .forEach(
             kept ->

@@ -191,7 +191,7 @@ public final class AdminPlanner {
         || (to != null && shard.replicas().containsKey(to))) {
       return refused("wrong_nodes", reasons.wrongNodes(shard));
     }
-    if (shard.attempt() == 0) { // its first nodes have not created the group yet
+    if (shard.epoch() == 0) { // its first nodes have not created the group yet
       return busy(shard.id());
     }
     if (!layout.works(shard)) {
@@ -286,7 +286,7 @@ public final class AdminPlanner {
     if (!map.isInOneGroup(keys.range())) {
       return spread(keys.range());
     }
-    if (map.together().size() >= KEPT_MAX && !isKept(keys.range())) {
+    if (map.noSplitRanges().size() >= KEPT_MAX && !isKept(keys.range())) {
       return refused(
           "too_many_ranges", KEPT_MAX + " ranges are kept together already; remove some first");
     }
@@ -320,7 +320,7 @@ public final class AdminPlanner {
 
   private boolean isKept(KeyRange range) {
     List<KeyRange> usual = KeyRanges.of(List.of(range)).parts();
-    return map.together().stream().anyMatch(kept -> usual.contains(kept.range()));
+    return map.noSplitRanges().stream().anyMatch(kept -> usual.contains(kept.range()));
   }
 
   /** Returns the id of the group that has the range, which must lie in one group. */

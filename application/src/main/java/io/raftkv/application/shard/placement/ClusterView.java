@@ -46,7 +46,7 @@ public final class ClusterView {
     nodes.forEach(node -> this.nodes.put(node.id(), node));
     this.map = map;
     this.groups = Map.copyOf(groups);
-    map.together().forEach(keys -> kept.put(keys.range(), keys));
+    map.noSplitRanges().forEach(keys -> kept.put(keys.range(), keys));
     for (Shard shard : map.all()) {
       if (shard.isMoving()) {
         busy.add(shard.id());

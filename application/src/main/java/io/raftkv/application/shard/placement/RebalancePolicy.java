@@ -77,7 +77,7 @@ public final class RebalancePolicy {
         layout.map().all().stream().sorted(Comparator.comparing(one -> !one.isLive())).toList()) {
       // Without a quorum the table must go on naming the nodes that have the keys.
       if (changes.size() < free
-          && shard.attempt() > 0
+          && shard.epoch() > 0
           && layout.works(shard)
           && !layout.isChanging(shard)) {
         Map<String, String> next = placement.repaired(shard, lost::contains);

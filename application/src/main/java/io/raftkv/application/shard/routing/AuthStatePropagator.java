@@ -59,7 +59,7 @@ public final class AuthStatePropagator {
   public CompletableFuture<Boolean> tellAll() {
     CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
     for (Shard shard : groups.map().live()) {
-      if (shard.attempt() > 0) { // else it gets the directory before its first key
+      if (shard.epoch() > 0) { // else it gets the directory before its first key
         all = all.thenCombine(tell(ShardLocator.ownGroup(shard, groups)), Boolean::logicalAnd);
       }
     }
@@ -68,10 +68,10 @@ public final class AuthStatePropagator {
 
   /** Makes the group know the directory as this node does, and returns whether it does now. */
   public CompletableFuture<Boolean> tell(ShardHandle place) {
-    long revision = groups.first().stateMachine().directory().revision();
+    long revision = groups.first().stateMachine().authState().revision();
     if (revision == 0
         || (place instanceof LocalShard(_, _, Group group)
-            && group.stateMachine().directory().revision() >= revision)) {
+            && group.stateMachine().authState().revision() >= revision)) {
       return CompletableFuture.completedFuture(true);
     }
     // Only an image shows the directory of one moment, and the apply thread must not wait for one.
@@ -119,7 +119,7 @@ public final class AuthStatePropagator {
     List<AuthEntry> known;
     long nowMillis;
     try (StateImage image = place.group().image()) {
-      known = image.directory();
+      known = image.authEntries();
       nowMillis = image.view().clockMillis();
     }
     if (!known.isEmpty() && known.getFirst() instanceof AuthRevision(long own) && own >= revision) {
@@ -140,7 +140,7 @@ public final class AuthStatePropagator {
 
   private static List<AuthEntry> directory(Group group) {
     try (StateImage image = group.image()) {
-      return image.directory();
+      return image.authEntries();
     }
   }
 }

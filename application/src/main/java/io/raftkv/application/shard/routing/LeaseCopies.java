@@ -72,7 +72,7 @@ public final class LeaseCopies {
 
   /** Notes the loans in the first group, and returns the reply that prevents it, or null. */
   private CompletableFuture<@Nullable WriteReply> note(long shard, List<Long> leases) {
-    LeaseShardIndex loans = groups.first().stateMachine().territory().loans();
+    LeaseShardIndex loans = groups.first().stateMachine().ownership().leaseShards();
     return leases.stream().allMatch(id -> loans.of(id).contains(shard))
         ? CompletableFuture.completedFuture(null)
         : submit(groups.first(), new ShardCommand.RegisterLeases(shard, leases));
@@ -167,7 +167,7 @@ public final class LeaseCopies {
 
   /** Returns whether the copy cannot end now. It must not take the place of one that can. */
   private static boolean isClaimed(StateMachine state, Lease copy) {
-    return state.territory().claims().blockAny(state.leases().keys(copy.id()));
+    return state.ownership().intents().blocksAny(state.leases().keys(copy.id()));
   }
 
   private CompletableFuture<?> end(Group group) {
@@ -179,12 +179,12 @@ public final class LeaseCopies {
 
   /** Returns the shards that may have keys of the lease; of any lease if the id is 0. */
   public List<ShardHandle> holders(long lease) {
-    List<Long> lent = groups.first().stateMachine().territory().loans().of(lease);
+    List<Long> lent = groups.first().stateMachine().ownership().leaseShards().of(lease);
     return groups.map().live().stream()
         .filter(
             shard ->
                 lease == 0
-                    ? shard.attempt() > 0
+                    ? shard.epoch() > 0
                     : lent.contains(shard.id()) || hasCopyHere(shard, lease))
         .map(shard -> ShardLocator.ownGroup(shard, groups))
         .toList();

@@ -35,6 +35,6 @@ public interface LocalReplicas {
 
   /** Returns the table of shards as this node knows it now. */
   default ShardMap map() {
-    return first().stateMachine().territory().map();
+    return first().stateMachine().ownership().map();
   }
 }

@@ -52,7 +52,7 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
     }
     return hasLeft(call.refusal(reply))
         ? new ReadResult<>(call.refused(Refusal.MOVED), 0)
-        : new ReadResult<>(reply, group.stateMachine().directory().revision());
+        : new ReadResult<>(reply, group.stateMachine().authState().revision());
   }
 
   /** Returns whether the refusal says that this replica has stopped serving, while others may. */
@@ -91,7 +91,7 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
       return group.store().forSender(sender).execute(call);
     }
     KeyValueStore store = group.store().forSender(sender, nextAttempt);
-    if (group.stateMachine().territory().requiresFences()) {
+    if (group.stateMachine().ownership().requiresFences()) {
       return store.execute(call);
     }
     if (!group.store().isOpen()) {
@@ -102,7 +102,7 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
         .reach()
         .thenCompose(
             reached -> {
-              boolean isMissed = group.stateMachine().territory().attempt() >= nextAttempt;
+              boolean isMissed = group.stateMachine().ownership().epoch() >= nextAttempt;
               Refusal why = isMissed ? Refusal.MOVED : reached.refusal();
               return why == null
                   ? store.execute(call)
@@ -115,7 +115,7 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
    * admitted. The groups of shards follow the directory of the first group.
    */
   private boolean isBehind(RequestContext sender) {
-    return group.stateMachine().directory().revision() < sender.directoryRevision();
+    return group.stateMachine().authState().revision() < sender.directoryRevision();
   }
 
   @Override
@@ -136,7 +136,7 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
         .thenCompose(
             reply ->
                 reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied _)
-                    ? caughtUp(group.stateMachine().territory().claims().find(take.id()) != null)
+                    ? caughtUp(group.stateMachine().ownership().intents().find(take.id()) != null)
                         .thenApply(
                             reached ->
                                 reached.refusal() == null
@@ -178,9 +178,9 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
         ? new Vote.Yes(
             new ShardResponse.Prepared(
                 entries,
-                group.stateMachine().directory().revision(),
+                group.stateMachine().authState().revision(),
                 group.store().roomBytes(),
-                group.stateMachine().territory().attempt()))
+                group.stateMachine().ownership().epoch()))
         : new Vote.No(new WriteReply.Applied(new Outcome.TooManyKeys()));
   }
 
@@ -188,7 +188,7 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
   public CompletableFuture<ShardResponse.StoredOutcome> recall(
       ShardRequest.LookupOutcome question) {
     StateMachine state = group.stateMachine();
-    return caughtUp(state.territory().attempt() >= question.attempt())
+    return caughtUp(state.ownership().epoch() >= question.attempt())
         .thenApply(
             reached ->
                 new ShardResponse.StoredOutcome(
@@ -200,10 +200,10 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
     return caughtUp(false)
         .thenApply(
             reached -> {
-              ShardOwnership territory = group.stateMachine().territory();
+              ShardOwnership territory = group.stateMachine().ownership();
               boolean isNew = id != 0 && territory.isUndivided();
               return new ShardResponse.Ownership(
-                  !isNew && territory.holds(List.of(keys)), reached.refusal());
+                  !isNew && territory.owns(List.of(keys)), reached.refusal());
             });
   }
 

@@ -56,7 +56,7 @@ public record ReadRouter(LocalReplicas groups, RequestContext sender) {
   public static CompletableFuture<ReadBarrier.Reached> knowing(
       LocalReplicas groups, long directoryRevision) {
     Group first = groups.first();
-    return directoryRevision <= first.stateMachine().directory().revision()
+    return directoryRevision <= first.stateMachine().authState().revision()
         ? CompletableFuture.completedFuture(new ReadBarrier.Reached(null))
         : first.readGate().whenReadable(ReadConsistency.LINEARIZABLE);
   }

@@ -53,13 +53,13 @@ public final class ShardLocator {
 
   /** Returns whether this node's replica is a working member of the group. */
   public static boolean takesPart(Group group) {
-    Refusal obstacle = group.replication().log().obstacle();
+    Refusal obstacle = group.replication().router().unavailableReason();
     return group.store().isOpen()
         && (obstacle == null || obstacle == Refusal.NO_LEADER || obstacle == Refusal.DISK_FULL);
   }
 
   /** Returns whether the replica also knows by now that the group began without keys. */
   public static boolean isReady(Group group) {
-    return takesPart(group) && !group.stateMachine().territory().isUndivided();
+    return takesPart(group) && !group.stateMachine().ownership().isUndivided();
   }
 }

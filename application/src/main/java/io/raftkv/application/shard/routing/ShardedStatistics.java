@@ -63,7 +63,7 @@ public final class ShardedStatistics {
   public static long servedKeys(Group group) {
     StateMachine state = group.stateMachine();
     long revision = state.view().revision();
-    return state.territory().held().parts().stream()
+    return state.ownership().ownedRanges().parts().stream()
         .mapToLong(range -> state.counter().count(range, revision))
         .sum();
   }
@@ -74,7 +74,7 @@ public final class ShardedStatistics {
    */
   public static long refusedForRoom(LocalReplicas groups) {
     Set<KeyRange> limited =
-        groups.map().together().stream()
+        groups.map().noSplitRanges().stream()
             .filter(kept -> kept.quotaBytes() > 0)
             .map(ShardEntry.NoSplitRange::range)
             .collect(Collectors.toSet());

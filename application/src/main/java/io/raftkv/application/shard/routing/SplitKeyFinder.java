@@ -49,8 +49,8 @@ public final class SplitKeyFinder {
    */
   public static List<KeyRange> unbroken(LocalReplicas groups) {
     List<KeyRange> all = new ArrayList<>();
-    groups.map().together().forEach(kept -> all.add(kept.range()));
-    for (User user : groups.first().stateMachine().directory().users()) {
+    groups.map().noSplitRanges().forEach(kept -> all.add(kept.range()));
+    for (User user : groups.first().stateMachine().authState().users()) {
       Key root = user.scope().root();
       if (root != null) {
         all.add(KeyRange.prefix(root.toByteArray()));
@@ -72,7 +72,7 @@ public final class SplitKeyFinder {
     KeyRange heaviest = KeyRange.ALL;
     long most = 0;
     long total = 0;
-    for (KeyRange part : state.territory().held().parts()) {
+    for (KeyRange part : state.ownership().ownedRanges().parts()) {
       scan(part, this::weigh);
       total += weight;
       if (weight > most) {

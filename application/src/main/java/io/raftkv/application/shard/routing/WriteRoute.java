@@ -48,7 +48,7 @@ public record WriteRoute(
     Map<Long, Long> former = new HashMap<>();
     for (ShardEntry.CompletedTransfer move : recent(map, groups)) {
       if (ranges.stream().anyMatch(range -> !range.and(move.range()).isEmpty())) {
-        former.merge(move.source(), move.attempt(), Math::max);
+        former.merge(move.source(), move.epoch(), Math::max);
       }
     }
     CompletableFuture<WriteRoute> route =
@@ -68,14 +68,14 @@ public record WriteRoute(
 
   /** Returns the first attempt that the table does not know. Read it before the table. */
   public static long nextAttempt(LocalReplicas groups) {
-    return groups.first().stateMachine().territory().nextAttempt();
+    return groups.first().stateMachine().ownership().nextEpoch();
   }
 
   /** Returns the moves since which clients may still repeat their writes. */
   private static List<ShardEntry.CompletedTransfer> recent(ShardMap map, LocalReplicas groups) {
     long since =
         groups.first().replication().clock().millis() - RequestLimits.STANDARD.idleMillis();
-    return map.handovers().stream()
+    return map.completedTransfers().stream()
         .filter(
             move ->
                 move.atMillis() > since && (move.source() == 0 || map.find(move.source()) != null))

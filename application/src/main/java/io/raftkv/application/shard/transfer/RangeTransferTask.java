@@ -88,7 +88,7 @@ final class RangeTransferTask {
       var _ = release(); // so that the source knows the last attempt
       return;
     }
-    prepare(new ShardCommand.KeepExpired(), ShardOwnership::keepsLapsed);
+    prepare(new ShardCommand.KeepExpired(), ShardOwnership::keepsExpired);
     prepare(new ShardCommand.RequireFences(), ShardOwnership::requiresFences);
     awaitApplied(from); // its history does not show how the keys once came to it
     copy();
@@ -106,7 +106,8 @@ final class RangeTransferTask {
     awaitApplied(from);
     follow(Math.max(released, from.stateMachine().view().revision()));
     var _ =
-        attempt.submit(to, number -> new ShardCommand.Acquire(number, shard.move(), range, copied));
+        attempt.submit(
+            to, number -> new ShardCommand.Acquire(number, shard.transfer(), range, copied));
   }
 
   /**
@@ -116,7 +117,7 @@ final class RangeTransferTask {
   private void prepare(ShardCommand step, Predicate<ShardOwnership> isTaken) throws Stopped {
     for (ShardHandle place : List.of(LocalShard.first(source.groups()), source, to)) {
       if (place instanceof LocalShard here
-          && isTaken.test(here.group().stateMachine().territory())) {
+          && isTaken.test(here.group().stateMachine().ownership())) {
         continue;
       }
       WriteReply reply = place.submit(new Command.ShardOp(step)).join();
@@ -130,7 +131,8 @@ final class RangeTransferTask {
   }
 
   private Outcome.ShardCommandApplied release() throws Stopped, InterruptedException {
-    return attempt.submit(source, number -> new ShardCommand.Release(number, shard.move(), range));
+    return attempt.submit(
+        source, number -> new ShardCommand.Release(number, shard.transfer(), range));
   }
 
   /**
@@ -146,7 +148,7 @@ final class RangeTransferTask {
   }
 
   private List<UUID> claims() {
-    return from.stateMachine().territory().claims().touching(range);
+    return from.stateMachine().ownership().intents().touching(range);
   }
 
   /**
@@ -213,7 +215,7 @@ final class RangeTransferTask {
     Map<Key, TransferredKey> changed = new LinkedHashMap<>();
     while (copied < upTo) {
       ChangeHistory history = from.stateMachine().history();
-      long next = history.afterLeap(copied + 1);
+      long next = history.afterBump(copied + 1);
       if (next > upTo) {
         copied = upTo;
         break;

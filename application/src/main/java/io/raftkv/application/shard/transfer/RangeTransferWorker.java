@@ -87,7 +87,7 @@ public final class RangeTransferWorker {
         .keySet()
         .retainAll(
             shards().stream()
-                .filter(shard -> shard.attempt() == 0 && led(shard.source()) != null)
+                .filter(shard -> shard.epoch() == 0 && led(shard.source()) != null)
                 .map(Shard::id)
                 .toList());
     pausedNanos.values().removeIf(at -> groups.nanoTime() - at >= settling.toNanos());
@@ -96,8 +96,8 @@ public final class RangeTransferWorker {
       if (!shard.isLive() && led(0) != null && age(shard) > RequestLimits.STANDARD.idleMillis()) {
         remove(shard); // nobody repeats a request to it any more
       }
-      LocalShard source = groups.map().hasTurn(shard) ? led(shard.source()) : null;
-      if (source == null && shard.isMoving() && shard.attempt() > 0) {
+      LocalShard source = groups.map().mayTransferNow(shard) ? led(shard.source()) : null;
+      if (source == null && shard.isMoving() && shard.epoch() > 0) {
         // A new leader pauses, so that a cancellation which has waited for a quorum comes first.
         pausedNanos.put(id, groups.nanoTime());
       }
@@ -126,7 +126,7 @@ public final class RangeTransferWorker {
   }
 
   private boolean isDue(Shard shard, LocalShard source) {
-    if (shard.attempt() == 0) {
+    if (shard.epoch() == 0) {
       return age(shard) >= settling.toMillis() && !pausedNanos.containsKey(shard.id());
     }
     // A replica that lags must hear that keys have left its group before they can return.
@@ -137,14 +137,14 @@ public final class RangeTransferWorker {
 
   /** Returns whether the source still serves the keys. Otherwise clients wait for the move. */
   private static boolean serves(LocalShard source, Shard shard) {
-    return source.group().stateMachine().territory().holds(List.of(shard.range()));
+    return source.group().stateMachine().ownership().owns(List.of(shard.range()));
   }
 
   private void look(Shard shard, LocalShard source) throws InterruptedException {
     try {
       if (serves(source, shard) && groups.map().followsAnother(shard) && !mayOvertake()) {
         pausedNanos.put(shard.id(), groups.nanoTime());
-      } else if (shard.attempt() > 0 || hasFormed(shard)) {
+      } else if (shard.epoch() > 0 || hasFormed(shard)) {
         if (serves(source, shard)) {
           turns.take(shard);
         }
@@ -167,7 +167,7 @@ public final class RangeTransferWorker {
    */
   private boolean mayOvertake() {
     Command.Internal probe = new Command.ShardOp(new ShardCommand.KeepExpired());
-    return groups.first().stateMachine().territory().keepsLapsed()
+    return groups.first().stateMachine().ownership().keepsExpired()
         || LocalShard.first(groups).submit(probe).join() instanceof WriteReply.Applied;
   }
 
@@ -268,7 +268,7 @@ public final class RangeTransferWorker {
             groups.environment().scheduler());
     attempt.check();
     new RangeTransferTask(source, target, shard, attempt).run();
-    boolean ends = shard.move().back();
+    boolean ends = shard.transfer().back();
     Shard.Stage next = ends ? Shard.Stage.ENDED : Shard.Stage.SERVING;
     var _ = ofTable.submit(first, _ -> new ShardCommand.SetStage(shard.id(), next, false));
     var _ = groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join();
@@ -302,7 +302,7 @@ public final class RangeTransferWorker {
     StateMachine state = place.group().stateMachine();
     TransferEpoch attempt =
         TransferEpoch.fixed(
-            state.territory().attempt(), () -> led(id) != null, groups.environment().scheduler());
+            state.ownership().epoch(), () -> led(id) != null, groups.environment().scheduler());
     if (groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal()
         != null) {
       return;
@@ -318,10 +318,10 @@ public final class RangeTransferWorker {
 
   /** Returns the ranges in which the group has keys that it does not need. */
   private List<KeyRange> strays(long id, StateMachine state) {
-    if (state.territory().held().isAll()) {
+    if (state.ownership().ownedRanges().isAll()) {
       return List.of();
     }
-    KeyRanges others = state.territory().held().complement();
+    KeyRanges others = state.ownership().ownedRanges().complement();
     for (Shard shard : shards()) {
       if (shard.occupies(id) || (shard.source() == id && age(shard) < settling.toMillis())) {
         others = others.without(shard.range());

@@ -63,7 +63,7 @@ public final class IntentResolver {
 
   private void look(LocalShard place, Map<Held, Long> seen) {
     long now = nanoTime.getAsLong();
-    for (TxnIntent claim : place.group().stateMachine().territory().claims().open()) {
+    for (TxnIntent claim : place.group().stateMachine().ownership().intents().open()) {
       Held held = new Held(place.id(), claim.id());
       long since = seenNanos.getOrDefault(held, now);
       seen.put(held, since);
@@ -83,11 +83,11 @@ public final class IntentResolver {
    */
   private CompletableFuture<?> abort(ShardHandle place, TxnIntent claim) {
     TwoPhaseCommand abort = new TwoPhaseCommand.Resolve(claim.id(), List.of());
-    return step(groups, claim.home(), abort)
+    return step(groups, claim.primary(), abort)
         .thenCompose(
             reply ->
                 reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied _)
-                        && place.id() != claim.home()
+                        && place.id() != claim.primary()
                     ? place.submit(abort)
                     : CompletableFuture.completedFuture(reply));
   }
@@ -118,9 +118,12 @@ public final class IntentResolver {
   static CompletableFuture<Map<Long, Long>> complete(LocalReplicas groups, TxnIntent committed) {
     Map<Long, Long> settled = new ConcurrentHashMap<>();
     List<CompletableFuture<?>> steps = new ArrayList<>();
-    for (TxnIntent.ShardWrites share : committed.owed()) {
+    for (TxnIntent.ShardWrites share : committed.secondaryWrites()) {
       steps.add(
-          step(groups, share.group(), new TwoPhaseCommand.Resolve(committed.id(), share.edits()))
+          step(
+                  groups,
+                  share.group(),
+                  new TwoPhaseCommand.Resolve(committed.id(), share.mutations()))
               .thenAccept(
                   reply -> {
                     if (reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)) {
@@ -132,7 +135,8 @@ public final class IntentResolver {
         .thenApply(
             _ -> {
               if (settled.size() == steps.size()) {
-                var _ = step(groups, committed.home(), new TwoPhaseCommand.Forget(committed.id()));
+                var _ =
+                    step(groups, committed.primary(), new TwoPhaseCommand.Forget(committed.id()));
               }
               return settled;
             });

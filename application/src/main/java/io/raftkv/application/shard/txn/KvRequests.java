@@ -47,7 +47,7 @@ public final class KvRequests {
   public static <R> @Nullable R recalled(
       KvRequest.Write<R> call, ShardResponse.StoredOutcome known) {
     if (known.outcome() != null) {
-      return reply(call, DedupRules.answerOf(command(call), known.outcome()), null);
+      return reply(call, DedupRules.outcomeOfRetry(command(call), known.outcome()), null);
     }
     return known.refusal() == null ? null : call.refused(known.refusal());
   }

@@ -195,7 +195,8 @@ public final class TwoPhaseCommit<R> {
             : groups
                 .first()
                 .stateMachine()
-                .judge(authority == null ? command : new Command.Authenticated(authority, command));
+                .authorize(
+                    authority == null ? command : new Command.Authenticated(authority, command));
     if (denial != null) {
       return abort(call.failed(new WriteReply.Denied(denial)));
     }
@@ -211,7 +212,7 @@ public final class TwoPhaseCommit<R> {
         return abort(call.refused(groups.distant().survey().whyFull(group)));
       }
     }
-    if (home == 0 && others().anyMatch(group -> isTooLarge(rehearsal.edits(keysOf(group))))) {
+    if (home == 0 && others().anyMatch(group -> isTooLarge(rehearsal.mutations(keysOf(group))))) {
       return abort(call.refused(Refusal.TOO_LARGE));
     }
     if (readsTooMuch(rehearsal)) {
@@ -245,10 +246,10 @@ public final class TwoPhaseCommit<R> {
       DryRun rehearsal, TwoPhaseCommand.@Nullable RecordedOutcome answer) {
     List<TxnIntent.ShardWrites> owed =
         others()
-            .map(group -> new TxnIntent.ShardWrites(group, rehearsal.edits(keysOf(group))))
+            .map(group -> new TxnIntent.ShardWrites(group, rehearsal.mutations(keysOf(group))))
             .toList();
     return ShardLocator.byId(home, groups)
-        .submit(new TwoPhaseCommand.Commit(id, rehearsal.edits(keysOf(home)), owed, answer))
+        .submit(new TwoPhaseCommand.Commit(id, rehearsal.mutations(keysOf(home)), owed, answer))
         .thenCompose(
             reply ->
                 switch (reply) {

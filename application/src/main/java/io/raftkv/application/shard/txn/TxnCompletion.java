@@ -49,7 +49,7 @@ final class TxnCompletion {
 
   /** Returns the reply. A group that has not settled by then lets nobody read its keys. */
   <R> CompletableFuture<R> run(TxnIntent committed, KvRequest.Write<R> call, RetryBudget patience) {
-    settled.put(committed.home(), revision);
+    settled.put(committed.primary(), revision);
     return patience
         .repeat(
             () ->

@@ -64,7 +64,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
     this.place = place;
     this.ledNanos = place.groups().nanoTime();
     this.state = place.group().stateMachine();
-    this.journal = state.territory().journal();
+    this.journal = state.ownership().journal();
     this.watching = watching;
     this.query = query;
     this.needsAll = needsAll;
@@ -137,9 +137,9 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
 
   private void begin(long revision) {
     passed = Math.min(revision, state.view().revision());
-    ShardOwnership territory = state.territory();
+    ShardOwnership territory = state.ownership();
     journal = territory.journal();
-    hold(journal.heldAt(passed, territory.held()));
+    hold(journal.ownedAt(passed, territory.ownedRanges()));
     KeyRanges own = watched();
     boolean fits =
         holdsAll
@@ -181,11 +181,11 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
       checkStart(move);
       hold(move.after(held));
       note(
-          move.came()
-              ? new FeedEvent.RangeAcquired(move.move(), move.revision())
-              : new FeedEvent.RangeReleased(move.move(), move.revision(), watched().isEmpty()));
+          move.incoming()
+              ? new FeedEvent.RangeAcquired(move.transfer(), move.revision())
+              : new FeedEvent.RangeReleased(move.transfer(), move.revision(), watched().isEmpty()));
     }
-    TransferJournal newest = state.territory().journal();
+    TransferJournal newest = state.ownership().journal();
     if (!newest.equals(journal)) { // a snapshot; the hub ends the watch if that skipped revisions
       journal = newest;
       pass(revision);
@@ -202,7 +202,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
 
   /** Makes the hub report its progress if keys have moved, since no change may follow. */
   private void lookForMoves() {
-    List<TransferJournal.Entry> moves = state.territory().journal().after(passed, query.range());
+    List<TransferJournal.Entry> moves = state.ownership().journal().after(passed, query.range());
     if (!moves.isEmpty() && watch != null) {
       watch.askProgress();
       checkStart(moves.getFirst());
@@ -210,8 +210,8 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   }
 
   private void tell(WatchSignal signal) {
-    if (place.id() != 0 && state.directory().revision() > directoryRevision) {
-      directoryRevision = state.directory().revision();
+    if (place.id() != 0 && state.authState().revision() > directoryRevision) {
+      directoryRevision = state.authState().revision();
       note(new FeedEvent.AuthBarrier(directoryRevision));
     }
     note(new FeedEvent.Signal(signal));
@@ -224,11 +224,11 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   }
 
   private void endCompacted(long resumeRevision) {
-    ShardOwnership territory = state.territory();
+    ShardOwnership territory = state.ownership();
     long floor = Math.max(state.history().floor(), territory.journal().forgotten());
     List<TransferJournal.Entry> moves = territory.journal().after(floor, query.range());
     end(
-        territory.held().covers(query.range())
+        territory.ownedRanges().covers(query.range())
             ? new WatchSignal.Compacted(
                 resumeRevision, (moves.isEmpty() ? floor : moves.getLast().revision()) + 1)
             : WatchSignal.Compacted.OVER_SHARDS);
@@ -258,7 +258,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
 
   private void checkLeader() {
     if (ShardLocator.takesPart(place.group())
-        && place.group().replication().log().obstacle() != Refusal.NO_LEADER) {
+        && place.group().replication().router().unavailableReason() != Refusal.NO_LEADER) {
       ledNanos = place.groups().nanoTime();
     } else if (place.groups().nanoTime() - ledNanos > CUT_OFF.toNanos()) {
       end(new WatchSignal.Refused(Refusal.NO_LEADER));

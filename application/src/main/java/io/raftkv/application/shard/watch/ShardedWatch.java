@@ -134,7 +134,7 @@ final class ShardedWatch implements Watch, Executor {
 
   /** Returns whether this node knows that revision of the directory. If not, it catches up. */
   boolean knows(long directoryRevision) {
-    boolean knows = groups.first().stateMachine().directory().revision() >= directoryRevision;
+    boolean knows = groups.first().stateMachine().authState().revision() >= directoryRevision;
     if (!knows && !awaitsDirectory) {
       awaitsDirectory = true;
       withNewestTable(

@@ -51,7 +51,7 @@ final class WatchHandoff implements ReplicaSelector.Listener {
 
   private static boolean tryToBegin(ShardedWatch whole, RangeTransfer move) {
     Shard shard = whole.groups.map().find(move.shard());
-    if (shard == null || (move.back() && !shard.move().back())) {
+    if (shard == null || (move.back() && !shard.transfer().back())) {
       return false;
     }
     new WatchHandoff(whole, move, move.back() ? shard.partner() : shard.id()).search.next();
@@ -71,7 +71,7 @@ final class WatchHandoff implements ReplicaSelector.Listener {
   @Override
   public void askThere(Function<FeedRequest, CompletableFuture<ShardResponse>> node) {
     Shard shard = whole.groups.map().find(move.shard());
-    wasOver = shard == null || !shard.isMoving() || !shard.move().equals(move);
+    wasOver = shard == null || !shard.isMoving() || !shard.transfer().equals(move);
     var _ = node.apply(question).whenComplete((reply, _) -> whole.execute(() -> take(reply)));
   }
 
@@ -116,17 +116,18 @@ final class WatchHandoff implements ReplicaSelector.Listener {
         .thenApply(
             reached ->
                 reached.refusal() == null
-                    ? arrival(place.group().stateMachine().territory(), asked)
+                    ? arrival(place.group().stateMachine().ownership(), asked)
                     : new ShardResponse.NoReplica());
   }
 
   private static FeedResponse.Acquired arrival(
       ShardOwnership territory, FeedRequest.CheckAcquired asked) {
-    KeyRanges held = territory.held(); // read first: the journal may be ahead, but never behind
+    KeyRanges held =
+        territory.ownedRanges(); // read first: the journal may be ahead, but never behind
     long revision = 0;
     for (TransferJournal.Entry entry : territory.journal().after(0, asked.range()).reversed()) {
       held = entry.before(held);
-      if (entry.came() && entry.move().equals(asked.move())) {
+      if (entry.incoming() && entry.transfer().equals(asked.move())) {
         revision = entry.revision();
       }
       if (revision > 0 && KeyRanges.of(held.intersect(asked.range())).isEmpty()) {

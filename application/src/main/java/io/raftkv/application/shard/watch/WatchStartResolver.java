@@ -88,7 +88,7 @@ final class WatchStartResolver {
     for (ShardSpan part : ShardSpan.of(List.of(range), map)) {
       Shard shard = part.shard();
       groups.add(shard == null ? 0 : shard.isMoving() ? shard.source() : shard.id());
-      if (withTargets && shard != null && shard.attempt() > 0) {
+      if (withTargets && shard != null && shard.epoch() > 0) {
         groups.add(shard.target());
       }
     }
@@ -97,7 +97,9 @@ final class WatchStartResolver {
 
   /** Returns the moves of keys of the range that have ended lately, the oldest first. */
   private static List<ShardEntry.CompletedTransfer> handovers(ShardMap table, KeyRange range) {
-    return table.handovers().stream().filter(move -> !move.range().and(range).isEmpty()).toList();
+    return table.completedTransfers().stream()
+        .filter(move -> !move.range().and(range).isEmpty())
+        .toList();
   }
 
   /** Tries the start revision at the next group that has had the first watched key. */
@@ -114,7 +116,7 @@ final class WatchStartResolver {
         return;
       }
     }
-    if (attempts++ > 0 || whole.groups.first().stateMachine().territory().isUndivided()) {
+    if (attempts++ > 0 || whole.groups.first().stateMachine().ownership().isUndivided()) {
       whole.end(compacted);
     } else {
       asked.remove(0L); // this node's replica may have been behind

@@ -62,7 +62,7 @@ final class ReplicaHostTest {
   }
 
   private void mapHas(Shard... shards) {
-    when(first.stateMachine().territory().map())
+    when(first.stateMachine().ownership().map())
         .thenReturn(new ShardMap(List.of(shards), List.of(), List.of()));
   }
 
@@ -149,8 +149,8 @@ final class ReplicaHostTest {
     ReplicaHost host = host(1);
     host.look();
     host.stop();
-    verify(first.replication().log()).close();
-    verify(shard.replication().log()).close();
+    verify(first.replication().router()).close();
+    verify(shard.replication().router()).close();
     verify(files, never()).delete(1);
   }
 }

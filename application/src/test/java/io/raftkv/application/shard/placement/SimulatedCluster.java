@@ -114,7 +114,7 @@ public final class SimulatedCluster {
   }
 
   ShardMap map() {
-    return state.territory().map();
+    return state.ownership().map();
   }
 
   Set<String> nodesOf(long id) {
@@ -127,7 +127,7 @@ public final class SimulatedCluster {
 
   AdminPlanner orders() {
     return new AdminPlanner(
-        layout(), rules, map().together().stream().map(NoSplitRange::range).toList());
+        layout(), rules, map().noSplitRanges().stream().map(NoSplitRange::range).toList());
   }
 
   void apply(ShardCommand step) {
@@ -247,12 +247,12 @@ public final class SimulatedCluster {
     if (map().find(shard.id()) == null) {
       return; // cancelled with another split
     }
-    if (map().hasTurn(shard) && cancels.getAsBoolean()) {
+    if (map().mayTransferNow(shard) && cancels.getAsBoolean()) {
       cancel(shard);
-    } else if (map().hasTurn(shard)) {
+    } else if (map().mayTransferNow(shard)) {
       apply(
           new ShardCommand.SetStage(
-              shard.id(), shard.move().back() ? Shard.Stage.ENDED : Shard.Stage.SERVING, true));
+              shard.id(), shard.transfer().back() ? Shard.Stage.ENDED : Shard.Stage.SERVING, true));
     }
     if (MemberChange.next(
             shard.replicas().keySet(), voters.stream().map(this::member).toList(), all)
@@ -266,7 +266,7 @@ public final class SimulatedCluster {
 
   /** Takes the steps of {@code TransferCancellation} for a move that has begun. */
   private void cancel(Shard shard) {
-    long attempt = state.territory().nextAttempt();
+    long attempt = state.ownership().nextEpoch();
     apply(new ShardCommand.SetStage(shard.id(), shard.stage(), true));
     map().dependents(shard).forEach(split -> apply(new ShardCommand.Remove(split.id())));
     apply(new ShardCommand.Cancel(shard.id(), attempt));

@@ -68,16 +68,16 @@ public final class AccessUseCases {
     this.readGate = readGate;
     this.clock = clock;
     NumberedTokens tokens = new NumberedTokens();
-    keyUse = new ApiKeyUsage(machine::directory, groupCommit);
+    keyUse = new ApiKeyUsage(machine::authState, groupCommit);
     StoreProvider stores = store::forCaller;
     TenantQuotas tenants = new TenantQuotas(machine, _ -> 0);
     access =
         new UserAuth(
             always,
-            machine::directory,
+            machine::authState,
             tokens,
             keyUse,
-            stores.in(() -> machine.territory().map()),
+            stores.in(() -> machine.ownership().map()),
             tenants,
             readGate,
             hub,
@@ -87,7 +87,7 @@ public final class AccessUseCases {
     AuthStore directory =
         new AuthStore(
             always,
-            machine::directory,
+            machine::authState,
             groupCommit,
             readGate,
             () -> CompletableFuture.completedFuture(true),
@@ -115,7 +115,7 @@ public final class AccessUseCases {
   /** Creates the first admin with these secrets. */
   public void createFirstAdmin(AdminBootstrap.Secrets secrets) {
     new AdminBootstrap(
-            machine::directory,
+            machine::authState,
             readGate,
             groupCommit,
             passwords,

@@ -306,7 +306,7 @@ final class AccessOverTimeTest {
         millis.get(), done(useCases().accounts().key(admin(), key.id()).join()).lastUsedMillis());
     useCases().keyUse().report();
     assertEquals(applied + 1, machine.view().appliedIndex());
-    ApiKey told = machine.directory().key(key.id());
+    ApiKey told = machine.authState().key(key.id());
     assertNotNull(told);
     assertEquals(millis.get(), told.lastUsedMillis());
     millis.addAndGet(59_999);
@@ -321,11 +321,11 @@ final class AccessOverTimeTest {
 
   @Test
   void createsTheFirstUserOnlyOnce() {
-    long revision = machine.directory().revision();
+    long revision = machine.authState().revision();
     useCases()
         .createFirstAdmin(
             new AdminBootstrap.Secrets("another-password", "another-key-of-admin", false));
-    assertEquals(revision, machine.directory().revision());
+    assertEquals(revision, machine.authState().revision());
     assertInstanceOf(
         AccountReply.NotKnown.class,
         useCases().sessions().login(HERE, "admin", "another-password").join());
@@ -337,7 +337,7 @@ final class AccessOverTimeTest {
     assertInstanceOf(
         AccountReply.Done.class,
         useCases().sessions().login(HERE, "admin", "another-password").join());
-    assertEquals(1, machine.directory().users().size());
+    assertEquals(1, machine.authState().users().size());
     assertNotNull(admin(), "its API keys stay");
   }
 

@@ -66,7 +66,7 @@ final class AdminBootstrapTest {
 
   private AdminBootstrap firstAdmin(Passwords passwords, AdminBootstrap.Secrets secrets) {
     return new AdminBootstrap(
-        machine::directory,
+        machine::authState,
         new ReadGate(() -> barrier),
         groupCommit,
         passwords,
@@ -76,7 +76,7 @@ final class AdminBootstrapTest {
   }
 
   private User admin() {
-    User admin = machine.directory().user(AdminBootstrap.ADMIN);
+    User admin = machine.authState().user(AdminBootstrap.ADMIN);
     assertNotNull(admin);
     return admin;
   }
@@ -148,7 +148,7 @@ final class AdminBootstrapTest {
     ReadGate gate = new ReadGate(() -> barrier);
     var _ = gate.whenCaughtUp().join();
     return new AdminBootstrap(
-        machine::directory,
+        machine::authState,
         gate,
         groupCommit,
         new PlainPasswords(),

@@ -45,7 +45,7 @@ final class AuthStateRepliesTest {
     return new RoleService(
         new AuthStore(
             false,
-            machine::directory,
+            machine::authState,
             new GroupCommit(log, options, clock, System::nanoTime),
             new ReadGate(() -> CompletableFuture.completedFuture(new ReadBarrier.Reached(null))),
             () -> shardsKnow,

@@ -41,7 +41,7 @@ final class OptionalAuthTest {
           new OptionalAuth(
               live.access(true).access(),
               live.access(false).access(),
-              live.machine()::directory,
+              live.machine()::authState,
               (method, outcome) -> attempts.add(method + " " + outcome)),
           RateLimiter.NONE,
           RealTime.SCHEDULER);

@@ -174,7 +174,7 @@ final class TenantHistoryTest {
             new ShardCommand.Discard(1, other, 1))) {
       assertAtOnce(live.groupCommit().submit(new Command.ShardOp(step)));
     }
-    assertTrue(live.machine().territory().holds(Key.of("t/acme/k")));
+    assertTrue(live.machine().ownership().owns(Key.of("t/acme/k")));
     delays.complete(null);
 
     assertEquals(new WriteReply.Refused(Refusal.MOVED), delayed.join());

@@ -104,7 +104,7 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
       return;
     }
     Objects.requireNonNull(logs.get(FIRST)).catchUp(); // the other node writes to it, too
-    var shards = first().stateMachine().territory().shards();
+    var shards = first().stateMachine().ownership().shards();
     shards.forEach(
         shard -> groups.computeIfAbsent(shard.id(), id -> open(id, LaggingLog.UP_TO_DATE)));
     groups.keySet().removeIf(id -> id != FIRST && shards.stream().noneMatch(s -> s.id() == id));

@@ -137,7 +137,7 @@ final class LaggingLog implements ReplicatedLog {
   }
 
   @Override
-  public @Nullable Refusal obstacle() {
+  public @Nullable Refusal unavailableReason() {
     return null;
   }
 

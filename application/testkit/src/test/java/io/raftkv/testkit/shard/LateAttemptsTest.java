@@ -96,7 +96,11 @@ final class LateAttemptsTest extends ShardsTestCase {
             }
             append.set(
                 () ->
-                    Objects.requireNonNull(groups.of(id)).replication().log().append(batch).join());
+                    Objects.requireNonNull(groups.of(id))
+                        .replication()
+                        .router()
+                        .append(batch)
+                        .join());
             return new AppendReply.Unknown("held back");
           });
     }
@@ -114,7 +118,7 @@ final class LateAttemptsTest extends ShardsTestCase {
         "no claims are open",
         () -> {
           recovery.look();
-          return ids().stream().allMatch(id -> state(id).territory().claims().open().isEmpty());
+          return ids().stream().allMatch(id -> state(id).ownership().intents().open().isEmpty());
         });
   }
 
@@ -233,7 +237,7 @@ final class LateAttemptsTest extends ShardsTestCase {
     assertInstanceOf(WriteReply.Applied.class, store().put(set("b"), new RequestId("c", 2)).join());
     RangeDeletionReply deleted = store().deleteRange(EVERYTHING, new RequestId("c", 3)).join();
     assertEquals(2, assertInstanceOf(RangeDeletionReply.Done.class, deleted).keys());
-    assertFalse(state(shard).territory().requiresFences());
+    assertFalse(state(shard).ownership().requiresFences());
     assertEquals(0, fenced.get());
   }
 

@@ -142,8 +142,8 @@ final class ShardBackupsTest extends ShardsTestCase {
     step(new ShardCommand.Add(range("x", "y"), Map.of("n9", "host:9")));
     Backup backup = backup(() -> {});
     assertEquals(Set.of("a", "m/1", "m/2", "m/3", "x"), backup.keys().keySet());
-    assertTrue(backup.layout().held().isAll());
-    assertEquals(List.of(kept), backup.layout().map().together());
+    assertTrue(backup.layout().ownedRanges().isAll());
+    assertEquals(List.of(kept), backup.layout().map().noSplitRanges());
     assertEquals(
         List.of(Shard.Stage.SERVING, Shard.Stage.SERVING),
         backup.layout().map().all().stream().map(Shard::stage).toList());

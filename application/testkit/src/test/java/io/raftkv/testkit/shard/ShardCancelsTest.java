@@ -88,8 +88,8 @@ final class ShardCancelsTest extends ShardsTestCase {
   private boolean serves(long id) {
     Group group = groups.of(id);
     return group != null
-        && !group.stateMachine().territory().isUndivided()
-        && group.stateMachine().territory().holds(List.of(KEYS));
+        && !group.stateMachine().ownership().isUndivided()
+        && group.stateMachine().ownership().owns(List.of(KEYS));
   }
 
   private void write() {

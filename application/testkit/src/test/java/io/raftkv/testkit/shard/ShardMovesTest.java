@@ -176,7 +176,7 @@ final class ShardMovesTest extends ShardsTestCase {
           }
           return has(batch, ShardCommand.Acquire.class) ? NO_QUORUM : null;
         });
-    moveUntil("the release", () -> !state(0).territory().holds(Key.of("m1")));
+    moveUntil("the release", () -> !state(0).ownership().owns(Key.of("m1")));
     var _ = Objects.requireNonNull(groups.of(id)).commit().submit(late.element()).join();
     groups.fail(id, _ -> null);
     finish(id);
@@ -230,7 +230,7 @@ final class ShardMovesTest extends ShardsTestCase {
     assertEquals(new Shards.Reply.Begun(unbegun), cancel(unbegun));
     long id = add(range("m", "n"));
     stallAt(id, ShardCommand.Ingest.class);
-    long attempt = groups.map().live().getFirst().attempt();
+    long attempt = groups.map().live().getFirst().epoch();
     assertEquals(new Shards.Reply.Begun(id), table.change(new Shards.Merge(id, 0)).join());
     assertEquals(List.of(), groups.map().all());
     assertInstanceOf(
@@ -315,9 +315,9 @@ final class ShardMovesTest extends ShardsTestCase {
       step(new ShardCommand.Merge(id, 0));
       moves.addAll(tasks(1));
     }
-    long attempt = state(0).territory().attempt();
+    long attempt = state(0).ownership().epoch();
     moves.getLast().run(); // another node may be running the first one
-    assertEquals(attempt, state(0).territory().attempt());
+    assertEquals(attempt, state(0).ownership().epoch());
     moves.getFirst().run();
     finish(0);
   }
@@ -334,7 +334,7 @@ final class ShardMovesTest extends ShardsTestCase {
                 ? new AppendReply.Unknown("no answer")
                 : null);
     finish(id);
-    assertEquals(1, state(id).territory().attempt());
+    assertEquals(1, state(id).ownership().epoch());
   }
 
   @Test
@@ -382,7 +382,7 @@ final class ShardMovesTest extends ShardsTestCase {
     addUsers(0, 300);
     long id = add(range("m", "n"));
     finish(id);
-    assertEquals(state(0).directory().entries(), state(id).directory().entries());
+    assertEquals(state(0).authState().entries(), state(id).authState().entries());
 
     // New users get the names of the old ones, and a node without the shard passes that on.
     IntStream.range(0, 300).forEach(i -> change(new AccessChange.DeleteUser(new UUID(0, i))));
@@ -390,7 +390,7 @@ final class ShardMovesTest extends ShardsTestCase {
     try (InMemoryGroups other = new InMemoryGroups(groups)) {
       assertTrue(new AuthStatePropagator(other).tellAll().join());
     }
-    assertEquals(300, state(id).directory().users().size());
-    assertEquals(state(0).directory().entries(), state(id).directory().entries());
+    assertEquals(300, state(id).authState().users().size());
+    assertEquals(state(0).authState().entries(), state(id).authState().entries());
   }
 }

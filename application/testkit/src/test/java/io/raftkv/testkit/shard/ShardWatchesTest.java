@@ -177,7 +177,7 @@ final class ShardWatchesTest extends ShardsTestCase {
     write("n", "1");
     await("a later change", () -> watcher.ended != null || watcher.changes.contains("n=1"));
     assertEquals(List.of("m=1", "m removed", "n=1"), watcher.await(0));
-    assertTrue(state(neighbour).territory().keepsLapsed());
+    assertTrue(state(neighbour).ownership().keepsExpired());
   }
 
   @Test

@@ -238,7 +238,7 @@ final class ShardsTest extends ShardsTestCase {
       assertEquals(1, done(leases.revoke(7).join()).keys());
     }
     assertEquals(Set.of(with), visited);
-    await("the loan ends", () -> state(0).territory().loans().of(7).isEmpty());
+    await("the loan ends", () -> state(0).ownership().leaseShards().of(7).isEmpty());
   }
 
   @Test

@@ -94,7 +94,7 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
         () -> {
           recovery.look();
           return groups.map().live().stream()
-              .allMatch(shard -> state(shard.id()).territory().claims().open().isEmpty());
+              .allMatch(shard -> state(shard.id()).ownership().intents().open().isEmpty());
         });
   }
 

@@ -41,7 +41,7 @@ final class BackupIT {
   static final String PUBLIC = "age1s7n9685dwqnc39e2u9r807rw0tvern8sanxmpxd8njtwvzxag3jsvza7cy";
   static final String SECRET =
       "AGE-SECRET-KEY-1L60JCA6AT24A8Q4PUQCV49NTTPDJ9TE7YCUDKEK3AAMN9MV4HYSQJ68T09";
-  private static final String PLACE = "s3://backups/prod";
+  private static final String BACKUP_LOCATION = "s3://backups/prod";
   private static final Map<String, String> CREDENTIALS =
       Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret");
   private static final Map<String, String> OWN_CREDENTIALS =
@@ -81,9 +81,9 @@ final class BackupIT {
             .method(method, HttpRequest.BodyPublishers.noBody())
             .build();
     try {
-      HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-      assertEquals(200, answer.statusCode(), answer::body);
-      return answer.body();
+      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+      assertEquals(200, response.statusCode(), response::body);
+      return response.body();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException(e);
@@ -126,7 +126,7 @@ final class BackupIT {
     command.addAll(Arrays.asList(arguments));
     command.addAll(
         List.of(
-            "--from=" + PLACE,
+            "--from=" + BACKUP_LOCATION,
             "--s3-endpoint=" + endpoint(),
             "--identity=" + Files.writeString(folder.resolve("key.txt"), SECRET)));
     try (ServerProcess tool = ServerProcess.run(command, OWN_CREDENTIALS)) {
@@ -164,7 +164,7 @@ final class BackupIT {
   @Test
   void aScheduledBackupCanStartAnotherCluster() throws Exception {
     String[] backups = {
-      "--backup.to=" + PLACE,
+      "--backup.to=" + BACKUP_LOCATION,
       "--backup.s3-endpoint=" + endpoint(),
       "--backup.every=2s",
       "--backup.keep=1",

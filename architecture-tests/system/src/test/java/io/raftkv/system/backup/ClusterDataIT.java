@@ -199,9 +199,9 @@ final class ClusterDataIT {
     }
     try (LocalCluster cluster = new LocalCluster(folder)) {
       String data = cluster.dataFolder("n3").toString();
-      String looked =
+      String dryRun =
           tool("recover", "--force-new-cluster", "--dry-run", data).assertSucceeded().out();
-      assertTrue(looked.endsWith("Nothing was changed\n"), looked);
+      assertTrue(dryRun.endsWith("Nothing was changed\n"), dryRun);
       String recovered = tool("recover", "--force-new-cluster", data).assertSucceeded().out();
       assertTrue(recovered.contains(" at revision " + content.revision() + " "), recovered);
       assertTrue(recovered.contains("Never start a node of the old cluster"), recovered);

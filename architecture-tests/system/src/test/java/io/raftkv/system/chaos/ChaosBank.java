@@ -114,12 +114,12 @@ public final class ChaosBank {
                 .flag("succeeded"));
   }
 
-  private NodeResponse served(NodeResponse answer) throws IOException {
-    if (answer.status() == 200) {
-      return answer;
+  private NodeResponse served(NodeResponse response) throws IOException {
+    if (response.status() == 200) {
+      return response;
     }
-    tally.count("the bank", KeyExchange.unavailable(answer));
-    throw new IOException(answer.toString());
+    tally.count("the bank", KeyExchange.unavailable(response));
+    throw new IOException(response.toString());
   }
 
   private static String json(Account account) {

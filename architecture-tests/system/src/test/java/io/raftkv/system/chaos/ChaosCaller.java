@@ -32,15 +32,15 @@ final class ChaosCaller {
   }
 
   /** A response, with a time before the request was sent and a time after the response arrived. */
-  record Timed(long invokedNanos, long returnedNanos, NodeResponse answer) {
+  record Timed(long invokedNanos, long returnedNanos, NodeResponse response) {
     /** Returns whether the response has this error code. */
     boolean is(String code) {
-      return answer.code().equals(code);
+      return response.code().equals(code);
     }
 
     /** Returns the remaining time of a lease that the response states. */
     long remainingNanos() throws IOException {
-      String remaining = answer.json().text("remaining");
+      String remaining = response.json().text("remaining");
       return GoDuration.parse(remaining)
           .orElseThrow(() -> new IOException("no duration: " + remaining))
           .toNanos();
@@ -59,21 +59,21 @@ final class ChaosCaller {
   @Nullable Timed call(String method, String target, String body, Integer... expected) {
     ClusterNode node = nodes.get(random.nextInt(nodes.size()));
     long invoked = clock.nanos();
-    NodeResponse answer;
+    NodeResponse response;
     try {
-      answer = node.client().within(DEADLINE).call(method, target, body);
+      response = node.client().within(DEADLINE).call(method, target, body);
     } catch (IOException e) {
       tally.count(node.name(), KeyExchange.failed(e));
       return null;
     }
-    if (List.of(expected).contains(answer.status())) {
+    if (List.of(expected).contains(response.status())) {
       tally.add("answered about leases");
-      return new Timed(invoked, clock.nanos(), answer);
+      return new Timed(invoked, clock.nanos(), response);
     }
-    if (answer.status() == 503) {
-      tally.count(node.name(), KeyExchange.unavailable(answer));
+    if (response.status() == 503) {
+      tally.count(node.name(), KeyExchange.unavailable(response));
     } else {
-      tally.count(node.name(), new Ending.Unexpected(answer));
+      tally.count(node.name(), new Ending.Unexpected(response));
     }
     return null;
   }

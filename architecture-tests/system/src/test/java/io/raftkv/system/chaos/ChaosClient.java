@@ -196,30 +196,30 @@ final class ChaosClient {
               try {
                 String[] headers =
                     id.isEmpty() ? new String[0] : new String[] {"Idempotency-Key", id};
-                NodeResponse answer = client(node).call("DELETE", target, "", headers);
-                done.set(PrefixDeletion.of(answer, all));
-                return PrefixDeletion.ending(answer, done.get());
+                NodeResponse response = client(node).call("DELETE", target, "", headers);
+                done.set(PrefixDeletion.of(response, all));
+                return PrefixDeletion.ending(response, done.get());
               } catch (IOException e) {
                 return KeyExchange.failed(e);
               }
             });
-    PrefixDeletion told = done.get();
+    PrefixDeletion deletion = done.get();
     for (int i = 0; i < all.size(); i++) {
-      if (told != null && told.previous().size() > i) {
-        reads.get(i).answered(told.previous().get(i));
+      if (deletion != null && deletion.previous().size() > i) {
+        reads.get(i).answered(deletion.previous().get(i));
       } else {
         reads.get(i).refused();
       }
-      if (told != null) {
-        deletions.get(i).answered(told.deleted().get(i));
-        see(all.get(i), told.deleted().get(i));
+      if (deletion != null) {
+        deletions.get(i).answered(deletion.deleted().get(i));
+        see(all.get(i), deletion.deleted().get(i));
       } else if (ending instanceof Ending.Refused) {
         deletions.get(i).refused();
       } else {
         deletions.get(i).unknown();
       }
     }
-    return told != null;
+    return deletion != null;
   }
 
   private void see(String key, Reply reply) {

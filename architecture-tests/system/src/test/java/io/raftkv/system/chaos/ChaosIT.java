@@ -35,15 +35,15 @@ final class ChaosIT {
   @Test
   @Timeout(value = 24, unit = TimeUnit.HOURS) // the run may be long; each wait in it has a deadline
   void answersAreLinearizable() throws IOException {
-    String obstacle = NetworkNamespaces.obstacle();
-    boolean cuts = obstacle.isEmpty();
+    String unavailableReason = NetworkNamespaces.unavailableReason();
+    boolean cuts = unavailableReason.isEmpty();
     System.out.println(
         "chaos of "
             + seconds
             + " s with -Draftkv.chaos.seed="
             + seed
             + " "
-            + (cuts ? "and partitions" : "without partitions: " + obstacle));
+            + (cuts ? "and partitions" : "without partitions: " + unavailableReason));
     NodeNetwork network = cuts ? NetworkNamespaces.open() : new Loopback();
     Set<Fault> faults =
         Fault.named(
@@ -59,7 +59,8 @@ final class ChaosIT {
     cluster.form(3);
     ChaosRun run = new ChaosRun(cluster, faults, seed);
     run.run(Duration.ofSeconds(seconds));
-    assertTrue(run.answers() > 10 * seconds, "only " + run.answers() + " requests were answered");
+    assertTrue(
+        run.responses() > 10 * seconds, "only " + run.responses() + " requests were answered");
     assumeTrue(cuts, "passed, but without partitions, which need root and iproute2");
   }
 }

@@ -85,20 +85,20 @@ final class ChaosLeaseholder {
     if (granted == null) {
       return null;
     }
-    String id = granted.answer().json().text("id");
+    String id = granted.response().json().text("id");
     LeaseHistory history = new LeaseHistory("lease " + id, Duration.ofMillis(millis));
     histories.add(history);
     history.add(renewed(granted));
     return new Held(id, millis, new ArrayList<>(), history);
   }
 
-  private static Event renewed(Timed answer) throws IOException {
+  private static Event renewed(Timed response) throws IOException {
     return new Event.Renewed(
-        answer.invokedNanos(), answer.returnedNanos(), answer.remainingNanos());
+        response.invokedNanos(), response.returnedNanos(), response.remainingNanos());
   }
 
-  private static Event gone(Timed answer) {
-    return new Event.Gone(answer.invokedNanos(), answer.returnedNanos());
+  private static Event gone(Timed response) {
+    return new Event.Gone(response.invokedNanos(), response.returnedNanos());
   }
 
   /** Writes the keys of the lease. Returns false if the lease has ended. */
@@ -107,7 +107,7 @@ final class ChaosLeaseholder {
     for (int number = random.nextInt(KEYS_MAX); number >= 0; number--) {
       String key = name + "." + leases + "." + number;
       Timed written = caller.call("PUT", "/keys/" + key + "?lease=" + lease.id(), "v", 201, 404);
-      if (written != null && written.answer().status() == 404) {
+      if (written != null && written.response().status() == 404) {
         lease.history().add(gone(written));
         return false;
       }
@@ -129,16 +129,16 @@ final class ChaosLeaseholder {
               : random.nextInt(lease.millis() / 3);
       Await.pass(Duration.ofMillis(pause));
       long sent = caller.nanos();
-      Timed answer = caller.call("POST", "/leases/" + lease.id() + "/renew", "", 200, 404);
-      if (answer == null) {
+      Timed response = caller.call("POST", "/leases/" + lease.id() + "/renew", "", 200, 404);
+      if (response == null) {
         lease.history().add(new Event.MaybeRenewed(sent, sent + STRAGGLING_NANOS));
-      } else if (answer.answer().status() == 404) {
-        lease.history().add(gone(answer));
+      } else if (response.response().status() == 404) {
+        lease.history().add(gone(response));
         return false;
       } else {
-        lease.history().add(renewed(answer));
+        lease.history().add(renewed(response));
       }
-      look(lease, random.nextInt(lease.keys().size() + 1));
+      checkGone(lease, random.nextInt(lease.keys().size() + 1));
     }
     return true;
   }
@@ -147,10 +147,10 @@ final class ChaosLeaseholder {
   private void awaitEnd(Held lease, BooleanSupplier watching) throws IOException {
     int left = lease.keys().size();
     while (left >= 0 && watching.getAsBoolean()) {
-      if (look(lease, left)) { // first the lease itself, and then each key
+      if (checkGone(lease, left)) { // first the lease itself, and then each key
         left--;
       } else {
-        look(lease, random.nextInt(lease.keys().size() + 1));
+        checkGone(lease, random.nextInt(lease.keys().size() + 1));
         Await.pass(Duration.ofMillis(random.nextInt(AFTER_FAILURE_MILLIS)));
       }
     }
@@ -161,22 +161,22 @@ final class ChaosLeaseholder {
    *
    * @param number the number of the key; the number of keys stands for the lease
    */
-  private boolean look(Held lease, int number) throws IOException {
+  private boolean checkGone(Held lease, int number) throws IOException {
     boolean isKey = number < lease.keys().size();
     String target = isKey ? "/keys/" + lease.keys().get(number) : "/leases/" + lease.id();
     Timed seen = caller.call("GET", target, "", 200, 404);
     if (seen == null) {
       return false;
     }
-    if (seen.answer().status() == 404) {
+    if (seen.response().status() == 404) {
       lease.history().add(gone(seen));
       return true;
     }
     long remaining = isKey ? 0 : seen.remainingNanos();
     lease.history().add(new Event.Seen(seen.invokedNanos(), seen.returnedNanos(), remaining));
     if (isKey
-        ? !seen.answer().header("X-Raft-Lease").equals(lease.id())
-        : !seen.answer().json().texts("keys").containsAll(lease.keys())) {
+        ? !seen.response().header("X-Raft-Lease").equals(lease.id())
+        : !seen.response().json().texts("keys").containsAll(lease.keys())) {
       caller.breach(target + " lacks its lease or its keys " + lease.keys(), seen);
     }
     return false;

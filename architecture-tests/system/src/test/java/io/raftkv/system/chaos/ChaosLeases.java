@@ -9,7 +9,7 @@ import io.raftkv.history.LockHistory.Guarded;
 import io.raftkv.history.Operation;
 import io.raftkv.history.Reply;
 import io.raftkv.system.chaos.ChaosLocker.ChaosLock;
-import io.raftkv.system.chaos.WatchedChanges.Told;
+import io.raftkv.system.chaos.WatchedChanges.ReceivedChange;
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.ClusterProcesses;
@@ -38,7 +38,7 @@ final class ChaosLeases {
   /** The longest time between acknowledged writes during which the leader's clock did not stop. */
   private static final Duration SILENCE = Duration.ofMillis(500);
 
-  private static final int FAULTS_MAX = 10;
+  private static final int VIOLATIONS_MAX = 10;
 
   private final List<ClusterNode> nodes;
   private final List<ChaosLeaseholder> leaseholders = new ArrayList<>();
@@ -107,24 +107,24 @@ final class ChaosLeases {
   }
 
   /** Returns the contradictions between the responses. All clients must have ended. */
-  List<String> faults(List<Operation<Call, Reply>> history, WatchedChanges watched) {
-    NavigableMap<Long, List<Told>> changes = watched.copy();
-    List<LeaderTenure> reigns = reigns(history, changes);
+  List<String> violations(List<Operation<Call, Reply>> history, WatchedChanges watched) {
+    NavigableMap<Long, List<ReceivedChange>> changes = watched.copy();
+    List<LeaderTenure> tenures = tenures(history, changes);
     List<LeaseHistory> leases =
         leaseholders.stream().flatMap(holder -> holder.histories().stream()).toList();
-    List<String> faults = new ArrayList<>();
-    leases.forEach(lease -> faults.addAll(lease.faults(reigns, GRACE)));
+    List<String> violations = new ArrayList<>();
+    leases.forEach(lease -> violations.addAll(lease.violations(tenures, GRACE)));
     for (ChaosLock lock : locks) {
       changes.forEach(
-          (revision, told) ->
-              told.stream()
+          (revision, received) ->
+              received.stream()
                   .filter(change -> change.key().equals(lock.resource()))
                   .map(change -> new Guarded(Long.parseLong(change.value()), revision))
                   .forEach(lock.history()::add)); // also the writes whose responses were lost
-      faults.addAll(lock.history().faults());
+      violations.addAll(lock.history().violations());
     }
     Duration overdue =
-        leases.stream().map(l -> l.overdue(reigns)).max(Duration::compareTo).orElse(Duration.ZERO);
+        leases.stream().map(l -> l.overdue(tenures)).max(Duration::compareTo).orElse(Duration.ZERO);
     summary =
         ("%d leases, overdue by at most %d ms, the last gone %d ms after the faults; "
                 + "%d holders of locks with %d writes")
@@ -134,12 +134,12 @@ final class ChaosLeases {
                 lastEnd.toMillis(),
                 locks.stream().mapToLong(lock -> lock.history().holders()).sum(),
                 locks.stream().mapToLong(lock -> lock.history().writes()).sum());
-    return faults.subList(0, Math.min(faults.size(), FAULTS_MAX));
+    return violations.subList(0, Math.min(violations.size(), VIOLATIONS_MAX));
   }
 
   /** Returns the times for which acknowledged writes prove that one leader served clients. */
-  private static List<LeaderTenure> reigns(
-      List<Operation<Call, Reply>> history, NavigableMap<Long, List<Told>> changes) {
+  private static List<LeaderTenure> tenures(
+      List<Operation<Call, Reply>> history, NavigableMap<Long, List<ReceivedChange>> changes) {
     List<Served> served = new ArrayList<>();
     for (Operation<Call, Reply> operation : history) {
       if (operation.result() instanceof Reply.Written(_, long revision)

@@ -75,14 +75,14 @@ final class ChaosLocker {
   private @Nullable Acquired acquire(ChaosLock lock) throws IOException {
     int wait = random.nextInt(WAITING_MILLIS_MAX);
     String body = "{\"ttl\":\"%dms\",\"wait\":\"%dms\"}".formatted(TIME_TO_LIVE_MILLIS, wait);
-    Timed answer = caller.call("POST", "/locks/" + lock.name(), body, 200, 409);
-    if (answer == null || answer.answer().status() == 409) {
+    Timed response = caller.call("POST", "/locks/" + lock.name(), body, 200, 409);
+    if (response == null || response.response().status() == 409) {
       return null;
     }
-    Fields fields = answer.answer().json();
+    Fields fields = response.response().json();
     String lease = fields.text("lease");
     long token = fields.number("token");
-    lock.history().add(new Held(lease, token, answer.invokedNanos(), answer.returnedNanos()));
+    lock.history().add(new Held(lease, token, response.invokedNanos(), response.returnedNanos()));
     return new Acquired(lock, lease, fields.text("key"), token);
   }
 
@@ -95,7 +95,7 @@ final class ChaosLocker {
     }
     String first = "";
     long lowest = Long.MAX_VALUE;
-    for (Fields entry : list.answer().json().objects("entries")) {
+    for (Fields entry : list.response().json().objects("entries")) {
       if (entry.number("create_revision") < lowest) {
         lowest = entry.number("create_revision");
         first = entry.text("key");
@@ -116,11 +116,11 @@ final class ChaosLocker {
       }
       Timed written = caller.call("POST", "/txn", guardedWrite(lock), 200);
       if (written != null) {
-        Fields answer = written.answer().json();
-        if (!answer.flag("succeeded")) {
+        Fields response = written.response().json();
+        if (!response.flag("succeeded")) {
           return;
         }
-        lock.lock().history().add(new Guarded(lock.token(), answer.number("revision")));
+        lock.lock().history().add(new Guarded(lock.token(), response.number("revision")));
       }
       if (random.nextInt(WRITES_MAX) == 0) {
         confirm(lock);

@@ -123,13 +123,13 @@ final class ChaosRun {
         saveFaults();
         if (moving != null && bank != null) {
           watches.forEach(ChaosRun::join);
-          judgeShards(moving, bank);
+          checkShards(moving, bank);
         }
         settle();
-        judge(recorder.history());
+        checkHistory(recorder.history());
         if (moving == null) {
-          judgeWatches(watches);
-          judgeLeases();
+          checkWatches(watches);
+          checkLeases();
         }
       } finally {
         watching.set(false);
@@ -167,7 +167,7 @@ final class ChaosRun {
   }
 
   /** Checks that each watcher reaches the last revision and has received the changes of the log. */
-  private void judgeWatches(List<Future<?>> watches) throws IOException {
+  private void checkWatches(List<Future<?>> watches) throws IOException {
     long last = cluster.awaitSameContent(cluster.nodes()).revision();
     WatchedChanges first = watchers.getFirst().changes();
     for (ChaosWatcher watcher : watchers) {
@@ -176,7 +176,7 @@ final class ChaosRun {
           ClusterProcesses.AGREEMENT,
           "a watcher at revision " + changes.upTo() + " comes to " + last,
           () -> changes.upTo() >= last || watches.stream().anyMatch(Future::isDone));
-      List<String> wrong = new ArrayList<>(changes.faults(recorder.history()));
+      List<String> wrong = new ArrayList<>(changes.violations(recorder.history()));
       wrong.addAll(first.differences(changes));
       if (!wrong.isEmpty() || changes.upTo() != last) {
         throw failure(
@@ -188,19 +188,19 @@ final class ChaosRun {
     }
   }
 
-  private void judgeShards(MovingKeys shards, ChaosBank bank) throws IOException {
+  private void checkShards(MovingKeys shards, ChaosBank bank) throws IOException {
     cluster.awaitReady(cluster.nodes());
     shards.awaitRest();
     BankHistory history = bank.finish();
-    List<String> wrong = history.faults();
+    List<String> wrong = history.violations();
     if (!wrong.isEmpty() || history.transfers() == 0) {
       throw failure(history + ":\n" + String.join("\n", wrong), null);
     }
     System.out.println(history + "; " + shards);
   }
 
-  private void judgeLeases() throws IOException {
-    List<String> wrong = leases.faults(recorder.history(), watchers.getFirst().changes());
+  private void checkLeases() throws IOException {
+    List<String> wrong = leases.violations(recorder.history(), watchers.getFirst().changes());
     if (!wrong.isEmpty()) {
       throw failure("leases and locks:\n" + String.join("\n", wrong), null);
     }
@@ -246,7 +246,7 @@ final class ChaosRun {
     }
   }
 
-  private void judge(List<Operation<Call, Reply>> history) throws IOException {
+  private void checkHistory(List<Operation<Call, Reply>> history) throws IOException {
     if (!tally.breaches().isEmpty()) {
       throw failure("answers against the contract:\n" + String.join("\n", tally.breaches()), null);
     }
@@ -269,8 +269,8 @@ final class ChaosRun {
   }
 
   /** Returns the number of answered requests. */
-  long answers() {
-    return tally.answers();
+  long responses() {
+    return tally.responses();
   }
 
   /** Writes the faults to a file, even if the run succeeded. */

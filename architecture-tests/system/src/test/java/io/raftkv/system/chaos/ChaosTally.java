@@ -16,7 +16,7 @@ public final class ChaosTally {
   private final Map<String, AtomicLong> counts = new ConcurrentSkipListMap<>();
   private final List<String> breaches = new CopyOnWriteArrayList<>();
   private final long origin = System.nanoTime();
-  private long lastAnswer = origin;
+  private long lastResponse = origin;
   private long longestGap;
 
   /** Counts the outcome of one request. */
@@ -28,7 +28,7 @@ public final class ChaosTally {
       }
       case Ending.Refused(String code) -> add("refused " + code);
       case Ending.Unknown(String why) -> add("unknown " + why);
-      case Ending.Unexpected(NodeResponse answer) -> breach(node + " answered " + answer);
+      case Ending.Unexpected(NodeResponse response) -> breach(node + " answered " + response);
     }
   }
 
@@ -47,8 +47,8 @@ public final class ChaosTally {
 
   private synchronized void answered() {
     long now = System.nanoTime();
-    longestGap = Math.max(longestGap, now - lastAnswer);
-    lastAnswer = now;
+    longestGap = Math.max(longestGap, now - lastResponse);
+    lastResponse = now;
   }
 
   /** Returns the first responses that broke the contract. */
@@ -57,9 +57,9 @@ public final class ChaosTally {
   }
 
   /** Returns the number of requests that got their response. */
-  long answers() {
-    AtomicLong answers = counts.get(ANSWERED);
-    return answers == null ? 0 : answers.get();
+  long responses() {
+    AtomicLong responses = counts.get(ANSWERED);
+    return responses == null ? 0 : responses.get();
   }
 
   /** Returns all counts, for people to read. */

@@ -1,6 +1,6 @@
 package io.raftkv.system.chaos;
 
-import io.raftkv.system.chaos.WatchedChanges.Told;
+import io.raftkv.system.chaos.WatchedChanges.ReceivedChange;
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.EventLines;
@@ -104,7 +104,7 @@ final class ChaosWatcher {
       switch (event.name()) {
         case "watch" -> {
           lackingNodes.clear();
-          changes.receive(event.id(), told(Fields.of(event.data())));
+          changes.receive(event.id(), toChange(Fields.of(event.data())));
         }
         case "open", "progress" -> {
           long revision = Fields.of(event.data()).number("revision");
@@ -121,8 +121,8 @@ final class ChaosWatcher {
     }
   }
 
-  private static Told told(Fields fields) throws IOException {
-    return new Told(
+  private static ReceivedChange toChange(Fields fields) throws IOException {
+    return new ReceivedChange(
         fields.text("key"),
         fields.text("operation"),
         fields.has("value") ? fields.text("value") : "",

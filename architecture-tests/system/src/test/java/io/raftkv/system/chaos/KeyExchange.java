@@ -56,7 +56,7 @@ public final class KeyExchange {
     record Unknown(String why) implements Ending {}
 
     /** The contract does not allow the response. It is unknown whether the call was done. */
-    record Unexpected(NodeResponse answer) implements Ending {}
+    record Unexpected(NodeResponse response) implements Ending {}
   }
 
   /**
@@ -66,7 +66,7 @@ public final class KeyExchange {
    */
   public static Ending send(NodeClient client, String key, Call call, String idempotencyKey) {
     try {
-      return ending(call, answer(client, key, call, idempotencyKey));
+      return ending(call, response(client, key, call, idempotencyKey));
     } catch (IOException e) {
       return failed(e);
     }
@@ -80,15 +80,15 @@ public final class KeyExchange {
   }
 
   /** Returns the outcome that a response with status 503 states. */
-  static Ending unavailable(NodeResponse answer) {
-    return answer.code().equals(UNKNOWN)
+  static Ending unavailable(NodeResponse response) {
+    return response.code().equals(UNKNOWN)
         ? new Ending.Unknown(UNKNOWN)
-        : isRefusal(answer.code())
-            ? new Ending.Refused(answer.code())
-            : new Ending.Unexpected(answer);
+        : isRefusal(response.code())
+            ? new Ending.Refused(response.code())
+            : new Ending.Unexpected(response);
   }
 
-  private static NodeResponse answer(
+  private static NodeResponse response(
       NodeClient client, String key, Call call, String idempotencyKey) throws IOException {
     String target = "/keys/" + key;
     return switch (call) {
@@ -134,56 +134,58 @@ public final class KeyExchange {
   }
 
   /** Returns the outcome that the response states for the call. */
-  static Ending ending(Call call, NodeResponse answer) {
-    if (answer.status() == 503) {
-      return unavailable(answer);
+  static Ending ending(Call call, NodeResponse response) {
+    if (response.status() == 503) {
+      return unavailable(response);
     }
     Reply reply =
         switch (call) {
-          case Call.Read _ -> read(answer);
-          case Call.Put(_, Precondition.VersionIs _) -> compared(answer);
-          case Call.Put _ -> put(answer);
-          case Call.Delete _ -> deleted(answer);
+          case Call.Read _ -> read(response);
+          case Call.Put(_, Precondition.VersionIs _) -> compared(response);
+          case Call.Put _ -> put(response);
+          case Call.Delete _ -> deleted(response);
         };
-    return reply == null ? new Ending.Unexpected(answer) : new Ending.Answered(reply);
+    return reply == null ? new Ending.Unexpected(response) : new Ending.Answered(reply);
   }
 
-  private static @Nullable Reply read(NodeResponse answer) {
-    return switch (answer.status()) {
+  private static @Nullable Reply read(NodeResponse response) {
+    return switch (response.status()) {
       case 200 ->
           new Reply.Found(
-              answer.body(), answer.version(), answer.revision(), answer.storeRevision());
+              response.body(), response.version(), response.revision(), response.storeRevision());
       case 404 ->
-          answer.code().equals("key_not_found") ? new Reply.Absent(answer.storeRevision()) : null;
+          response.code().equals("key_not_found")
+              ? new Reply.Absent(response.storeRevision())
+              : null;
       default -> null;
     };
   }
 
-  private static @Nullable Reply put(NodeResponse answer) {
-    return switch (answer.status()) {
-      case 201 -> new Reply.Written(answer.version(), answer.revision());
-      case 412 -> failed(answer);
+  private static @Nullable Reply put(NodeResponse response) {
+    return switch (response.status()) {
+      case 201 -> new Reply.Written(response.version(), response.revision());
+      case 412 -> failed(response);
       default -> null;
     };
   }
 
-  private static @Nullable Reply deleted(NodeResponse answer) {
-    return switch (answer.status()) {
+  private static @Nullable Reply deleted(NodeResponse response) {
+    return switch (response.status()) {
       case 204 -> new Reply.Deleted(null, Reply.NOT_STATED);
-      case 412 -> failed(answer);
+      case 412 -> failed(response);
       default -> null;
     };
   }
 
-  private static @Nullable Reply compared(NodeResponse answer) {
+  private static @Nullable Reply compared(NodeResponse response) {
     try {
-      return switch (answer.status()) {
-        case 200 -> new Reply.Written(answer.json().number("version"), Reply.NOT_STATED);
+      return switch (response.status()) {
+        case 200 -> new Reply.Written(response.json().number("version"), Reply.NOT_STATED);
         case 409 -> {
-          if (!answer.code().equals("version_mismatch")) {
+          if (!response.code().equals("version_mismatch")) {
             yield null;
           }
-          long version = answer.json().number("current_version");
+          long version = response.json().number("current_version");
           yield new Reply.Failed(version, version == 0 ? 0 : Reply.NOT_STATED);
         }
         default -> null;
@@ -196,9 +198,9 @@ public final class KeyExchange {
   /**
    * Returns the reply to a failed condition. A response without a tag means that the key is absent.
    */
-  private static Reply failed(NodeResponse answer) {
-    return answer.revision() == NodeResponse.NOT_STATED
+  private static Reply failed(NodeResponse response) {
+    return response.revision() == NodeResponse.NOT_STATED
         ? new Reply.Failed(0, 0)
-        : new Reply.Failed(Reply.NOT_STATED, answer.revision());
+        : new Reply.Failed(Reply.NOT_STATED, response.revision());
   }
 }

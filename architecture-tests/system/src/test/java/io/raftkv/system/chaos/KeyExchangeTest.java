@@ -24,7 +24,7 @@ final class KeyExchangeTest {
   private static final String MISMATCH =
       "{\"success\":false,\"current_version\":%d,\"code\":\"version_mismatch\"}";
 
-  private static NodeResponse answer(int status, String body, String... headers) {
+  private static NodeResponse response(int status, String body, String... headers) {
     Map<String, String> map = new HashMap<>();
     for (int i = 0; i < headers.length; i += 2) {
       map.put(headers[i], headers[i + 1]);
@@ -33,11 +33,11 @@ final class KeyExchangeTest {
   }
 
   private static NodeResponse error(int status, String code) {
-    return answer(status, "{\"error\":\"text\",\"code\":\"" + code + "\"}\n");
+    return response(status, "{\"error\":\"text\",\"code\":\"" + code + "\"}\n");
   }
 
-  private static void assertReply(Reply expected, Call call, NodeResponse answer) {
-    assertEquals(new Ending.Answered(expected), KeyExchange.ending(call, answer));
+  private static void assertReply(Reply expected, Call call, NodeResponse response) {
+    assertEquals(new Ending.Answered(expected), KeyExchange.ending(call, response));
   }
 
   @Test
@@ -45,18 +45,18 @@ final class KeyExchangeTest {
     assertReply(
         new Reply.Found("x", 2, 7, 9),
         READ,
-        answer(200, "x", "ETag", "\"7\"", "X-Raft-Version", "2", "X-Raft-Revision", "9"));
+        response(200, "x", "ETag", "\"7\"", "X-Raft-Version", "2", "X-Raft-Revision", "9"));
     assertReply(
         new Reply.Absent(9),
         READ,
-        answer(404, "{\"code\":\"key_not_found\"}", "X-Raft-Revision", "9"));
+        response(404, "{\"code\":\"key_not_found\"}", "X-Raft-Revision", "9"));
     assertReply(
-        new Reply.Written(2, 7), PUT, answer(201, "", "ETag", "\"7\"", "X-Raft-Version", "2"));
-    assertReply(new Reply.Deleted(null, Reply.NOT_STATED), DELETE, answer(204, ""));
+        new Reply.Written(2, 7), PUT, response(201, "", "ETag", "\"7\"", "X-Raft-Version", "2"));
+    assertReply(new Reply.Deleted(null, Reply.NOT_STATED), DELETE, response(204, ""));
     assertReply(
         new Reply.Written(4, Reply.NOT_STATED),
         CAS,
-        answer(200, "{\"success\":true,\"version\":4}"));
+        response(200, "{\"success\":true,\"version\":4}"));
   }
 
   @Test
@@ -65,9 +65,9 @@ final class KeyExchangeTest {
     assertReply(
         new Reply.Failed(Reply.NOT_STATED, 7),
         DELETE,
-        answer(412, "{\"code\":\"precondition_failed\"}", "ETag", "\"7\""));
-    assertReply(new Reply.Failed(5, Reply.NOT_STATED), CAS, answer(409, MISMATCH.formatted(5)));
-    assertReply(new Reply.Failed(0, 0), CAS, answer(409, MISMATCH.formatted(0)));
+        response(412, "{\"code\":\"precondition_failed\"}", "ETag", "\"7\""));
+    assertReply(new Reply.Failed(5, Reply.NOT_STATED), CAS, response(409, MISMATCH.formatted(5)));
+    assertReply(new Reply.Failed(0, 0), CAS, response(409, MISMATCH.formatted(0)));
   }
 
   @ParameterizedTest
@@ -102,7 +102,7 @@ final class KeyExchangeTest {
             error(500, "internal"),
             error(404, "not_found"),
             error(409, "idempotency_key_expired"),
-            answer(200, ""))) {
+            response(200, ""))) {
       for (Call call : List.of(PUT, CAS, DELETE)) {
         assertInstanceOf(
             Ending.Unexpected.class, KeyExchange.ending(call, strange), strange::toString);

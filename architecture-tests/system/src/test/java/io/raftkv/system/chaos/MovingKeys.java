@@ -23,12 +23,12 @@ import java.util.function.BooleanSupplier;
  * fail. For one thread at a time.
  */
 final class MovingKeys {
-  private static final Duration ASKING = Duration.ofSeconds(3);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
   /** The most splits of a run. Shards that have ended keep their memory for an hour. */
   private static final int SPLITS_MAX = 40;
 
-  private static final List<String> BORDERS =
+  private static final List<String> SPLIT_KEYS =
       List.of(
           ChaosBank.key(1),
           ChaosBank.key(3),
@@ -65,7 +65,7 @@ final class MovingKeys {
   }
 
   private static String range(int from, int to) {
-    return "{\"from\":\"%s\",\"to\":\"%s\"}".formatted(BORDERS.get(from), BORDERS.get(to));
+    return "{\"from\":\"%s\",\"to\":\"%s\"}".formatted(SPLIT_KEYS.get(from), SPLIT_KEYS.get(to));
   }
 
   /** Returns how many changes the cluster has accepted. */
@@ -90,8 +90,9 @@ final class MovingKeys {
             case RETURN -> begun.getOrDefault(change, 0) < splits / 2;
           };
       try {
-        NodeResponse answer = isDue ? ask(any(nodes).client().within(ASKING), change) : null;
-        if (answer != null && answer.status() == 202) {
+        NodeResponse response =
+            isDue ? send(any(nodes).client().within(REQUEST_TIMEOUT), change) : null;
+        if (response != null && response.status() == 202) {
           begun.merge(change, 1, Integer::sum);
           Await.pass(Duration.ofMillis(random.nextInt(100, 1_000)));
           if (random.nextInt(3) == 0) {
@@ -106,7 +107,7 @@ final class MovingKeys {
 
   /** Cancels a move that is under way. It may have begun long ago, and so be in any stage. */
   private void cancelAny() throws IOException {
-    NodeClient node = any(nodes).client().within(ASKING.multipliedBy(2));
+    NodeClient node = any(nodes).client().within(REQUEST_TIMEOUT.multipliedBy(2));
     List<Fields> moving = new ArrayList<>();
     for (Fields shard : node.get(ShardAdmin.SHARDS).json().objects("shards")) {
       if (shard.has("stage")
@@ -116,11 +117,11 @@ final class MovingKeys {
       }
     }
     if (!moving.isEmpty()) {
-      NodeResponse answer =
+      NodeResponse response =
           node.post(ShardAdmin.SHARDS + "/" + any(moving).number("id") + "/cancel", "");
-      String accepted = answer.json().has("pending") ? "pending" : "done";
+      String accepted = response.json().has("pending") ? "pending" : "done";
       cancels.merge(
-          answer.status() == 202 ? accepted : answer.json().text("code"), 1, Integer::sum);
+          response.status() == 202 ? accepted : response.json().text("code"), 1, Integer::sum);
     }
   }
 
@@ -128,10 +129,10 @@ final class MovingKeys {
     return all.get(random.nextInt(all.size()));
   }
 
-  private NodeResponse ask(NodeClient node, Change change) throws IOException {
+  private NodeResponse send(NodeClient node, Change change) throws IOException {
     if (change == Change.SPLIT) {
-      int from = random.nextInt(BORDERS.size() - 1);
-      return node.post(ShardAdmin.SHARDS, range(from, random.nextInt(from + 1, BORDERS.size())));
+      int from = random.nextInt(SPLIT_KEYS.size() - 1);
+      return node.post(ShardAdmin.SHARDS, range(from, random.nextInt(from + 1, SPLIT_KEYS.size())));
     }
     List<Fields> live = new ArrayList<>();
     for (Fields shard : node.get(ShardAdmin.SHARDS).json().objects("shards")) {

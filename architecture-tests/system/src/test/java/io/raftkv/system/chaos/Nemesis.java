@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * it, but any thread may read {@link #done}.
  */
 final class Nemesis {
-  private static final Duration ASKING = Duration.ofSeconds(5);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
   private static final int REMOVALS_MAX = 5;
   private static final int FLAPS = 6;
 
@@ -86,13 +86,13 @@ final class Nemesis {
       case STOP_ONE -> stop(any());
       case PAUSE_ONE -> pause(any(), fault);
       case PAUSE_LEADER -> pause(leader(), fault);
-      case SNAPSHOT -> ask(any(), "/admin/snapshot", "");
+      case SNAPSHOT -> send(any(), "/admin/snapshot", "");
       case TRANSFER ->
-          ask(
+          send(
               any(),
               "/cluster/leadership/transfer",
               "{\"target_node_id\":\"" + any().name() + "\"}");
-      case STEP_DOWN -> ask(any(), "/cluster/leadership/stepdown", "");
+      case STEP_DOWN -> send(any(), "/cluster/leadership/stepdown", "");
       case REPLACE -> replace(any());
       case DAMAGE_END, LOSE_SEGMENT -> damage(any(), fault);
       case PUT_BACK -> putBack(any());
@@ -205,14 +205,14 @@ final class Nemesis {
     note("resumed " + victim);
   }
 
-  private void ask(ClusterNode node, String target, String body) {
-    String answer;
+  private void send(ClusterNode node, String target, String body) {
+    String response;
     try {
-      answer = node.client().within(ASKING).post(target, body).toString();
+      response = node.client().within(REQUEST_TIMEOUT).post(target, body).toString();
     } catch (IOException e) {
-      answer = e.toString();
+      response = e.toString();
     }
-    note("POST " + target + " " + body + " at " + node + ": " + answer);
+    note("POST " + target + " " + body + " at " + node + ": " + response);
   }
 
   private void replace(ClusterNode victim) throws IOException {
@@ -232,17 +232,17 @@ final class Nemesis {
     String answered = "";
     for (int attempt = 0; attempt < REMOVALS_MAX; attempt++) {
       try {
-        NodeResponse answer =
+        NodeResponse response =
             member
                 .client()
-                .within(ASKING)
+                .within(REQUEST_TIMEOUT)
                 .post("/cluster/remove", "{\"node_id\":\"" + victim.name() + "\"}");
-        answered = answer.toString();
-        if (answer.status() == 200 || answer.status() == 404) {
+        answered = response.toString();
+        if (response.status() == 200 || response.status() == 404) {
           note("REPLACE " + victim + " through " + member + ": " + answered);
           return true;
         }
-        if (answer.status() == 409 && attempt == 0) {
+        if (response.status() == 409 && attempt == 0) {
           break; // the removal was refused
         }
       } catch (IOException e) {
@@ -276,7 +276,7 @@ final class Nemesis {
     ClusterNode other = cluster.without(one).get(random.nextInt(cluster.nodes().size() - 1));
     Loss loss = loss();
     note("CUT_PAIR " + one + " " + other + " " + loss);
-    cluster.namespaces().cut(one.place().host(), other.place().host(), loss);
+    cluster.namespaces().cut(one.addresses().host(), other.addresses().host(), loss);
     try {
       pass(500, 6_000);
     } finally {

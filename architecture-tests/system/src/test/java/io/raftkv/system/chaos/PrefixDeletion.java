@@ -30,12 +30,12 @@ record PrefixDeletion(List<Reply> deleted, List<Reply> previous) {
    *
    * @param keys all keys that may exist with the prefix
    */
-  static @Nullable PrefixDeletion of(NodeResponse answer, List<String> keys) {
+  static @Nullable PrefixDeletion of(NodeResponse response, List<String> keys) {
     try {
-      if (answer.status() != 200) {
+      if (response.status() != 200) {
         return null;
       }
-      Fields fields = answer.json();
+      Fields fields = response.json();
       long count = fields.number("deleted");
       long revision = fields.number("revision");
       if (!fields.has("has_all_previous") || !fields.flag("has_all_previous")) {
@@ -59,10 +59,12 @@ record PrefixDeletion(List<Reply> deleted, List<Reply> previous) {
   }
 
   /** Returns the outcome that the response states, if it describes this deletion. */
-  static Ending ending(NodeResponse answer, @Nullable PrefixDeletion deletion) {
+  static Ending ending(NodeResponse response, @Nullable PrefixDeletion deletion) {
     return deletion != null
         ? new Ending.Answered(deletion.deleted().getFirst())
-        : answer.status() == 503 ? KeyExchange.unavailable(answer) : new Ending.Unexpected(answer);
+        : response.status() == 503
+            ? KeyExchange.unavailable(response)
+            : new Ending.Unexpected(response);
   }
 
   private static Reply deleted(@Nullable Boolean existed, long revision) {

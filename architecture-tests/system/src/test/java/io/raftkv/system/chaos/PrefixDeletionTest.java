@@ -15,12 +15,12 @@ final class PrefixDeletionTest {
   private static final String ENTRY =
       "{\"key\":\"a-1\",\"value_base64\":\"eA==\",\"version\":2,\"mod_revision\":5}";
 
-  private static NodeResponse answer(String fields) {
+  private static NodeResponse response(String fields) {
     return new NodeResponse(200, "{" + fields + "}", Map.of());
   }
 
   private static List<Reply> deleted(String fields) {
-    PrefixDeletion deletion = PrefixDeletion.of(answer(fields), KEYS);
+    PrefixDeletion deletion = PrefixDeletion.of(response(fields), KEYS);
     return deletion == null ? List.of() : deletion.deleted();
   }
 
@@ -41,7 +41,7 @@ final class PrefixDeletionTest {
         new PrefixDeletion(
             List.of(new Reply.Deleted(false, 7), new Reply.Deleted(true, 7)),
             List.of(new Reply.Absent(6), new Reply.Found("x", 2, 5, 6))),
-        PrefixDeletion.of(answer(fields + "\"has_all_previous\":true"), KEYS));
+        PrefixDeletion.of(response(fields + "\"has_all_previous\":true"), KEYS));
     assertEquals(
         List.of(new Reply.Deleted(null, 7), new Reply.Deleted(null, 7)),
         deleted(fields + "\"has_all_previous\":false"));
@@ -49,9 +49,9 @@ final class PrefixDeletionTest {
 
   @Test
   void wrongCountsAreAgainstTheContract() {
-    assertNull(PrefixDeletion.of(answer("\"deleted\":3,\"revision\":7"), KEYS));
+    assertNull(PrefixDeletion.of(response("\"deleted\":3,\"revision\":7"), KEYS));
     String none = "\"deleted\":1,\"revision\":7,\"previous\":[],\"has_all_previous\":true";
-    assertNull(PrefixDeletion.of(answer(none), KEYS));
+    assertNull(PrefixDeletion.of(response(none), KEYS));
     assertNull(PrefixDeletion.of(new NodeResponse(503, "{}", Map.of()), KEYS));
   }
 }

@@ -35,7 +35,7 @@ final class ShardsIT {
   /** The longest time that a write may wait for keys that move, on a busy machine. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private static final boolean CUTS = NetworkNamespaces.obstacle().isEmpty();
+  private static final boolean CUTS = NetworkNamespaces.unavailableReason().isEmpty();
 
   @RegisterExtension static final Clusters CLUSTERS = new Clusters();
   private static ClusterProcesses cluster;
@@ -103,7 +103,7 @@ final class ShardsIT {
     System.out.println("chaos of " + seconds + " s with -Draftkv.chaos.seed=" + seed);
     ChaosRun run = new ChaosRun(cluster, faults, seed, true);
     run.run(Duration.ofSeconds(seconds));
-    System.out.println("keys moved " + run.moves() + " times, for " + run.answers() + " answers");
+    System.out.println("keys moved " + run.moves() + " times, for " + run.responses() + " answers");
     assertTrue(run.moves() > 1, "the keys did not move");
     assumeTrue(CUTS, "passed, but without partitions, which need root and iproute2");
   }

@@ -38,7 +38,7 @@ final class StandaloneChaosIT {
     alone(server);
     ChaosRun run = new ChaosRun(server, Fault.ofOneNode(), SEED);
     // A slow machine gets more time for its responses.
-    run.run(Duration.ofSeconds(10), _ -> awaitAnswers(run, 500));
+    run.run(Duration.ofSeconds(10), _ -> awaitResponses(run, 500));
   }
 
   @Test
@@ -54,11 +54,11 @@ final class StandaloneChaosIT {
                 run.run(
                     Duration.ZERO,
                     _ -> {
-                      awaitAnswers(run, 300);
+                      awaitResponses(run, 300);
                       node.kill();
                       copy(node.folder(), old);
                       node.restart();
-                      awaitAnswers(run, 300);
+                      awaitResponses(run, 300);
                       node.kill();
                       node.wipe();
                       copy(old, node.folder());
@@ -66,12 +66,12 @@ final class StandaloneChaosIT {
     assertTrue(String.valueOf(found.getMessage()).contains("not linearizable"), found::toString);
   }
 
-  private static void awaitAnswers(ChaosRun run, int more) {
-    long enough = run.answers() + more;
+  private static void awaitResponses(ChaosRun run, int more) {
+    long enough = run.responses() + more;
     Await.until(
         ClusterProcesses.START,
         more + " more requests are answered",
-        () -> run.answers() >= enough);
+        () -> run.responses() >= enough);
   }
 
   private static void copy(Path from, Path to) throws IOException {

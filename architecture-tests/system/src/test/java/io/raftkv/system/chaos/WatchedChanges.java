@@ -16,10 +16,12 @@ final class WatchedChanges {
   private static final int KEPT_MAX = 10;
 
   /** A change as the watcher received it. */
-  record Told(String key, String operation, String value, long version, long index, long term) {}
+  record ReceivedChange(
+      String key, String operation, String value, long version, long index, long term) {}
 
-  private final NavigableMap<Long, List<Told>> told = new TreeMap<>();
-  private final List<Told> begun = new ArrayList<>(); // the first changes of the next revision
+  private final NavigableMap<Long, List<ReceivedChange>> received = new TreeMap<>();
+  private final List<ReceivedChange> begun =
+      new ArrayList<>(); // the first changes of the next revision
   private final List<String> breaches = new ArrayList<>();
   private long upTo;
   private long gaps;
@@ -35,7 +37,7 @@ final class WatchedChanges {
    * @param id the id of the event: the revision, and the number of the change unless it is the
    *     revision's last one
    */
-  synchronized void receive(String id, Told change) {
+  synchronized void receive(String id, ReceivedChange change) {
     int dot = id.indexOf('.');
     long revision = Long.parseLong(dot < 0 ? id : id.substring(0, dot));
     int number = begun.size() + 1;
@@ -46,7 +48,7 @@ final class WatchedChanges {
     begun.add(change);
     if (dot < 0) {
       upTo = revision;
-      told.put(revision, List.copyOf(begun));
+      received.put(revision, List.copyOf(begun));
       begun.clear();
     }
   }
@@ -79,23 +81,23 @@ final class WatchedChanges {
   }
 
   /** Returns the contradictions between the received changes and the clients' history. */
-  synchronized List<String> faults(List<Operation<Call, Reply>> history) {
-    List<String> faults = new ArrayList<>(breaches);
+  synchronized List<String> violations(List<Operation<Call, Reply>> history) {
+    List<String> violations = new ArrayList<>(breaches);
     for (Operation<Call, Reply> operation : history) {
       switch (operation.result()) {
         case Reply.Written(long version, long revision)
             when operation.call() instanceof Call.Put put ->
-            compare(operation, revision, "put", put.value(), version, faults);
+            compare(operation, revision, "put", put.value(), version, violations);
         case Reply.Deleted(Boolean existed, long revision) when Boolean.TRUE.equals(existed) ->
-            compare(operation, revision, "delete", "", Reply.NOT_STATED, faults);
+            compare(operation, revision, "delete", "", Reply.NOT_STATED, violations);
         case Reply.Found found ->
-            compare(operation, found.revision(), "put", found.value(), found.version(), faults);
+            compare(operation, found.revision(), "put", found.value(), found.version(), violations);
         case null, default -> {
           // the reply names no revision with a known change
         }
       }
     }
-    return faults.subList(0, Math.min(faults.size(), KEPT_MAX));
+    return violations.subList(0, Math.min(violations.size(), KEPT_MAX));
   }
 
   private void compare(
@@ -104,8 +106,8 @@ final class WatchedChanges {
       String kind,
       String value,
       long version,
-      List<String> faults) {
-    List<Told> changes = told.get(revision);
+      List<String> violations) {
+    List<ReceivedChange> changes = received.get(revision);
     if (revision == Reply.NOT_STATED || revision == 0 || (changes == null && gaps > 0)) {
       return;
     }
@@ -119,7 +121,7 @@ final class WatchedChanges {
                             && change.value().equals(value)
                             && (version == Reply.NOT_STATED || change.version() == version));
     if (!same) {
-      faults.add(
+      violations.add(
           "the change of revision "
               + revision
               + " was "
@@ -131,12 +133,12 @@ final class WatchedChanges {
 
   /** Returns the revisions of which the other watcher received a different change. */
   List<String> differences(WatchedChanges other) {
-    NavigableMap<Long, List<Told>> theirs = other.copy();
+    NavigableMap<Long, List<ReceivedChange>> theirs = other.copy();
     List<String> differences = new ArrayList<>();
     copy()
         .forEach(
             (revision, change) -> {
-              List<Told> otherwise = theirs.get(revision);
+              List<ReceivedChange> otherwise = theirs.get(revision);
               if (otherwise != null && !otherwise.equals(change) && differences.size() < KEPT_MAX) {
                 differences.add(
                     "of revision "
@@ -151,7 +153,7 @@ final class WatchedChanges {
   }
 
   /** Returns the received changes by their revisions. */
-  synchronized NavigableMap<Long, List<Told>> copy() {
-    return new TreeMap<>(told);
+  synchronized NavigableMap<Long, List<ReceivedChange>> copy() {
+    return new TreeMap<>(received);
   }
 }

@@ -6,7 +6,7 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.history.Call;
 import io.raftkv.history.Operation;
 import io.raftkv.history.Reply;
-import io.raftkv.system.chaos.WatchedChanges.Told;
+import io.raftkv.system.chaos.WatchedChanges.ReceivedChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,45 +24,47 @@ final class WatchedChangesTest {
     return Operation.returned(1, key, call, 1, 2, reply);
   }
 
-  private static Told put(String key, String value) {
-    return new Told(key, "put", value, 1, 7, 1);
+  private static ReceivedChange put(String key, String value) {
+    return new ReceivedChange(key, "put", value, 1, 7, 1);
   }
 
   private void receiveAll(String value) {
     changes.receive("1", put("a", value));
-    changes.receive("2", new Told("a", "delete", "", 0, 8, 1));
+    changes.receive("2", new ReceivedChange("a", "delete", "", 0, 8, 1));
     changes.receive("3", put("b", "y"));
   }
 
   @Test
   void acceptsTheChangesOfTheHistory() {
     receiveAll("x");
-    assertEquals(List.of(), changes.faults(HISTORY));
+    assertEquals(List.of(), changes.violations(HISTORY));
     assertEquals(3, changes.upTo());
   }
 
   @Test
   void detectsAWrongValue() {
     receiveAll("z");
-    assertEquals(1, changes.faults(HISTORY).size());
+    assertEquals(1, changes.violations(HISTORY).size());
   }
 
   @Test
   void detectsMissingAndRepeatedRevisions() {
     changes.receive("2", put("a", "x"));
     changes.receive("2", put("a", "x"));
-    assertEquals(2, changes.faults(List.of()).size());
+    assertEquals(2, changes.violations(List.of()).size());
     assertEquals(
-        5, changes.faults(HISTORY).size(), "all three operations of the history lack their change");
+        5,
+        changes.violations(HISTORY).size(),
+        "all three operations of the history lack their change");
   }
 
   @Test
   void skipsOnlyRevisionsThatWereNotReceived() {
     changes.skipTo(3);
     changes.receive("3", put("b", "y"));
-    assertEquals(List.of(), changes.faults(HISTORY));
+    assertEquals(List.of(), changes.violations(HISTORY));
     changes.skipTo(2);
-    assertEquals(1, changes.faults(HISTORY).size());
+    assertEquals(1, changes.violations(HISTORY).size());
     assertEquals(2, changes.gaps());
   }
 
@@ -73,7 +75,7 @@ final class WatchedChangesTest {
     other.receive("1", put("a", "x"));
     assertEquals(List.of(), changes.differences(other));
     changes.receive("2", put("a", "x"));
-    other.receive("2", new Told("a", "put", "x", 1, 7, 2)); // another term
+    other.receive("2", new ReceivedChange("a", "put", "x", 1, 7, 2)); // another term
     assertEquals(1, changes.differences(other).size());
   }
 
@@ -85,8 +87,8 @@ final class WatchedChangesTest {
     changes.receive("1", put("c", "x"));
     assertEquals(1, changes.upTo());
     changes.receive("2.1", put("a", "y"));
-    assertEquals(List.of(), changes.faults(List.of()));
+    assertEquals(List.of(), changes.violations(List.of()));
     changes.receive("2.1", put("a", "y"));
-    assertEquals(1, changes.faults(List.of()).size());
+    assertEquals(1, changes.violations(List.of()).size());
   }
 }

@@ -64,10 +64,10 @@ final class CatchUpIT {
               for (int i = next.getAndIncrement(); i < to; i = next.getAndIncrement()) {
                 try {
                   String key = "k" + i % KEYS;
-                  NodeResponse answer =
+                  NodeResponse response =
                       i % 10 == 9 ? client.delete("k" + i * 41 % KEYS) : client.put(key, VALUE + i);
-                  if (answer.status() / 100 != 2) {
-                    wrong.add(answer.toString());
+                  if (response.status() / 100 != 2) {
+                    wrong.add(response.toString());
                   }
                 } catch (IOException e) {
                   wrong.add(e.toString());

@@ -42,9 +42,9 @@ final class ClusterBasicsIT {
     return cluster.nodes().get(number % 3);
   }
 
-  private static NodeResponse expect(int status, NodeResponse answer) {
-    assertEquals(status, answer.status(), answer::toString);
-    return answer;
+  private static NodeResponse expect(int status, NodeResponse response) {
+    assertEquals(status, response.status(), response::toString);
+    return response;
   }
 
   @Test
@@ -180,13 +180,13 @@ final class ClusterBasicsIT {
     int leaders = 0;
     for (ClusterNode node : cluster.nodes()) {
       NodeResponse read = expect(200, node.client().read("named"));
-      assertEquals(leader.place().httpAddress(), read.header("X-Raft-Leader"));
+      assertEquals(leader.addresses().httpAddress(), read.header("X-Raft-Leader"));
       assertEquals(node == leader ? "leader" : "follower", read.header("X-Raft-State"));
       Fields named = expect(200, node.client().get("/cluster/leader")).json();
       assertEquals(leader.name(), named.text("leader_id"));
-      assertEquals(leader.place().raftAddress(), named.text("leader_address"));
+      assertEquals(leader.addresses().raftAddress(), named.text("leader_address"));
       assertEquals(node == leader, named.flag("is_leader"));
-      assertEquals(leader.place().grpcAddress(), leaderByGrpc(node));
+      assertEquals(leader.addresses().grpcAddress(), leaderByGrpc(node));
       leaders += named.flag("is_leader") ? 1 : 0;
       expect(200, node.client().get("/health"));
       expect(200, node.client().get("/ready"));
@@ -197,7 +197,7 @@ final class ClusterBasicsIT {
   /** Returns the leader's address for clients of the first gRPC API. */
   private static String leaderByGrpc(ClusterNode asked) {
     ManagedChannel channel =
-        Grpc.newChannelBuilder(asked.place().grpcAddress(), InsecureChannelCredentials.create())
+        Grpc.newChannelBuilder(asked.addresses().grpcAddress(), InsecureChannelCredentials.create())
             .build();
     try {
       return KVStoreGrpc.newBlockingStub(channel)
@@ -223,11 +223,11 @@ final class ClusterBasicsIT {
             boolean caughtUp = true;
             for (Fields member : shown.objects("nodes")) {
               ClusterNode node = cluster.node(member.text("id"));
-              assertEquals(node.place().raftAddress(), member.text("address"));
+              assertEquals(node.addresses().raftAddress(), member.text("address"));
               assertEquals("Voter", member.text("suffrage"));
               caughtUp &=
                   member.has("http_addr")
-                      && member.text("http_addr").equals(node.place().httpAddress())
+                      && member.text("http_addr").equals(node.addresses().httpAddress())
                       && member.number("lag") == 0;
             }
             return caughtUp;
@@ -296,7 +296,7 @@ final class ClusterBasicsIT {
   void transfersTheLeadershipToTheNamedNode() throws IOException {
     for (int i = 0; i < 3; i++) {
       ClusterNode target = node(i);
-      NodeResponse answer =
+      NodeResponse response =
           expect(
               200,
               node(i + 1)
@@ -304,7 +304,7 @@ final class ClusterBasicsIT {
                   .post(
                       "/cluster/leadership/transfer",
                       "{\"target_node_id\":\"" + target.name() + "\"}"));
-      assertEquals(target.name(), answer.json().text("target_node_id"));
+      assertEquals(target.name(), response.json().text("target_node_id"));
       Fields leadership = expect(200, target.client().get("/cluster/leadership")).json();
       assertTrue(
           leadership.flag("is_leader"), "the answer came before the transfer: " + leadership);
@@ -345,7 +345,7 @@ final class ClusterBasicsIT {
           200,
           asked
               .client()
-              .post("/cluster/join", join.formatted("n2", node(1).place().raftAddress())));
+              .post("/cluster/join", join.formatted("n2", node(1).addresses().raftAddress())));
       NodeResponse taken =
           expect(409, asked.client().post("/cluster/join", join.formatted("n2", "127.0.0.1:9")));
       assertTrue(taken.body().contains("n2"), taken::toString);

@@ -23,13 +23,13 @@ final class ClusterCreationIT {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   private static void put(ClusterNode node, String key) throws IOException {
-    NodeResponse answer = node.client().put(key, "of " + key);
-    assertEquals(201, answer.status(), answer::toString);
+    NodeResponse response = node.client().put(key, "of " + key);
+    assertEquals(201, response.status(), response::toString);
   }
 
   private static void assertHas(ClusterNode node, String key) throws IOException {
-    NodeResponse answer = node.client().read(key);
-    assertEquals("of " + key, answer.body(), answer::toString);
+    NodeResponse response = node.client().read(key);
+    assertEquals("of " + key, response.body(), response::toString);
   }
 
   @Test

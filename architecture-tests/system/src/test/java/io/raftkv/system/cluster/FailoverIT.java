@@ -179,11 +179,11 @@ final class FailoverIT {
   private static NodeResponse refusedWithin(
       Duration most, ClusterNode node, String method, String target) throws IOException {
     long begun = System.nanoTime();
-    NodeResponse answer = node.client().call(method, target, "");
+    NodeResponse response = node.client().call(method, target, "");
     Duration took = Duration.ofNanos(System.nanoTime() - begun);
-    assertEquals(503, answer.status(), answer::toString);
+    assertEquals(503, response.status(), response::toString);
     assertTrue(took.compareTo(most) < 0, method + " took " + took);
-    return answer;
+    return response;
   }
 
   @Test

@@ -74,7 +74,7 @@ final class JavaClientIT {
 
   private static RaftKvClient client(ClusterProcesses cluster) {
     return RaftKvClient.builder()
-        .endpoints(cluster.nodes().stream().map(node -> node.place().grpcAddress()).toList())
+        .endpoints(cluster.nodes().stream().map(node -> node.addresses().grpcAddress()).toList())
         .deadline(Duration.ofSeconds(30))
         .build();
   }

@@ -44,13 +44,13 @@ final class MembershipIT {
   }
 
   private static void put(ClusterNode node, String key) throws IOException {
-    NodeResponse answer = node.client().put(key, "of " + key);
-    assertEquals(201, answer.status(), answer::toString);
+    NodeResponse response = node.client().put(key, "of " + key);
+    assertEquals(201, response.status(), response::toString);
   }
 
   private static void assertHas(ClusterNode node, String key) throws IOException {
-    NodeResponse answer = node.client().read(key);
-    assertEquals("of " + key, answer.body(), answer::toString);
+    NodeResponse response = node.client().read(key);
+    assertEquals("of " + key, response.body(), response::toString);
   }
 
   private static long members(ClusterNode node) throws IOException {
@@ -61,8 +61,8 @@ final class MembershipIT {
     return through.client().post("/cluster/remove", "{\"node_id\":\"" + removed.name() + "\"}");
   }
 
-  private static void expect(int status, NodeResponse answer) {
-    assertEquals(status, answer.status(), answer::toString);
+  private static void expect(int status, NodeResponse response) {
+    assertEquals(status, response.status(), response::toString);
   }
 
   private void assertRemoved(ClusterNode node) {
@@ -207,7 +207,7 @@ final class MembershipIT {
         ClusterProcesses.START,
         late + " says which member it cannot reach",
         () ->
-            late.logOfLastStart().contains(absent.place().httpAddress() + "")
+            late.logOfLastStart().contains(absent.addresses().httpAddress() + "")
                 && (!late.isRunning() || late.client().get("/ready").status() == 503));
     assertEquals(3, members(n1));
   }

@@ -175,8 +175,8 @@ final class PartitionIT {
       cluster
           .namespaces()
           .cut(
-              followers.getFirst().place().host(),
-              followers.getLast().place().host(),
+              followers.getFirst().addresses().host(),
+              followers.getLast().addresses().host(),
               Loss.SILENCE);
       Await.pass(Duration.ofSeconds(4));
       writer.awaitAcknowledged(60);

@@ -62,10 +62,10 @@ final class RollingRestartIT {
 
   @Test
   void noRequestFailsDuringARollingRestart() throws IOException {
-    List<String> http = cluster.nodes().stream().map(n -> n.place().httpAddress()).toList();
-    List<String> grpc = cluster.nodes().stream().map(n -> n.place().grpcAddress()).toList();
-    List<String> httpProxy = List.of(proxy.place().httpAddress());
-    List<String> grpcProxy = List.of(proxy.place().grpcAddress());
+    List<String> http = cluster.nodes().stream().map(n -> n.addresses().httpAddress()).toList();
+    List<String> grpc = cluster.nodes().stream().map(n -> n.addresses().grpcAddress()).toList();
+    List<String> httpProxy = List.of(proxy.addresses().httpAddress());
+    List<String> grpcProxy = List.of(proxy.addresses().grpcAddress());
     SteadyLoad load = new SteadyLoad();
     try (load) {
       for (int i = 0; i < 3; i++) {
@@ -99,7 +99,7 @@ final class RollingRestartIT {
     SteadyLoad load = new SteadyLoad();
     try (load) {
       for (int i = 0; i < 4; i++) {
-        load.add("killed-" + i, http(List.of(proxy.place().httpAddress()), 0));
+        load.add("killed-" + i, http(List.of(proxy.addresses().httpAddress()), 0));
       }
       load.awaitMore(10);
       leader.kill();
@@ -109,7 +109,7 @@ final class RollingRestartIT {
     System.out.println("a leader killed under " + load + ", unknown: " + load.unknownWrites());
     assertEquals(List.of(), load.badReads());
     Map<String, String> stored;
-    try (RaftKvClient client = RaftKvClient.connect(proxy.place().grpcAddress())) {
+    try (RaftKvClient client = RaftKvClient.connect(proxy.addresses().grpcAddress())) {
       stored =
           client.stream(RangeQuery.of(KeyRange.prefix("killed-")))
               .collect(Collectors.toMap(entry -> entry.key().utf8(), entry -> entry.utf8()));
@@ -135,7 +135,7 @@ final class RollingRestartIT {
     }
     NodeClient client =
         new NodeClient(
-            NodeClient.connections(), URI.create("http://" + proxy.place().httpAddress()));
+            NodeClient.connections(), URI.create("http://" + proxy.addresses().httpAddress()));
     assertEquals("x", client.get("/keys/kept?consistency=stale").body());
     for (ClusterNode node : killed) {
       node.restart();

@@ -46,17 +46,17 @@ final class WatchesAfterRestartIT {
   }
 
   private static void snapshot(ClusterNode node) throws IOException {
-    NodeResponse answer = node.client().post("/admin/snapshot", "");
-    assertEquals(200, answer.status(), answer::toString);
+    NodeResponse response = node.client().post("/admin/snapshot", "");
+    assertEquals(200, response.status(), response::toString);
   }
 
   /** Writes this number of values, and returns the last revision. */
   private static long write(ClusterProcesses cluster, int count) throws IOException {
     long last = 0;
     for (int i = 0; i < count; i++) {
-      NodeResponse answer = cluster.nodes().getLast().client().put("k" + i % 7, "v" + i);
-      assertEquals(2, answer.status() / 100, answer::toString);
-      last = answer.revision();
+      NodeResponse response = cluster.nodes().getLast().client().put("k" + i % 7, "v" + i);
+      assertEquals(2, response.status() / 100, response::toString);
+      last = response.revision();
     }
     return last;
   }

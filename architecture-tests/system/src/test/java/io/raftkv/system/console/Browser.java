@@ -101,7 +101,7 @@ final class Browser implements AutoCloseable {
       """;
 
   /** The script that responds to some of the page's requests in the server's place. */
-  private static final String ANSWER =
+  private static final String STUB_RESPONSES =
       """
       const [answers] = arguments;
       const ask = window.fetch;
@@ -314,8 +314,8 @@ final class Browser implements AutoCloseable {
   }
 
   /** Gives the page these responses, by path, instead of the server's, until it is loaded again. */
-  void answer(Map<String, String> answers) {
-    driver.executeScript(ANSWER, answers);
+  void stubResponses(Map<String, String> responses) {
+    driver.executeScript(STUB_RESPONSES, responses);
   }
 
   /** Returns the colour of the paragraph that begins with these words, in the light theme. */

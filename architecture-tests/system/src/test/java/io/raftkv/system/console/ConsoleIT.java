@@ -91,7 +91,7 @@ final class ConsoleIT {
     browser.awaitText("lies on this server's disk.");
 
     assertFalse(browser.text().contains("First group"));
-    browser.answer(FakeClusterResponses.withStoppedShard());
+    browser.stubResponses(FakeClusterResponses.withStoppedShard());
     browser.awaitText("The keys of 1 shard wait for a leader.");
     browser.awaitText("1 shard has no leader. 1 replica is missing.");
     List.of("prefix <b>a/", "m1 (east)", "1 KiB of 2 KiB", "joining", "silent")
@@ -102,12 +102,13 @@ final class ConsoleIT {
   @Test
   void aLossOfAllWritesIsRedAndAMissingNodeIsNot() {
     browser.awaitText("leads, and all 3 nodes serve.");
-    browser.answer(FakeClusterResponses.of("", "", "follower", "leader", "unreachable"));
+    browser.stubResponses(FakeClusterResponses.of("", "", "follower", "leader", "unreachable"));
     browser.awaitText("Writes go on, but not if one more node fails.");
     assertEquals("rgb(133, 80, 0)", browser.colour("Writes go on"));
     assertTrue(browser.hasButton("Make leader"));
     assertTrue(browser.hasButton("Remove…"));
-    browser.answer(FakeClusterResponses.of("", "", "follower", "unreachable", "unreachable"));
+    browser.stubResponses(
+        FakeClusterResponses.of("", "", "follower", "unreachable", "unreachable"));
     browser.awaitText("Nobody leads. Writes wait until 2 of 3 nodes see each other.");
     assertEquals("rgb(179, 38, 30)", browser.colour("Nobody leads"));
     assertFalse(browser.hasButton("Make leader"));
@@ -121,12 +122,12 @@ final class ConsoleIT {
         ,"uptime_seconds":90061,"size_bytes":1048576,"quota_bytes":1073741824,
         "alarms":[{"code":"store_full","message":"the store is full; delete keys"}]\
         """;
-    browser.answer(FakeClusterResponses.of("", more, "follower", "leader", "follower"));
+    browser.stubResponses(FakeClusterResponses.of("", more, "follower", "leader", "follower"));
     browser.awaitText("m1, m2, m3: The store is full; delete keys.");
     assertEquals("rgb(179, 38, 30)", browser.colour("m1, m2, m3"));
     browser.awaitText("version 9.8.7, up 1d 1h");
     browser.awaitText("1 MiB of 1 GiB");
-    browser.answer(
+    browser.stubResponses(
         FakeClusterResponses.of("", ",\"quota_bytes\":0", "follower", "leader", "follower"));
     browser.awaitNoText("Memory for keys");
   }
@@ -143,7 +144,7 @@ final class ConsoleIT {
     user.put(key, "x".repeat(3000));
     user.signIn(name, "a long one of hers");
     String domain = ".raftkv-headless.production.svc.cluster.local";
-    browser.answer(FakeClusterResponses.of(domain, "", "follower", "leader", "unreachable"));
+    browser.stubResponses(FakeClusterResponses.of(domain, "", "follower", "leader", "unreachable"));
     for (int width : List.of(390, 1280)) {
       browser.resize(width);
       assertFits("overview", "m3" + domain);

@@ -3,7 +3,9 @@ package io.raftkv.system.console;
 import java.util.Map;
 import java.util.StringJoiner;
 
-/** Fake HTTP responses about cluster members that do not exist, for {@link Browser#answer}. */
+/**
+ * Fake HTTP responses about cluster members that do not exist, for {@link Browser#stubResponses}.
+ */
 final class FakeClusterResponses {
   private FakeClusterResponses() {}
 

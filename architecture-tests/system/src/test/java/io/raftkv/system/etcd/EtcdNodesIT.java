@@ -40,9 +40,9 @@ final class EtcdNodesIT {
   }
 
   private static NodeResponse call(int node, String method, String message) throws IOException {
-    NodeResponse answer = NODES.get(node % NODES.size()).post("/v3/" + method, message);
-    assertEquals(200, answer.status(), answer::toString);
-    return answer;
+    NodeResponse response = NODES.get(node % NODES.size()).post("/v3/" + method, message);
+    assertEquals(200, response.status(), response::toString);
+    return response;
   }
 
   private static long put(int node, String value) throws IOException {

@@ -50,7 +50,7 @@ final class Etcdctl implements AutoCloseable {
             + String.join(",", some.stream().map(n -> nodes.address(n).toString()).toList()));
     ClusterTls tls = nodes.tls();
     if (tls != null) {
-      command.add("--cacert=" + tls.authorities());
+      command.add("--cacert=" + tls.cas());
       command.add("--cert=" + tls.userCertificate());
       command.add("--key=" + tls.userKey());
     }

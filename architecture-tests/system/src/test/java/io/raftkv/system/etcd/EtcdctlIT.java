@@ -62,7 +62,7 @@ final class EtcdctlIT {
       Etcdctl.Command renewals = etcdctl.start("lease", "keep-alive", lease);
       Etcdctl.Command owner = etcdctl.start("lock", "job");
       owner.await(LOCKED, 1);
-      Etcdctl.Command heir = etcdctl.start("lock", "job");
+      Etcdctl.Command transferTarget = etcdctl.start("lock", "job");
       Etcdctl.Command chair = etcdctl.start("elect", "chair", "first");
       chair.await(FIRST, 1);
       Etcdctl.Command successor = etcdctl.start("elect", "chair", "second");
@@ -82,9 +82,9 @@ final class EtcdctlIT {
           watch.await(KEY, 4).stream().map(EtcdctlIT::key).toList());
       renewals.await(RENEWED, renewals.lines(RENEWED).size() + 2);
       assertEquals("x", etcdctl.run("get", "leased", "--print-value-only"));
-      assertEquals(List.of(), heir.lines(LOCKED));
+      assertEquals(List.of(), transferTarget.lines(LOCKED));
       owner.interrupt();
-      heir.await(LOCKED, 1);
+      transferTarget.await(LOCKED, 1);
       assertEquals(List.of(), successor.lines(SECOND));
       chair.interrupt();
       successor.await(SECOND, 1);

@@ -103,7 +103,7 @@ final class JetcdIT {
       builder.sslContext(
           context ->
               context
-                  .trustManager(tls.authorities().toFile())
+                  .trustManager(tls.cas().toFile())
                   .keyManager(tls.userCertificate().toFile(), tls.userKey().toFile()));
     }
     return builder.build();
@@ -149,7 +149,7 @@ final class JetcdIT {
             Watch.listener(
                 response -> {
                   created.complete(null);
-                  told(response);
+                  onEvents(response);
                 },
                 _ -> {
                   var _ = watch(client, next, created);
@@ -157,7 +157,7 @@ final class JetcdIT {
   }
 
   /** Records the events that no other watch has delivered before. */
-  private synchronized void told(WatchResponse response) {
+  private synchronized void onEvents(WatchResponse response) {
     for (WatchEvent event : response.getEvents()) {
       long revision = event.getKeyValue().getModRevision();
       if (revision >= next) {
@@ -207,12 +207,12 @@ final class JetcdIT {
         () -> {
           try {
             return request.get().get(10, TimeUnit.SECONDS);
-          } catch (ExecutionException fault) {
-            if (fault.getCause() instanceof EtcdException
-                || fault.getCause() instanceof StatusRuntimeException) {
-              throw new IOException(fault);
+          } catch (ExecutionException error) {
+            if (error.getCause() instanceof EtcdException
+                || error.getCause() instanceof StatusRuntimeException) {
+              throw new IOException(error);
             }
-            throw new AssertionError(fault);
+            throw new AssertionError(error);
           } catch (Exception late) {
             throw new AssertionError(late);
           }

@@ -16,7 +16,7 @@ public final class Await {
   @FunctionalInterface
   public interface Probe<T> {
     /** Returns the value. Until the value exists, returns null or throws an {@link IOException}. */
-    @Nullable T look() throws IOException;
+    @Nullable T poll() throws IOException;
   }
 
   /** Checks a condition. */
@@ -34,13 +34,13 @@ public final class Await {
    * @param what the expected value, for the error message
    * @throws AssertionError if the probe returns no value in time
    */
-  public static <T> T value(Duration patience, String what, Probe<T> probe) {
+  public static <T> T value(Duration timeout, String what, Probe<T> probe) {
     long begun = System.nanoTime();
-    long deadline = begun + patience.toNanos();
+    long deadline = begun + timeout.toNanos();
     IOException last = null;
     do {
       try {
-        T value = probe.look();
+        T value = probe.poll();
         if (value != null) {
           return value;
         }
@@ -52,7 +52,7 @@ public final class Await {
       park(Math.clamp((System.nanoTime() - begun) / 10, SHORTEST, LONGEST));
     } while (System.nanoTime() < deadline);
     String why = last == null ? "" : "; the last look failed by " + last;
-    throw new AssertionError("not within " + patience + ": " + what + why, last);
+    throw new AssertionError("not within " + timeout + ": " + what + why, last);
   }
 
   /**
@@ -60,8 +60,8 @@ public final class Await {
    *
    * @throws AssertionError if the condition does not hold in time
    */
-  public static void until(Duration patience, String what, Condition condition) {
-    value(patience, what, () -> condition.holds() ? Boolean.TRUE : null);
+  public static void until(Duration timeout, String what, Condition condition) {
+    value(timeout, what, () -> condition.holds() ? Boolean.TRUE : null);
   }
 
   /** Lets time pass as part of a test's course. To wait for a condition, use {@link #until}. */

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterNode implements AutoCloseable {
   private static final String NOTE = "=== ";
   private static final Pattern START = Pattern.compile("(?m)^" + NOTE + "\\S+ start ");
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int LOG_LINES = 60;
 
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
@@ -45,7 +45,7 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   private final String name;
-  private final NodeNetwork.Place place;
+  private final NodeNetwork.NodeAddresses addresses;
   private final Path folder;
   private final Path log;
   private final boolean inProcess;
@@ -59,25 +59,25 @@ public final class ClusterNode implements AutoCloseable {
 
   ClusterNode(
       String name,
-      NodeNetwork.Place place,
+      NodeNetwork.NodeAddresses addresses,
       Path parent,
       HttpClient http,
       String scheme,
       boolean inProcess) {
     this.inProcess = inProcess;
     this.name = name;
-    this.place = place;
+    this.addresses = addresses;
     this.folder = parent.resolve(name);
     this.log = parent.resolve(name + ".log");
-    this.client = new NodeClient(http, URI.create(scheme + "://" + place.httpAddress()));
+    this.client = new NodeClient(http, URI.create(scheme + "://" + addresses.httpAddress()));
   }
 
   public String name() {
     return name;
   }
 
-  public NodeNetwork.Place place() {
-    return place;
+  public NodeNetwork.NodeAddresses addresses() {
+    return addresses;
   }
 
   public NodeClient client() {
@@ -106,7 +106,7 @@ public final class ClusterNode implements AutoCloseable {
 
   /** Returns the address for clients of etcd, {@code host:port}. */
   public String etcdAddress() {
-    return place.host() + ":" + etcdPort;
+    return addresses.host() + ":" + etcdPort;
   }
 
   /**
@@ -119,8 +119,8 @@ public final class ClusterNode implements AutoCloseable {
     }
     flags = List.copyOf(newFlags);
     List<String> command = new ArrayList<>();
-    command.add("--server.http-addr=" + place.httpAddress());
-    command.add("--server.grpc-addr=" + place.grpcAddress());
+    command.add("--server.http-addr=" + addresses.httpAddress());
+    command.add("--server.grpc-addr=" + addresses.grpcAddress());
     command.add("--storage.data-dir=" + folder.resolve("data"));
     if (etcdPort != 0) {
       command.add("--etcd.addr=" + etcdAddress());
@@ -133,7 +133,7 @@ public final class ClusterNode implements AutoCloseable {
     }
     command.addAll(
         0, Distribution.serverOf(distribution, "-Xmx256m")); // three nodes share a machine
-    command.addAll(0, place.prefix());
+    command.addAll(0, addresses.prefix());
     note("start " + String.join(" ", command));
     ProcessBuilder builder =
         new ProcessBuilder(command)
@@ -206,7 +206,7 @@ public final class ClusterNode implements AutoCloseable {
 
   private void await(Process current) throws IOException {
     try {
-      if (!current.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      if (!current.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         throw new AssertionError(name + " does not end; it printed:\n" + logTail());
       }
     } catch (InterruptedException e) {

@@ -74,7 +74,7 @@ public final class ClusterProcesses implements AutoCloseable {
 
   /** Adds a node with this name without starting it. */
   public ClusterNode add(String name) throws IOException {
-    ClusterNode node = new ClusterNode(name, network.place(), folder, http, scheme, inProcess);
+    ClusterNode node = new ClusterNode(name, network.addresses(), folder, http, scheme, inProcess);
     nodes.add(node);
     return node;
   }
@@ -102,7 +102,7 @@ public final class ClusterProcesses implements AutoCloseable {
 
   public static String initialCluster(List<ClusterNode> initial) {
     return initial.stream()
-        .map(node -> node.name() + "=" + node.place().raftAddress())
+        .map(node -> node.name() + "=" + node.addresses().raftAddress())
         .collect(Collectors.joining(","));
   }
 
@@ -113,7 +113,7 @@ public final class ClusterProcesses implements AutoCloseable {
 
   /** Starts a node that joins through a member. */
   public void startJoining(ClusterNode node, ClusterNode member) throws IOException {
-    start(node, "--raft.join-addr=" + scheme + "://" + member.place().httpAddress());
+    start(node, "--raft.join-addr=" + scheme + "://" + member.addresses().httpAddress());
   }
 
   private void start(ClusterNode node, String how) throws IOException {
@@ -122,7 +122,7 @@ public final class ClusterProcesses implements AutoCloseable {
             List.of(
                 "--raft.enabled=true",
                 "--raft.node-id=" + node.name(),
-                "--raft.raft-addr=" + node.place().raftAddress(),
+                "--raft.raft-addr=" + node.addresses().raftAddress(),
                 "--raft.raft-dir=" + node.folder().resolve("raft"),
                 how));
     all.addAll(flags);
@@ -196,12 +196,12 @@ public final class ClusterProcesses implements AutoCloseable {
     TreeSet<String> named = new TreeSet<>();
     TreeSet<String> leading = new TreeSet<>();
     for (ClusterNode node : among) {
-      NodeResponse answer = node.client().get("/cluster/leadership");
-      if (answer.status() != 200 || !answer.json().has("leader_id")) {
+      NodeResponse response = node.client().get("/cluster/leadership");
+      if (response.status() != 200 || !response.json().has("leader_id")) {
         return null;
       }
-      named.add(answer.json().text("leader_id"));
-      if (answer.json().flag("is_leader")) {
+      named.add(response.json().text("leader_id"));
+      if (response.json().flag("is_leader")) {
         leading.add(node.name());
       }
     }
@@ -236,10 +236,10 @@ public final class ClusterProcesses implements AutoCloseable {
       throws IOException {
     for (ClusterNode other : without(node)) {
       if (mute) {
-        namespaces().cutOneWay(node.place().host(), other.place().host(), loss);
+        namespaces().cutOneWay(node.addresses().host(), other.addresses().host(), loss);
       }
       if (deaf) {
-        namespaces().cutOneWay(other.place().host(), node.place().host(), loss);
+        namespaces().cutOneWay(other.addresses().host(), node.addresses().host(), loss);
       }
     }
   }
@@ -265,11 +265,11 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   /** Waits for this time at most until these nodes have the same content. */
-  public Content awaitSameContent(Collection<ClusterNode> these, Duration patience) {
+  public Content awaitSameContent(Collection<ClusterNode> these, Duration timeout) {
     List<Content> last = new ArrayList<>();
     try {
       return Await.value(
-          patience,
+          timeout,
           "the same content of " + these,
           () -> {
             last.clear();
@@ -287,7 +287,7 @@ public final class ClusterProcesses implements AutoCloseable {
   String describe() {
     StringBuilder text = new StringBuilder();
     for (ClusterNode node : nodes) {
-      text.append("\n=== ").append(node).append(' ').append(node.place().httpAddress());
+      text.append("\n=== ").append(node).append(' ').append(node.addresses().httpAddress());
       text.append(node.isPaused() ? " paused" : node.isRunning() ? " runs" : " does not run");
       if (node.isUp()) {
         for (String target :

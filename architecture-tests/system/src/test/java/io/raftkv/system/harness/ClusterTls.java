@@ -51,7 +51,7 @@ public final class ClusterTls {
   }
 
   /** Returns the file with the CAs that nodes trust. */
-  public Path authorities() {
+  public Path cas() {
     return file("ca.pem");
   }
 
@@ -79,10 +79,9 @@ public final class ClusterTls {
   }
 
   /** Makes the nodes trust only these CAs. */
-  public void trust(TestCa... authorities) throws IOException {
+  public void trust(TestCa... cas) throws IOException {
     Path aside = file("ca.pem.new");
-    Files.writeString(
-        aside, Stream.of(authorities).map(TestCa::text).collect(Collectors.joining()));
+    Files.writeString(aside, Stream.of(cas).map(TestCa::text).collect(Collectors.joining()));
     Files.move(
         aside, file("ca.pem"), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }

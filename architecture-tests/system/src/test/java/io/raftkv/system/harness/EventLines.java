@@ -26,9 +26,9 @@ public final class EventLines implements Flow.Subscriber<String>, AutoCloseable 
    * Waits for the next event. Returns null if none arrives in time, and {@link Event#END} after the
    * last one.
    */
-  public @Nullable Event next(Duration patience) {
+  public @Nullable Event next(Duration timeout) {
     try {
-      return events.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
+      return events.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);

@@ -17,40 +17,40 @@ public final class HaProxy implements AutoCloseable {
   private static final int STATUS = 17;
 
   private final Process process;
-  private final NodeNetwork.Place place;
+  private final NodeNetwork.NodeAddresses addresses;
   private final NodeClient statistics;
 
-  private HaProxy(Process process, NodeNetwork.Place place) {
+  private HaProxy(Process process, NodeNetwork.NodeAddresses addresses) {
     this.process = process;
-    this.place = place;
+    this.addresses = addresses;
     this.statistics =
         new NodeClient(
-            NodeClient.connections(), java.net.URI.create("http://" + place.raftAddress()));
+            NodeClient.connections(), java.net.URI.create("http://" + addresses.raftAddress()));
   }
 
   /** Starts HAProxy without waiting until it is ready. Its output goes next to the nodes' logs. */
   public static HaProxy start(String configuration, List<ClusterNode> nodes) throws IOException {
-    NodeNetwork.Place place = new Loopback().place();
+    NodeNetwork.NodeAddresses addresses = new Loopback().addresses();
     ProcessBuilder builder =
         new ProcessBuilder("haproxy", "-db", "-f", CONFIGURATIONS.resolve(configuration).toString())
             .redirectErrorStream(true)
             .redirectOutput(nodes.getFirst().folder().resolveSibling("haproxy.log").toFile());
     Map<String, String> environment = builder.environment();
     for (int i = 0; i < nodes.size(); i++) {
-      NodeNetwork.Place node = nodes.get(i).place();
+      NodeNetwork.NodeAddresses node = nodes.get(i).addresses();
       environment.put("RAFTKV_" + (i + 1), node.host());
       environment.put("RAFTKV_HTTP_" + (i + 1), String.valueOf(node.httpPort()));
       environment.put("RAFTKV_GRPC_" + (i + 1), String.valueOf(node.grpcPort()));
     }
-    environment.put("BIND_HTTP", place.httpAddress());
-    environment.put("BIND_GRPC", place.grpcAddress());
-    environment.put("BIND_STATS", place.raftAddress());
-    return new HaProxy(builder.start(), place);
+    environment.put("BIND_HTTP", addresses.httpAddress());
+    environment.put("BIND_GRPC", addresses.grpcAddress());
+    environment.put("BIND_STATS", addresses.raftAddress());
+    return new HaProxy(builder.start(), addresses);
   }
 
   /** Returns the addresses at which clients reach the nodes through HAProxy. */
-  public NodeNetwork.Place place() {
-    return place;
+  public NodeNetwork.NodeAddresses addresses() {
+    return addresses;
   }
 
   /**
@@ -78,9 +78,9 @@ public final class HaProxy implements AutoCloseable {
   }
 
   /** Waits until HAProxy has the server in this state. */
-  public void awaitState(String server, String state, Duration patience) {
+  public void awaitState(String server, String state, Duration timeout) {
     Await.until(
-        patience, "HAProxy has " + server + " " + state, () -> state.equals(states().get(server)));
+        timeout, "HAProxy has " + server + " " + state, () -> state.equals(states().get(server)));
   }
 
   @Override

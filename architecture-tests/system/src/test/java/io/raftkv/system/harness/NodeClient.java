@@ -25,7 +25,7 @@ import javax.net.ssl.SSLContext;
  */
 public final class NodeClient {
   /** The longest time of a request on a busy machine without faults. */
-  public static final Duration PATIENCE = Duration.ofSeconds(15);
+  public static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration CONNECT = Duration.ofSeconds(2);
 
@@ -35,7 +35,7 @@ public final class NodeClient {
   private final List<String> permanentHeaders; // headers of every request, names and values in turn
 
   public NodeClient(HttpClient http, URI node) {
-    this(http, node, PATIENCE, List.of());
+    this(http, node, TIMEOUT, List.of());
   }
 
   private NodeClient(HttpClient http, URI node, Duration deadline, List<String> permanentHeaders) {

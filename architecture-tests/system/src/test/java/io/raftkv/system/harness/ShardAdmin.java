@@ -67,11 +67,11 @@ public record ShardAdmin(ClusterNode node) {
             CHANGE,
             method + " " + SHARDS + path + " " + body,
             () -> {
-              NodeResponse answer = node.client().call(method, SHARDS + path, body);
-              if (answer.status() >= 300) {
-                throw new IOException(answer.toString());
+              NodeResponse response = node.client().call(method, SHARDS + path, body);
+              if (response.status() >= 300) {
+                throw new IOException(response.toString());
               }
-              return answer;
+              return response;
             })
         .json();
   }

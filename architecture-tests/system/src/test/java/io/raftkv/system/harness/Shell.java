@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs short system commands. */
 public final class Shell {
-  private static final int PATIENCE_SECONDS = 20;
+  private static final int TIMEOUT_SECONDS = 20;
 
   private Shell() {}
 
@@ -20,7 +20,7 @@ public final class Shell {
       process.getOutputStream().write(input.getBytes(StandardCharsets.UTF_8));
       process.getOutputStream().close();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException(String.join(" ", command) + " does not end");
       }
       return new Result(process.exitValue(), output.strip());

@@ -130,7 +130,7 @@ final class KvCliBackupIT {
    *
    * @param closes whether the server closes the connection after the response
    */
-  private Ended backUpFrom(String answer, boolean closes, String timeout) throws Exception {
+  private Ended backUpFrom(String response, boolean closes, String timeout) throws Exception {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       listener.setSoTimeout(30_000); // in case the client ends without a connection
       CompletableFuture<Socket> accepted =
@@ -140,7 +140,7 @@ final class KvCliBackupIT {
                   Socket socket = listener.accept();
                   OutputStream out = socket.getOutputStream();
                   var _ = socket.getInputStream().read(new byte[8192]);
-                  out.write(answer.getBytes(StandardCharsets.US_ASCII));
+                  out.write(response.getBytes(StandardCharsets.US_ASCII));
                   out.flush();
                   if (closes) {
                     socket.close();

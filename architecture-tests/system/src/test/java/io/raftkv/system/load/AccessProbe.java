@@ -23,7 +23,7 @@ public final class AccessProbe implements AutoCloseable {
   /** The number of calls of each kind after the revocation. */
   private static final int CALLS_AFTER = 10;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, Integer> served = new ConcurrentHashMap<>();
@@ -49,16 +49,16 @@ public final class AccessProbe implements AutoCloseable {
     while (!closed && refused.getOrDefault(name, 0) < CALLS_AFTER) {
       boolean late = revoked; // read before the call begins
       try {
-        NodeResponse answer = sent.send();
-        if (answer.status() < 300) {
+        NodeResponse response = sent.send();
+        if (response.status() < 300) {
           served.merge(name, 1, Integer::sum);
           if (late) {
-            wrong.add(name + " was served: " + answer);
+            wrong.add(name + " was served: " + response);
           }
         } else if (late) {
           refused.merge(name, 1, Integer::sum);
-          if (answer.status() != 401) {
-            wrong.add(name + " was answered " + answer);
+          if (response.status() != 401) {
+            wrong.add(name + " was answered " + response);
           }
         }
       } catch (IOException e) {
@@ -70,7 +70,7 @@ public final class AccessProbe implements AutoCloseable {
   /** Waits until each call has been served once. */
   public void awaitServed() {
     Await.until(
-        PATIENCE, "each is served", () -> served.values().stream().allMatch(count -> count > 0));
+        TIMEOUT, "each is served", () -> served.values().stream().allMatch(count -> count > 0));
   }
 
   /** Tells the probe that the revocation has been acknowledged. */
@@ -84,7 +84,7 @@ public final class AccessProbe implements AutoCloseable {
    */
   public void verifyNoneServedSince() {
     Await.until(
-        PATIENCE,
+        TIMEOUT,
         "each is refused " + CALLS_AFTER + " times",
         () ->
             !wrong.isEmpty() || refused.values().stream().allMatch(count -> count >= CALLS_AFTER));

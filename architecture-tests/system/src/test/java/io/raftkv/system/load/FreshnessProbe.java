@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * No read may show an older revision than one that was acknowledged before the read began.
  */
 public final class FreshnessProbe implements AutoCloseable {
-  private static final Duration READ_PATIENCE = Duration.ofSeconds(30);
-  private static final Duration WRITE_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration THINKING = Duration.ofMillis(2);
 
   private final String key;
@@ -63,12 +63,12 @@ public final class FreshnessProbe implements AutoCloseable {
   }
 
   private void write(ClusterNode node) {
-    NodeClient client = node.client().within(WRITE_PATIENCE);
+    NodeClient client = node.client().within(WRITE_TIMEOUT);
     while (goOn.get()) {
       try {
-        NodeResponse answer = client.put(key, "by " + node);
-        if (answer.status() == 201) {
-          acknowledged.accumulateAndGet(answer.revision(), Math::max);
+        NodeResponse response = client.put(key, "by " + node);
+        if (response.status() == 201) {
+          acknowledged.accumulateAndGet(response.revision(), Math::max);
           writes.incrementAndGet();
         }
       } catch (IOException silent) {
@@ -79,23 +79,23 @@ public final class FreshnessProbe implements AutoCloseable {
   }
 
   private void read(ClusterNode node) {
-    NodeClient client = node.client().within(READ_PATIENCE);
+    NodeClient client = node.client().within(READ_TIMEOUT);
     Reads counts = of(node);
     while (goOn.get()) {
       long least = acknowledged.get();
       long begun = System.nanoTime();
       try {
-        NodeResponse answer = client.read(key);
+        NodeResponse response = client.read(key);
         counts.slowestNanos.accumulateAndGet(System.nanoTime() - begun, Math::max);
-        switch (answer.status()) {
+        switch (response.status()) {
           case 200 -> {
             counts.answered.incrementAndGet();
-            check(node, least, answer.revision(), answer);
-            check(node, least, answer.storeRevision(), answer);
+            check(node, least, response.revision(), response);
+            check(node, least, response.storeRevision(), response);
           }
-          case 404 -> check(node, least, 0, answer);
+          case 404 -> check(node, least, 0, response);
           case 503 -> counts.refused.incrementAndGet();
-          default -> wrong.add(node + " answered " + answer);
+          default -> wrong.add(node + " answered " + response);
         }
       } catch (IOException silent) {
         counts.slowestNanos.accumulateAndGet(System.nanoTime() - begun, Math::max);
@@ -104,11 +104,11 @@ public final class FreshnessProbe implements AutoCloseable {
     }
   }
 
-  private void check(ClusterNode node, long least, long shown, NodeResponse answer) {
+  private void check(ClusterNode node, long least, long shown, NodeResponse response) {
     if (shown < least) {
       wrong.add(
           "%s shows revision %d after %d had been acknowledged: %s %s"
-              .formatted(node, shown, least, answer, answer.headers()));
+              .formatted(node, shown, least, response, response.headers()));
     }
   }
 

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * A client over gRPC: either plain calls to each server, or the Java client with its own retries.
  */
 public final class GrpcContractClient implements ContractClient {
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   private final List<RaftKvClient> channels;
@@ -58,18 +58,18 @@ public final class GrpcContractClient implements ContractClient {
   }
 
   private <T> T answered(Function<RaftKvClient, T> call) throws IOException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try {
         return call.apply(channels.get(at));
-      } catch (RaftKvException fault) {
+      } catch (RaftKvException error) {
         boolean again =
             retries
-                && fault.outcome() == Outcome.NOT_DONE
-                && (fault.code().equals(RaftKvException.UNREACHABLE)
-                    || KeyExchange.isRefusal(fault.code()));
+                && error.outcome() == Outcome.NOT_DONE
+                && (error.code().equals(RaftKvException.UNREACHABLE)
+                    || KeyExchange.isRefusal(error.code()));
         if (!again || System.nanoTime() > end) {
-          throw new IOException(fault.code() + ": " + fault.getMessage(), fault);
+          throw new IOException(error.code() + ": " + error.getMessage(), error);
         }
       }
       at = (at + 1) % channels.size();

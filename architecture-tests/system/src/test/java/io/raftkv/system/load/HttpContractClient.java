@@ -19,7 +19,7 @@ import java.util.Set;
  * A client over plain HTTP with persistent connections, to nodes or to a proxy in front of them.
  */
 public final class HttpContractClient implements ContractClient {
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   /** The statuses with which a proxy reports that a node did not respond. */
@@ -54,7 +54,7 @@ public final class HttpContractClient implements ContractClient {
   }
 
   private Reply answered(String key, Call call) throws IOException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     String refusal = "";
     while (System.nanoTime() < end) {
       switch (KeyExchange.send(servers.get(at), key, call, "")) {
@@ -63,18 +63,18 @@ public final class HttpContractClient implements ContractClient {
         }
         case Ending.Refused(String code) -> refusal = code;
         case Ending.Unknown(String why) -> throw new IOException(why);
-        case Ending.Unexpected(NodeResponse answer) -> {
-          if (LOST.contains(answer.status())) {
-            throw new IOException("the proxy has lost the answer: " + answer.status());
+        case Ending.Unexpected(NodeResponse response) -> {
+          if (LOST.contains(response.status())) {
+            throw new IOException("the proxy has lost the answer: " + response.status());
           }
-          throw new IllegalStateException("an answer against the contract: " + answer);
+          throw new IllegalStateException("an answer against the contract: " + response);
         }
       }
       at = (at + 1) % servers.size();
       Await.pass(PAUSE);
     }
     throw new IOException(
-        "no server accepted the request within " + PATIENCE + "; the last refusal was " + refusal);
+        "no server accepted the request within " + TIMEOUT + "; the last refusal was " + refusal);
   }
 
   @Override

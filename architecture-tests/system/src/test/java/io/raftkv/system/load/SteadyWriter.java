@@ -69,7 +69,8 @@ public final class SteadyWriter implements AutoCloseable {
         case Ending.Answered _ -> acknowledged.add(write);
         case Ending.Refused _ -> refused.add(write);
         case Ending.Unknown(String why) -> unknown.add(node + ": " + why);
-        case Ending.Unexpected(NodeResponse answer) -> strange.add(node + " answered " + answer);
+        case Ending.Unexpected(NodeResponse response) ->
+            strange.add(node + " answered " + response);
       }
       Await.pass(THINKING);
     }
@@ -164,24 +165,24 @@ public final class SteadyWriter implements AutoCloseable {
     String cursor = "";
     do {
       String page = target + cursor;
-      Fields answer =
+      Fields response =
           Await.value(ClusterProcesses.AGREEMENT, node + " lists", () -> listed(node, page));
-      for (Fields entry : answer.objects("entries")) {
+      for (Fields entry : response.objects("entries")) {
         byte[] value = Base64.getDecoder().decode(entry.text("value_base64"));
         contents.put(entry.text("key"), new String(value, StandardCharsets.UTF_8));
       }
-      cursor = answer.flag("has_more") ? "&cursor=" + answer.text("next_cursor") : "";
+      cursor = response.flag("has_more") ? "&cursor=" + response.text("next_cursor") : "";
     } while (!cursor.isEmpty());
     return contents;
   }
 
   /** Returns a page of the list, or null while the node cannot answer. */
   private static @Nullable Fields listed(ClusterNode node, String page) throws IOException {
-    NodeResponse answer = node.client().get(page);
-    return switch (answer.status()) {
-      case 200 -> answer.json();
+    NodeResponse response = node.client().get(page);
+    return switch (response.status()) {
+      case 200 -> response.json();
       case 503 -> null;
-      default -> throw new AssertionError(node + " answered " + answer);
+      default -> throw new AssertionError(node + " answered " + response);
     };
   }
 }

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * is left.
  */
 final class RecipeShell implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** Addresses and folders of the manual, which a test must replace with its own. */
   private static final Pattern FOREIGN =
@@ -203,13 +203,13 @@ final class RecipeShell implements AutoCloseable {
   record Running(ServerProcess process, String command, String shown) {
     /** Waits until the recipe has printed this text. */
     void await(String text) {
-      Await.until(PATIENCE, command + " prints " + text, () -> process.out().contains(text));
+      Await.until(TIMEOUT, command + " prints " + text, () -> process.out().contains(text));
     }
 
     /** Waits until the output is that of the manual. */
     void awaitShown() {
       try {
-        Await.value(PATIENCE, shown, () -> Recipe.match(shown, process.out(), false));
+        Await.value(TIMEOUT, shown, () -> Recipe.match(shown, process.out(), false));
       } catch (AssertionError late) {
         throw new AssertionError(command + " printed\n" + process.out(), late);
       }

@@ -131,7 +131,7 @@ final class RecipeSite implements AutoCloseable {
     nodes.forEach(
         (id, node) ->
             Await.until(
-                RecipeShell.PATIENCE,
+                RecipeShell.TIMEOUT,
                 id + " is ready; see " + InProcessServer.LOG,
                 () -> node.isDone() && node.join().notReady() == null));
   }

@@ -132,7 +132,7 @@ final class RecipesIT {
       Running jobs = page.start("watch --prefix jobs/");
       try (ServerClient client = new ServerClient(server.awaitReady())) {
         Await.until(
-            RecipeShell.PATIENCE,
+            RecipeShell.TIMEOUT,
             "the command gets a change",
             () ->
                 client.put("jobs/1", "work", "X-API-Key", KEY).status() < 300
@@ -159,17 +159,17 @@ final class RecipesIT {
 
   private static void foreignServer(RecipeShell page) throws IOException, InterruptedException {
     try (ServerSocket web = new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"))) {
-      Thread.ofPlatform().daemon().start(() -> answerAsNginx(web));
+      Thread.ofPlatform().daemon().start(() -> respondAsNginx(web));
       page.replace("localhost:8000", "127.0.0.1:" + web.getLocalPort());
       page.runUntil("put app/b");
     }
   }
 
-  private static void answerAsNginx(ServerSocket web) {
-    String answer = "HTTP/1.1 404 Not Found\r\nServer: nginx/1.27.3\r\nConnection: close\r\n\r\n";
+  private static void respondAsNginx(ServerSocket web) {
+    String response = "HTTP/1.1 404 Not Found\r\nServer: nginx/1.27.3\r\nConnection: close\r\n\r\n";
     while (!web.isClosed()) {
       try (Socket client = web.accept()) {
-        client.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
+        client.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
         client.shutdownOutput();
         client.getInputStream().transferTo(OutputStream.nullOutputStream());
       } catch (IOException closed) {
@@ -223,7 +223,7 @@ final class RecipesIT {
       try (ServerClient client = new ServerClient(server.awaitReady())) {
         String target = "/keys/services%2Fmail%2Fmail-1";
         Await.until(
-            RecipeShell.PATIENCE,
+            RecipeShell.TIMEOUT,
             "the instance registers",
             () -> client.call("GET", target, "", "X-API-Key", KEY).status() == 200);
       }

@@ -49,12 +49,12 @@ final class DashboardsTest {
       String name = uid + ", " + panel.at("title").text();
       assertTrue(ids.add(panel.at("id").number()), name + " has the id of another panel");
       assertTrue(titles.add(panel.at("title").text()), name + " is there twice");
-      Tree place = panel.at("gridPos");
-      int right = place.at("x").number() + place.at("w").number();
+      Tree position = panel.at("gridPos");
+      int right = position.at("x").number() + position.at("w").number();
       assertTrue(right <= COLUMNS, name + " reaches out of the grid");
-      for (int x = place.at("x").number(); x < right; x++) {
-        int bottom = place.at("y").number() + place.at("h").number();
-        for (int y = place.at("y").number(); y < bottom; y++) {
+      for (int x = position.at("x").number(); x < right; x++) {
+        int bottom = position.at("y").number() + position.at("h").number();
+        for (int y = position.at("y").number(); y < bottom; y++) {
           assertTrue(taken.add(List.of(x, y)), name + " lies on another panel");
         }
       }

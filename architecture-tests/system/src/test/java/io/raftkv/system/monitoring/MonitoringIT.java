@@ -51,7 +51,7 @@ final class MonitoringIT {
    */
   private static final Set<String> UNCHANGED =
       Set.of(
-          // These need responses that are not read; ResponseBudgetTest and LargeAnswersTest have
+          // These need responses that are not read; ResponseBudgetTest and LargeResponsesTest have
           // some.
           "raftkv_response_memory_bytes",
           "raftkv_responses_refused_total",
@@ -111,14 +111,14 @@ final class MonitoringIT {
 
   private static Exposition scrape(ClusterNode node) throws IOException {
     // Prometheus has no setting for a header with an API key.
-    NodeResponse answer =
+    NodeResponse response =
         node.client().with("Authorization", "Bearer " + ADMIN_KEY).get("/metrics");
-    assertEquals(200, answer.status(), answer::toString);
-    return Exposition.of(answer.body());
+    assertEquals(200, response.status(), response::toString);
+    return Exposition.of(response.body());
   }
 
-  private static void expect(int status, NodeResponse answer) {
-    assertEquals(status, answer.status(), answer::toString);
+  private static void expect(int status, NodeResponse response) {
+    assertEquals(status, response.status(), response::toString);
   }
 
   /** Calls each operation over HTTP, and writes enough for several log segments. */
@@ -162,7 +162,7 @@ final class MonitoringIT {
             // only the metrics count
           }
         };
-    try (RaftKvClient client = settings.endpoints(node.place().grpcAddress()).build();
+    try (RaftKvClient client = settings.endpoints(node.addresses().grpcAddress()).build();
         WatchHandle watch = client.watch(WatchQuery.prefix("w"), deaf)) {
       var _ = watch.opened().join();
       try (WatchHandle brief = client.watch(WatchQuery.prefix("w"), deaf)) {
@@ -260,7 +260,7 @@ final class MonitoringIT {
   }
 
   private static RaftKvClientBuilder byTls() {
-    return RaftKvClient.builder().tls(TlsOptions.trusting(tls.authorities()));
+    return RaftKvClient.builder().tls(TlsOptions.trusting(tls.cas()));
   }
 
   /** Checks that every panel has data, and that alerts fire only for a node that is down. */
@@ -271,9 +271,9 @@ final class MonitoringIT {
     String configuration =
         PrometheusServer.configuration(
             home,
-            cluster.nodes().stream().map(node -> node.place().httpAddress()).toList(),
-            tls.authorities(),
-            alone.place().httpAddress(),
+            cluster.nodes().stream().map(node -> node.addresses().httpAddress()).toList(),
+            tls.cas(),
+            alone.addresses().httpAddress(),
             ADMIN_KEY);
     int port = LoopbackPort.next();
     try (PrometheusServer prometheus = PrometheusServer.start(home, port, configuration)) {

@@ -41,12 +41,11 @@ public final class PrometheusServer implements AutoCloseable {
    * Returns a configuration for a cluster with TLS and a standalone server with access control.
    *
    * @param folder an empty folder for the files that the configuration needs
-   * @param authorities the file with the CAs that signed the cluster's certificates
+   * @param cas the file with the CAs that signed the cluster's certificates
    * @param apiKey an API key of the standalone server
    */
   public static String configuration(
-      Path folder, List<String> cluster, Path authorities, String alone, String apiKey)
-      throws IOException {
+      Path folder, List<String> cluster, Path cas, String alone, String apiKey) throws IOException {
     String shipped = Files.readString(MonitoringFiles.FOLDER.resolve("prometheus.yml"));
     int at = shipped.indexOf(JOB);
     String head =
@@ -65,7 +64,7 @@ public final class PrometheusServer implements AutoCloseable {
                 "# tls_config:",
                 "tls_config:",
                 "#   ca_file: certs/ca-cert.pem",
-                "  ca_file: " + authorities));
+                "  ca_file: " + cas));
     Path key = Files.writeString(folder.resolve("prometheus.key"), apiKey);
     String byKey =
         with(
@@ -110,7 +109,7 @@ public final class PrometheusServer implements AutoCloseable {
     return new PrometheusServer(process, log, URI.create("http://127.0.0.1:" + port));
   }
 
-  private Tree ask(String target) throws IOException {
+  private Tree get(String target) throws IOException {
     HttpRequest request =
         HttpRequest.newBuilder(uri.resolve(target)).timeout(Duration.ofSeconds(10)).build();
     try {
@@ -130,7 +129,7 @@ public final class PrometheusServer implements AutoCloseable {
 
   /** Returns the current result of the expression. */
   public List<Tree> query(String expression) throws IOException {
-    return ask("/api/v1/query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8))
+    return get("/api/v1/query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8))
         .at("result")
         .elements();
   }
@@ -141,7 +140,7 @@ public final class PrometheusServer implements AutoCloseable {
    */
   public Map<String, String> alerts() throws IOException {
     Map<String, String> states = new TreeMap<>();
-    for (Tree group : ask("/api/v1/rules").at("groups").elements()) {
+    for (Tree group : get("/api/v1/rules").at("groups").elements()) {
       for (Tree rule : group.at("rules").elements()) {
         if (!rule.at("health").text().equals("ok")) {
           throw new IOException("not evaluated yet, or not well: " + rule);

@@ -57,14 +57,14 @@ public final class NetworkNamespaces implements NodeNetwork {
 
   /** Creates the bridge. Skips the test if this is not allowed. */
   public static NetworkNamespaces open() throws IOException {
-    String obstacle = obstacle();
-    return obstacle.isEmpty()
+    String unavailableReason = unavailableReason();
+    return unavailableReason.isEmpty()
         ? make()
-        : abort("network namespaces need root and ip (iproute2): " + obstacle);
+        : abort("network namespaces need root and ip (iproute2): " + unavailableReason);
   }
 
   /** Returns why namespaces are not available, or an empty text if they are. */
-  public static String obstacle() {
+  public static String unavailableReason() {
     String trial = MARK + ProcessHandle.current().pid() + "t" + OPENED.incrementAndGet();
     try {
       Shell.expect("ip", "netns", "add", trial);
@@ -137,7 +137,7 @@ public final class NetworkNamespaces implements NodeNetwork {
   }
 
   @Override
-  public synchronized Place place() throws IOException {
+  public synchronized NodeAddresses addresses() throws IOException {
     int number = names.size();
     String name = bridge.replace('b', 'n') + "-" + number;
     String host = subnet + (FIRST_HOST + number);
@@ -150,7 +150,8 @@ public final class NetworkNamespaces implements NodeNetwork {
     inside(name, "link set lo up");
     inside(name, "address add " + host + "/24 dev eth0");
     inside(name, "link set eth0 up");
-    return new Place(host, HTTP_PORT, GRPC_PORT, RAFT_PORT, List.of("ip", "netns", "exec", name));
+    return new NodeAddresses(
+        host, HTTP_PORT, GRPC_PORT, RAFT_PORT, List.of("ip", "netns", "exec", name));
   }
 
   /** Returns the name of the link from the bridge to a namespace. */

@@ -10,7 +10,7 @@ import io.raftkv.system.harness.Clusters;
 import io.raftkv.system.harness.MayRunAgain;
 import io.raftkv.system.harness.Shell;
 import io.raftkv.system.network.NetworkNamespaces.Loss;
-import io.raftkv.system.network.NodeNetwork.Place;
+import io.raftkv.system.network.NodeNetwork.NodeAddresses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,13 +28,13 @@ final class NetworkNamespacesIT {
 
   /** Returns what a process in one node's network reports when it connects to another node. */
   private static String reach(ClusterNode from, ClusterNode to) throws IOException {
-    List<String> command = new ArrayList<>(from.place().prefix());
+    List<String> command = new ArrayList<>(from.addresses().prefix());
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xshare:auto", "-XX:TieredStopAtLevel=1", "-cp"));
     command.add(Path.of("target", "test-classes").toAbsolutePath().toString());
-    Place place = to.place();
+    NodeAddresses addresses = to.addresses();
     command.addAll(
-        List.of(Reach.class.getName(), place.host(), Integer.toString(place.httpPort())));
+        List.of(Reach.class.getName(), addresses.host(), Integer.toString(addresses.httpPort())));
     return Shell.run(command, "").output();
   }
 
@@ -52,7 +52,7 @@ final class NetworkNamespacesIT {
     servers.awaitReady(nodes);
     assertEquals(CONNECTED, reach(a, b));
 
-    network.cutOneWay(a.place().host(), b.place().host(), Loss.SILENCE);
+    network.cutOneWay(a.addresses().host(), b.addresses().host(), Loss.SILENCE);
     assertEquals(SILENCE, reach(a, b));
     assertEquals(SILENCE, reach(b, a), "the answers of a are lost");
     network.heal();
@@ -74,16 +74,16 @@ final class NetworkNamespacesIT {
   @Test
   void removesNamespacesAndLinks() throws IOException {
     NetworkNamespaces network = NetworkNamespaces.open();
-    NodeNetwork.Place place;
+    NodeNetwork.NodeAddresses addresses;
     String host;
     try (network) {
-      place = network.place();
-      host = place.host();
+      addresses = network.addresses();
+      host = addresses.host();
       assertTrue(Shell.expect("ip", "route").contains(host.substring(0, host.lastIndexOf('.'))));
     }
     String subnet = host.substring(0, host.lastIndexOf('.') + 1);
     assertFalse(Shell.expect("ip", "route").contains(subnet));
-    String namespace = place.prefix().getLast(); // other tests may have namespaces, too
+    String namespace = addresses.prefix().getLast(); // other tests may have namespaces, too
     assertFalse(Shell.expect("ip", "netns", "list").contains(namespace));
     String links = namespace.substring(0, namespace.indexOf('-'));
     assertFalse(Shell.expect("ip", "link").contains(links.replace('n', 'b') + ":"));

@@ -10,8 +10,8 @@ public interface NodeNetwork extends AutoCloseable {
    *
    * @param prefix the words to put before a command so that it runs in the node's network
    */
-  record Place(String host, int httpPort, int grpcPort, int raftPort, List<String> prefix) {
-    public Place {
+  record NodeAddresses(String host, int httpPort, int grpcPort, int raftPort, List<String> prefix) {
+    public NodeAddresses {
       prefix = List.copyOf(prefix);
     }
 
@@ -29,7 +29,7 @@ public interface NodeNetwork extends AutoCloseable {
   }
 
   /** Returns new addresses, which no other node uses. */
-  Place place() throws IOException;
+  NodeAddresses addresses() throws IOException;
 
   @Override
   void close() throws IOException;

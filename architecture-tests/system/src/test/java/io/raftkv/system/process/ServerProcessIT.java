@@ -238,8 +238,8 @@ final class ServerProcessIT {
   }
 
   private static Optional<Path> oldJava() throws IOException {
-    Path place = ServerProcess.javaHome().getParent();
-    try (Stream<Path> homes = Files.list(place)) {
+    Path parent = ServerProcess.javaHome().getParent();
+    try (Stream<Path> homes = Files.list(parent)) {
       return homes
           .filter(home -> home.getFileName().toString().matches(".*\\b(8|11|17|21)\\b.*"))
           .filter(home -> Files.isExecutable(home.resolve("bin/java")))

@@ -43,13 +43,13 @@ final class UncaughtExceptionIT {
     "stack, java.lang.StackOverflowError",
     "linkage, java.lang.NoClassDefFoundError: com/example/Missing",
   })
-  void anErrorEndsTheProcess(String how, String fault) throws Exception {
+  void anErrorEndsTheProcess(String how, String error) throws Exception {
     try (ServerProcess process = loseThread(how)) {
       assertEquals(1, process.exitCode());
       assertEquals(1, process.out().lines().count(), process.out());
       assertTrue(process.out().contains("\"level\":\"FATAL\""), process.out());
       assertTrue(process.out().contains("thread lost ended by an exception"), process.out());
-      assertTrue(process.out().contains(fault), process.out());
+      assertTrue(process.out().contains(error), process.out());
       assertEquals("", process.err());
     }
   }

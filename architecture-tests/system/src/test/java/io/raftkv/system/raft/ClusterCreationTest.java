@@ -110,11 +110,11 @@ final class ClusterCreationTest {
     String address = nodes.address("n1");
     int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
     try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      BindException fault =
+      BindException error =
           assertThrows(BindException.class, () -> nodes.start("n1", new StartMode.CreateAlone()));
       assertEquals(
           "cannot listen to the other nodes on " + address + ": Address already in use",
-          fault.getMessage());
+          error.getMessage());
     }
   }
 
@@ -242,7 +242,8 @@ final class ClusterCreationTest {
     nodes.stop("n1");
     wipe("n1");
     nodes.start("n1", new StartMode.CreateAlone());
-    TestNodes.await("n1 stops serving", () -> nodes.get("n1").node().obstacle() == Refusal.REMOVED);
+    TestNodes.await(
+        "n1 stops serving", () -> nodes.get("n1").node().unavailableReason() == Refusal.REMOVED);
     nodes.stop("n1");
     String reason = refusal("n1", new StartMode.CreateAlone());
     assertTrue(reason.contains("stays out"), reason);

@@ -74,6 +74,6 @@ final class LeasedGroup implements AutoCloseable {
   @Override
   public void close() throws IOException {
     ticks.shutdown();
-    group.replication().log().close();
+    group.replication().router().close();
   }
 }

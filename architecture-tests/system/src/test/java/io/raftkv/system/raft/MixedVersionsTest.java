@@ -105,7 +105,8 @@ final class MixedVersionsTest {
         AppendReply.Applied.class,
         append("n1", new Command.ShardOp(new ShardCommand.RequireFences())));
     restart("n3", new FutureCodec(BatchCodec.FENCES_FORMAT - 1));
-    TestNodes.await("n3 stops", () -> nodes.get("n3").node().obstacle() == Refusal.OUTDATED);
+    TestNodes.await(
+        "n3 stops", () -> nodes.get("n3").node().unavailableReason() == Refusal.OUTDATED);
     String trouble = String.valueOf(nodes.get("n3").node().participation().trouble());
     assertTrue(
         trouble.matches("entry [0-9]+ of the log was written by a newer RaftKV \\(format 7.*"),

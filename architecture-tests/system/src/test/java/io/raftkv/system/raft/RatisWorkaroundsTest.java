@@ -149,13 +149,13 @@ final class RatisWorkaroundsTest {
     applied(log, put("good", 1));
     applied(log, put("poison", 1));
     TestNodes.await(
-        "n3 stops serving", () -> nodes.get("n3").node().obstacle() == Refusal.LOG_FAILED);
+        "n3 stops serving", () -> nodes.get("n3").node().unavailableReason() == Refusal.LOG_FAILED);
     assertTrue(
         String.valueOf(nodes.get("n3").node().participation().trouble())
             .contains("cannot be applied"));
     applied(log, put("after", 1));
     assertEquals(1, nodes.get("n3").state().view().revision());
-    assertNull(nodes.get("n1").node().obstacle());
+    assertNull(nodes.get("n1").node().unavailableReason());
   }
 
   @Test
@@ -165,10 +165,10 @@ final class RatisWorkaroundsTest {
     applied(log, put("good", 1));
     applied(log, put("poison", 1));
     TestNodes.await(
-        "n3 stops serving", () -> nodes.get("n3").node().obstacle() == Refusal.DIVERGED);
+        "n3 stops serving", () -> nodes.get("n3").node().unavailableReason() == Refusal.DIVERGED);
     assertTrue(nodes.get("n3").node().participation().mismatches() > 0);
     assertEquals(Refusal.DIVERGED, nodes.get("n3").node().barrier().reach().join().refusal());
-    assertEquals(Refusal.DIVERGED, nodes.get("n3").node().barrier().obstacle());
+    assertEquals(Refusal.DIVERGED, nodes.get("n3").node().barrier().unavailableReason());
     applied(log, put("after", 1));
     assertNull(nodes.get("n1").node().barrier().reach().join().refusal());
   }
@@ -186,7 +186,7 @@ final class RatisWorkaroundsTest {
         "all know the leader",
         () ->
             List.of("n1", "n2", "n3").stream()
-                .allMatch(name -> nodes.get(name).node().obstacle() == null));
+                .allMatch(name -> nodes.get(name).node().unavailableReason() == null));
   }
 
   /** A state that treats the entry with the key {@code poison} wrongly. */

@@ -33,7 +33,7 @@ import java.util.function.UnaryOperator;
 
 /** The Raft nodes of an in-process test by name, each with its own folders, port and state. */
 final class TestNodes implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(8);
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
   private static final long PAUSE_NANOS = Duration.ofMillis(2).toNanos();
   private static final long DEADLINE_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -137,7 +137,7 @@ final class TestNodes implements AutoCloseable {
             startMode,
             heartbeatTimeout,
             heartbeatTimeout.multipliedBy(3).dividedBy(2),
-            PATIENCE),
+            TIMEOUT),
         network,
         new MemberSnapshots(data, DataKeys.none(), snapshotEvery, WalObserver.NONE),
         codec(name),
@@ -190,7 +190,7 @@ final class TestNodes implements AutoCloseable {
         () -> {
           for (Map.Entry<String, Running> each : running.entrySet()) {
             if (each.getValue().node().cluster().leadership().isLeader()
-                && each.getValue().node().obstacle() == null) {
+                && each.getValue().node().unavailableReason() == null) {
               leader[0] = each.getKey();
             }
           }

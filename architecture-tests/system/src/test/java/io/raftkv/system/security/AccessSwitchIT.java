@@ -50,9 +50,9 @@ final class AccessSwitchIT {
     return Objects.requireNonNull(ETCD.get(node)).call("POST", "/v3/" + method, body, headers);
   }
 
-  private static NodeResponse done(NodeResponse answer) {
-    assertEquals(200, answer.status(), answer::toString);
-    return answer;
+  private static NodeResponse done(NodeResponse response) {
+    assertEquals(200, response.status(), response::toString);
+    return response;
   }
 
   private static String text(String plain) {
@@ -62,10 +62,10 @@ final class AccessSwitchIT {
   /**
    * Returns the response of etcd's API with the status that our own API has for the same denial.
    */
-  private static NodeResponse translated(NodeResponse answer) {
-    return answer.body().contains("etcdserver: user name is empty")
-        ? new NodeResponse(401, answer.body(), answer.headers())
-        : answer;
+  private static NodeResponse translated(NodeResponse response) {
+    return response.body().contains("etcdserver: user name is empty")
+        ? new NodeResponse(401, response.body(), response.headers())
+        : response;
   }
 
   /** Lets clients without credentials use the node in every way, over both APIs. */
@@ -119,9 +119,9 @@ final class AccessSwitchIT {
 
   /** Waits for the end of a watch that was opened before authentication was enabled. */
   private static void awaitEnd(EventLines events) {
-    EventLines.Event last = events.next(NodeClient.PATIENCE);
+    EventLines.Event last = events.next(NodeClient.TIMEOUT);
     while (last != null && !last.equals(EventLines.Event.END)) {
-      last = events.next(NodeClient.PATIENCE);
+      last = events.next(NodeClient.TIMEOUT);
     }
     assertEquals(EventLines.Event.END, last);
   }

@@ -100,9 +100,9 @@ final class ClusterAccessIT {
     }
   }
 
-  private static NodeResponse expect(int status, NodeResponse answer) {
-    assertEquals(status, answer.status(), answer::toString);
-    return answer;
+  private static NodeResponse expect(int status, NodeResponse response) {
+    assertEquals(status, response.status(), response::toString);
+    return response;
   }
 
   /** Returns a client of the node with this token or API key. */
@@ -129,19 +129,19 @@ final class ClusterAccessIT {
   }
 
   private static String login(ClusterNode node, String name) throws IOException {
-    NodeResponse answer =
+    NodeResponse response =
         expect(200, node.client().with().post("/auth/login", "{" + credentials(name) + "}"));
-    String token = answer.json().text("token");
+    String token = response.json().text("token");
     secrets.add(token);
     return token;
   }
 
   private static String addKey(ClusterNode node, String token) throws IOException {
-    NodeResponse answer =
+    NodeResponse response =
         expect(
             201,
             as(node, token).post("/auth/api-keys", "{\"role\":\"write\",\"scopes\":[\"k/\"]}"));
-    String key = answer.json().text("key");
+    String key = response.json().text("key");
     secrets.add(key);
     return key;
   }
@@ -276,7 +276,7 @@ final class ClusterAccessIT {
   @Test
   void aChangedPasswordSurvivesARestartOfAllNodes() throws IOException {
     String admin =
-        answerToLogin(cluster.awaitLeader(), "admin", ADMIN_PASSWORD).json().text("token");
+        loginResponse(cluster.awaitLeader(), "admin", ADMIN_PASSWORD).json().text("token");
     String changed = "otter-lantern-1904";
     secrets.addAll(List.of(admin, changed));
     expect(
@@ -287,7 +287,7 @@ final class ClusterAccessIT {
                 "/auth/password",
                 "{\"old_password\":\"%s\",\"new_password\":\"%s\"}"
                     .formatted(ADMIN_PASSWORD, changed)));
-    String token = expect(200, answerToLogin(follower(), "admin", changed)).json().text("token");
+    String token = expect(200, loginResponse(follower(), "admin", changed)).json().text("token");
     secrets.add(token);
     for (int round = 0; round < 3; round++) {
       for (ClusterNode node : cluster.nodes()) {
@@ -298,13 +298,13 @@ final class ClusterAccessIT {
       }
       cluster.awaitReady(cluster.nodes());
       for (ClusterNode node : cluster.nodes()) {
-        expect(401, answerToLogin(node, "admin", ADMIN_PASSWORD));
+        expect(401, loginResponse(node, "admin", ADMIN_PASSWORD));
         expect(200, as(node, token).get("/auth/me"));
       }
     }
   }
 
-  private static NodeResponse answerToLogin(ClusterNode node, String name, String password)
+  private static NodeResponse loginResponse(ClusterNode node, String name, String password)
       throws IOException {
     return node.client()
         .with()
@@ -343,7 +343,7 @@ final class ClusterAccessIT {
         stranger + " is refused",
         () -> stranger.logOfLastStart().contains("could not join through"));
     assertTrue(stranger.logOfLastStart().contains("raft.cluster_token"), stranger.logTail());
-    String body = "{\"node_id\":\"n5\",\"addr\":\"" + stranger.place().raftAddress() + "\"}";
+    String body = "{\"node_id\":\"n5\",\"addr\":\"" + stranger.addresses().raftAddress() + "\"}";
     expect(401, member.client().with().post("/cluster/join", body));
     expect(401, member.client().with("X-Cluster-Token", "a guess").post("/cluster/join", body));
     var _ = addUser(member, "emil", "write");
@@ -365,8 +365,8 @@ final class ClusterAccessIT {
 
   private static Ended kvcli(Map<String, String> environment, String input, String... arguments)
       throws Exception {
-    List<String> all = new ArrayList<>(List.of("--tls", "--ca-cert", tls.authorities().toString()));
-    all.addAll(List.of("--server", follower().place().httpAddress()));
+    List<String> all = new ArrayList<>(List.of("--tls", "--ca-cert", tls.cas().toString()));
+    all.addAll(List.of("--server", follower().addresses().httpAddress()));
     all.addAll(List.of(arguments));
     return KvCliProcess.run(folder, environment, input, all.toArray(String[]::new));
   }
@@ -398,7 +398,8 @@ final class ClusterAccessIT {
     ClusterNode node = follower();
     try (HttpClient client = HttpClient.newBuilder().sslContext(tls.client()).build()) {
       HttpRequest request =
-          HttpRequest.newBuilder(URI.create("https://" + node.place().httpAddress() + "/auth/me"))
+          HttpRequest.newBuilder(
+                  URI.create("https://" + node.addresses().httpAddress() + "/auth/me"))
               .header(API_KEY, ADMIN_KEY)
               .build();
       HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());

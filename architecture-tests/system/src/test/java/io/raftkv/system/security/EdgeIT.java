@@ -50,28 +50,28 @@ final class EdgeIT {
       URI uri = server.awaitReady();
       URI key = uri.resolve("/keys/a");
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-      HttpResponse<String> answer = get(client, key, "192.0.2.1");
+      HttpResponse<String> response = get(client, key, "192.0.2.1");
       int admitted = 0;
-      while (answer.statusCode() != 429) {
-        assertEquals(404, answer.statusCode());
+      while (response.statusCode() != 429) {
+        assertEquals(404, response.statusCode());
         assertTrue(System.nanoTime() < deadline, "no request is refused");
         admitted++;
-        answer = get(client, key, "192.0.2.1");
+        response = get(client, key, "192.0.2.1");
       }
       assertTrue(admitted >= RATE, "refused after " + admitted);
-      assertEquals("1", answer.headers().firstValue("Retry-After").orElse(""));
+      assertEquals("1", response.headers().firstValue("Retry-After").orElse(""));
       assertEquals(
           "https://ui.example",
-          answer.headers().firstValue("Access-Control-Allow-Origin").orElse(""));
-      assertTrue(answer.body().contains("\"code\":\"rate_limited\""), answer.body());
+          response.headers().firstValue("Access-Control-Allow-Origin").orElse(""));
+      assertTrue(response.body().contains("\"code\":\"rate_limited\""), response.body());
       assertEquals(404, get(client, key, "192.0.2.2").statusCode());
       assertEquals(404, get(client, key, "[2001:db8::1]:443").statusCode());
       assertEquals(200, get(client, uri.resolve("/health"), "192.0.2.1").statusCode());
-      while (answer.statusCode() == 429) {
+      while (response.statusCode() == 429) {
         assertTrue(System.nanoTime() < deadline, "no request is admitted again");
-        answer = get(client, key, "192.0.2.1");
+        response = get(client, key, "192.0.2.1");
       }
-      assertEquals(404, answer.statusCode());
+      assertEquals(404, response.statusCode());
       assertEquals(
           "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(audit)));
       assertEquals(0, server.terminate());

@@ -137,12 +137,12 @@ final class EncryptionIT {
 
   private void backsUpEncrypted(ClusterProcesses cluster, ClusterNode node) throws IOException {
     cluster.nodes().getLast().restart();
-    Path place = Files.createDirectory(folder.resolve("backups"));
-    restart(cluster, node, keyFlag(node), "--backup.to=" + place, "--backup.every=5s");
+    Path backupFolder = Files.createDirectory(folder.resolve("backups"));
+    restart(cluster, node, keyFlag(node), "--backup.to=" + backupFolder, "--backup.every=5s");
     Await.until(
         ClusterProcesses.START, "a backup", () -> node.logOfLastStart().contains(".rkv.enc of "));
-    assertEquals(List.of(), readable(place));
-    Shell.Result drill = tool("drill", "--from=" + place, keyFlag(node));
+    assertEquals(List.of(), readable(backupFolder));
+    Shell.Result drill = tool("drill", "--from=" + backupFolder, keyFlag(node));
     assertEquals(0, drill.exitCode(), drill::output);
     Files.delete(folder.resolve(node.name()));
     Await.until(

@@ -58,7 +58,8 @@ final class RollingSecurityIT {
 
   @Test
   void noRequestFails() throws IOException {
-    List<String> grpc = cluster.nodes().stream().map(node -> node.place().grpcAddress()).toList();
+    List<String> grpc =
+        cluster.nodes().stream().map(node -> node.addresses().grpcAddress()).toList();
     // The keys of the clients over HTTP are in a shard, the others in the first group.
     var _ = new ShardAdmin(cluster.awaitLeader()).split("http-");
     SteadyLoad before = new SteadyLoad();
@@ -79,8 +80,7 @@ final class RollingSecurityIT {
         after.add(
             "grpc-tls",
             warm(
-                () ->
-                    RaftKvClient.builder().tls(TlsOptions.trusting(tls.authorities())).apiKey(KEY),
+                () -> RaftKvClient.builder().tls(TlsOptions.trusting(tls.cas())).apiKey(KEY),
                 grpc));
       }
       Await.until(
@@ -152,12 +152,12 @@ final class RollingSecurityIT {
 
   private List<URI> urls(String scheme) {
     return cluster.nodes().stream()
-        .map(node -> URI.create(scheme + "://" + node.place().httpAddress()))
+        .map(node -> URI.create(scheme + "://" + node.addresses().httpAddress()))
         .toList();
   }
 
   private NodeClient overTls(ClusterNode node) {
-    return new NodeClient(secure, URI.create("https://" + node.place().httpAddress()));
+    return new NodeClient(secure, URI.create("https://" + node.addresses().httpAddress()));
   }
 
   private NodeClient asAdmin(ClusterNode node) {

@@ -104,7 +104,7 @@ final class TlsClusterIT {
     try (HaProxy proxy = HaProxy.start("haproxy-tls.cfg", three);
         load) {
       proxy.awaitAllUp();
-      URI address = URI.create("https://" + proxy.place().httpAddress());
+      URI address = URI.create("https://" + proxy.addresses().httpAddress());
       for (int i = 0; i < 2; i++) {
         load.add(
             "through-http-" + i,
@@ -112,8 +112,8 @@ final class TlsClusterIT {
         load.add(
             "through-grpc-" + i,
             GrpcContractClient.plain(
-                () -> RaftKvClient.builder().tls(TlsOptions.trusting(tls.authorities())),
-                List.of(proxy.place().grpcAddress()),
+                () -> RaftKvClient.builder().tls(TlsOptions.trusting(tls.cas())),
+                List.of(proxy.addresses().grpcAddress()),
                 0));
       }
       load.awaitMore(10);
@@ -143,10 +143,10 @@ final class TlsClusterIT {
   @Test
   void refusesUnencryptedConnections() throws IOException {
     ClusterNode node = cluster.nodes().getFirst();
-    int http = node.place().httpPort();
-    int raft = node.place().raftPort();
-    String answer = plain(http, "GET /health HTTP/1.1\r\nHost: t\r\n\r\n");
-    assertTrue(answer.startsWith("HTTP/1.1 400 "), answer);
+    int http = node.addresses().httpPort();
+    int raft = node.addresses().raftPort();
+    String response = plain(http, "GET /health HTTP/1.1\r\nHost: t\r\n\r\n");
+    assertTrue(response.startsWith("HTTP/1.1 400 "), response);
     // An HTTP/2 server would answer with its settings, a frame of type 4.
     String settings = plain(raft, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0");
     assertFalse(settings.length() > 3 && settings.charAt(3) == 4, settings);
@@ -185,7 +185,7 @@ final class TlsClusterIT {
         (SSLSocket)
             tls.client()
                 .getSocketFactory()
-                .createSocket(node.place().host(), node.place().httpPort())) {
+                .createSocket(node.addresses().host(), node.addresses().httpPort())) {
       socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.startHandshake();
       return ((java.security.cert.X509Certificate) socket.getSession().getPeerCertificates()[0])
@@ -199,7 +199,9 @@ final class TlsClusterIT {
     SSLContext context = TestCa.contextTrusting(as, tls.first, tls.second);
     try (SSLSocket socket =
         (SSLSocket)
-            context.getSocketFactory().createSocket(node.place().host(), node.place().raftPort())) {
+            context
+                .getSocketFactory()
+                .createSocket(node.addresses().host(), node.addresses().raftPort())) {
       socket.setSoTimeout(TIMEOUT_MILLIS);
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setApplicationProtocols(new String[] {"h2"});
@@ -242,7 +244,8 @@ final class TlsClusterIT {
       cluster.awaitReady(List.of(follower));
       try (HttpClient fresh = NodeClient.connections(tls.second.context(null))) {
         NodeClient client =
-            new NodeClient(fresh, java.net.URI.create("https://" + follower.place().httpAddress()));
+            new NodeClient(
+                fresh, java.net.URI.create("https://" + follower.addresses().httpAddress()));
         assertEquals(201, client.put("fresh", "x").status());
       }
       writer.verifyAt(follower);

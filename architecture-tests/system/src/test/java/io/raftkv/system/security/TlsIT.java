@@ -26,17 +26,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** A standalone server with TLS, and kvcli as its client. */
 final class TlsIT {
   @TempDir Path folder;
-  private final TestCa authority = TestCa.named("authority");
+  private final TestCa ca = TestCa.named("authority");
 
   @BeforeEach
   void writeCertificates() throws IOException {
-    authority
-        .issue(CertificateSpec.server())
+    ca.issue(CertificateSpec.server())
         .write(folder.resolve("server-cert.pem"), folder.resolve("server-key.pem"));
-    authority
-        .issue(CertificateSpec.client("admin"))
+    ca.issue(CertificateSpec.client("admin"))
         .write(folder.resolve("client-cert.pem"), folder.resolve("client-key.pem"));
-    Files.writeString(folder.resolve("ca.pem"), authority.text());
+    Files.writeString(folder.resolve("ca.pem"), ca.text());
   }
 
   private String file(String name) {
@@ -89,10 +87,7 @@ final class TlsIT {
       URI uri = server.awaitReady();
       try (SSLSocket socket =
           (SSLSocket)
-              authority
-                  .context(null)
-                  .getSocketFactory()
-                  .createSocket(uri.getHost(), uri.getPort())) {
+              ca.context(null).getSocketFactory().createSocket(uri.getHost(), uri.getPort())) {
         socket.setSoTimeout(10_000);
         socket.setEnabledProtocols(new String[] {"TLSv1.2"});
         assertTrue(health(socket).startsWith("HTTP/1.1 200"));
@@ -152,8 +147,7 @@ final class TlsIT {
   }
 
   private void writeServer() throws IOException {
-    authority
-        .issue(CertificateSpec.server())
+    ca.issue(CertificateSpec.server())
         .write(folder.resolve("server-cert.pem"), folder.resolve("server-key.pem"));
   }
 }

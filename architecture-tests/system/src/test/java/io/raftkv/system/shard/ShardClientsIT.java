@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests watches over shards and direct routing on four nodes, of which each shard has three. */
 final class ShardClientsIT {
-  private static final Duration PATIENCE = ShardAdmin.CHANGE;
+  private static final Duration TIMEOUT = ShardAdmin.CHANGE;
   private static final List<String> KEYS = List.of("a", "m/a", "m/z");
 
   @RegisterExtension static final Clusters CLUSTERS = Clusters.inProcess();
@@ -53,34 +53,34 @@ final class ShardClientsIT {
     admin = new ShardAdmin(stranger);
     admin.awaitStage(id, "serving");
     ClusterNode host = cluster.node(admin.leader(id));
-    try (RaftKvClient distant = client(stranger);
+    try (RaftKvClient remote = client(stranger);
         RaftKvClient cutOff = client(host);
         EventLines events = open(stranger, "")) {
-      List<Queue<String>> watches = List.of(watch(distant), watch(cutOff));
+      List<Queue<String>> watches = List.of(watch(remote), watch(cutOff));
       assertTrue(
-          distant
+          remote
               .txn(Transaction.of(Operation.put("m/a", "first"), Operation.put("m/z", "first")))
               .succeeded());
       written.addAll(List.of("m/a=first", "m/z=first"));
       String halfWay = nextChange(events).id();
       Await.until(
-          PATIENCE,
+          TIMEOUT,
           "no call is forwarded",
           () -> {
             String before = forwarded(stranger);
-            write(distant);
+            write(remote);
             return before.equals(forwarded(stranger));
           });
 
       host.kill();
-      write(distant);
+      write(remote);
       long tail = admin.begin("POST", "", "{\"from\":\"m/n\",\"to\":\"m0\"}").number("id");
       host.restart();
       admin.awaitStage(tail, "serving");
-      write(distant);
+      write(remote);
 
       for (Queue<String> seen : watches) {
-        Await.until(PATIENCE, "all changes", () -> seen.size() >= written.size());
+        Await.until(TIMEOUT, "all changes", () -> seen.size() >= written.size());
         assertEquals(byKey(written), byKey(seen));
       }
       checkResumed(cluster.without(stranger, host).getFirst(), halfWay);
@@ -89,12 +89,12 @@ final class ShardClientsIT {
 
   private static EventLines open(ClusterNode node, String lastEventId) {
     return Await.value(
-        PATIENCE,
+        TIMEOUT,
         "a watch at " + node,
         () -> {
           EventLines events = new EventLines();
           var _ = node.client().events("/watch", lastEventId, events);
-          EventLines.Event first = events.next(NodeClient.PATIENCE);
+          EventLines.Event first = events.next(NodeClient.TIMEOUT);
           if (first == null || !first.name().equals("open")) {
             events.close();
             throw new IOException("the watch began with " + first);
@@ -116,13 +116,16 @@ final class ShardClientsIT {
         400,
         node.client().call("GET", "/watch?prefix=a", "", "Last-Event-ID", lastEventId).status());
     Await.until(
-        PATIENCE,
+        TIMEOUT,
         "a plain revision is refused",
         () -> node.client().get("/watch?start_revision=4").status() == 410);
   }
 
   private static RaftKvClient client(ClusterNode node) {
-    return RaftKvClient.builder().endpoints(node.place().grpcAddress()).deadline(PATIENCE).build();
+    return RaftKvClient.builder()
+        .endpoints(node.addresses().grpcAddress())
+        .deadline(TIMEOUT)
+        .build();
   }
 
   private static Queue<String> watch(RaftKvClient client) {
@@ -165,10 +168,10 @@ final class ShardClientsIT {
 
   private static EventLines.Event nextChange(EventLines events) {
     return Await.value(
-        PATIENCE,
+        TIMEOUT,
         "a change",
         () -> {
-          EventLines.Event event = Objects.requireNonNull(events.next(PATIENCE), "an event");
+          EventLines.Event event = Objects.requireNonNull(events.next(TIMEOUT), "an event");
           assertNotEquals("error", event.name(), event.data());
           return event.name().equals("watch") ? event : null;
         });

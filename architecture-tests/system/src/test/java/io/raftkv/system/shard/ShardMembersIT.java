@@ -110,8 +110,8 @@ final class ShardMembersIT {
   void aShardOutlivesItsInitialMembers() throws IOException {
     assertEquals(201, admin.node().client().put("kept-1", "before").status());
     long id = admin.beginSplit("kept-");
-    List<ClusterNode> founders = holders(id);
-    ClusterNode dead = founders.get(0);
+    List<ClusterNode> initialMembers = holders(id);
+    ClusterNode dead = initialMembers.get(0);
     List<ClusterNode> others = others(id);
     dead.kill();
     admin = new ShardAdmin(others.get(0));
@@ -119,7 +119,7 @@ final class ShardMembersIT {
     admin.beginMove(id, dead, others.get(1));
     awaitLogged(1, dead + " was removed from shard-" + id);
 
-    ClusterNode wiped = founders.get(1);
+    ClusterNode wiped = initialMembers.get(1);
     wiped.kill();
     wiped.wipe();
     dead.restart();
@@ -129,7 +129,7 @@ final class ShardMembersIT {
     awaitLogged(2, " is now a member of shard-" + id);
     admin.awaitFiles(id, cluster.nodes());
 
-    founders.get(2).kill();
+    initialMembers.get(2).kill();
     for (ClusterNode node : cluster.up()) {
       Await.until(
           ShardAdmin.CHANGE,

@@ -50,11 +50,11 @@ final class TenantIT {
         ShardAdmin.CHANGE,
         path,
         () -> {
-          NodeResponse answer = client.post(path, body);
-          if (answer.status() >= 300) {
-            throw new IOException(answer.toString());
+          NodeResponse response = client.post(path, body);
+          if (response.status() >= 300) {
+            throw new IOException(response.toString());
           }
-          return answer.json();
+          return response.json();
         });
   }
 
@@ -125,7 +125,8 @@ final class TenantIT {
 
     Path backup = cluster.folder().resolve("backup.rkv");
     HttpRequest download =
-        HttpRequest.newBuilder(URI.create("http://" + far.place().httpAddress() + "/admin/backup"))
+        HttpRequest.newBuilder(
+                URI.create("http://" + far.addresses().httpAddress() + "/admin/backup"))
             .header("X-API-Key", ADMIN_KEY)
             .build();
     assertEquals(200, http.send(download, HttpResponse.BodyHandlers.ofFile(backup)).statusCode());

@@ -187,9 +187,10 @@ final class ReleaseRecorder {
 
   /** Returns the flags of a server with backups. The first backup gives the store its identity. */
   private String[] withBackups(String part, String... flags) throws IOException {
-    Path place = Files.createDirectories(backups(part));
+    Path backupFolder = Files.createDirectories(backups(part));
     return Stream.concat(
-            Stream.of(withAuth(flags)), Stream.of("--backup.to=" + place, "--backup.every=1s"))
+            Stream.of(withAuth(flags)),
+            Stream.of("--backup.to=" + backupFolder, "--backup.every=1s"))
         .toArray(String[]::new);
   }
 
@@ -208,8 +209,8 @@ final class ReleaseRecorder {
     assertEquals(0, server.terminate());
   }
 
-  private static boolean holdsBackup(Path place) throws IOException {
-    try (Stream<Path> files = Files.list(place)) {
+  private static boolean holdsBackup(Path backupFolder) throws IOException {
+    try (Stream<Path> files = Files.list(backupFolder)) {
       return files.anyMatch(file -> file.toString().endsWith(".rkv"));
     }
   }

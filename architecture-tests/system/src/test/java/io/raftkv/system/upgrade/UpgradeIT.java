@@ -72,7 +72,7 @@ final class UpgradeIT {
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<URI> all =
           cluster.nodes().stream()
-              .map(n -> URI.create("http://" + n.place().httpAddress()))
+              .map(n -> URI.create("http://" + n.addresses().httpAddress()))
               .toList();
       for (int i = 0; i < all.size(); i++) {
         load.add(
@@ -92,7 +92,7 @@ final class UpgradeIT {
 
     BankHistory history = bank.finish();
     System.out.println("an upgrade from " + FROM + " under " + load + "; " + history);
-    assertEquals(List.of(), history.faults());
+    assertEquals(List.of(), history.violations());
     assertEquals(List.of(), load.badReads());
     assertEquals(List.of(), load.unknownWrites());
     NodeClient reader = cluster.nodes().getLast().client();
@@ -161,7 +161,7 @@ final class UpgradeIT {
   }
 
   private static EventLines.Event next(EventLines events) {
-    EventLines.Event event = events.next(NodeClient.PATIENCE);
+    EventLines.Event event = events.next(NodeClient.TIMEOUT);
     assertNotNull(event, "the watch is silent");
     assertTrue(!event.equals(EventLines.Event.END), "the watch has ended");
     return event;

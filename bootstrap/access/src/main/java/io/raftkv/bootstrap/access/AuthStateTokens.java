@@ -15,33 +15,34 @@ import org.jspecify.annotations.Nullable;
  * tokens.
  */
 public final class AuthStateTokens implements Tokens {
-  private final Supplier<AuthState> directory;
+  private final Supplier<AuthState> authState;
   private final Duration life;
   private final InstantSource clock;
   private volatile @Nullable Signer latest;
 
-  private record Signer(AuthEnabled demand, JwtTokens tokens) {}
+  private record Signer(AuthEnabled authEnabled, JwtTokens tokens) {}
 
   /**
    * Creates tokens for the auth state that the supplier returns.
    *
    * @param life the longest time for which a token is valid
    */
-  public AuthStateTokens(Supplier<AuthState> directory, Duration life, InstantSource clock) {
-    this.directory = directory;
+  public AuthStateTokens(Supplier<AuthState> authState, Duration life, InstantSource clock) {
+    this.authState = authState;
     this.life = life;
     this.clock = clock;
   }
 
   /** Returns the tokens of the present secret, or null while authentication is disabled. */
   private @Nullable JwtTokens tokens() {
-    AuthEnabled demand = directory.get().demand();
-    if (demand == null) {
+    AuthEnabled authEnabled = authState.get().authEnabled();
+    if (authEnabled == null) {
       return null;
     }
     Signer signer = latest;
-    if (signer == null || !signer.demand().equals(demand)) {
-      signer = new Signer(demand, new JwtTokens(List.of(demand.tokenSecret()), life, clock));
+    if (signer == null || !signer.authEnabled().equals(authEnabled)) {
+      signer =
+          new Signer(authEnabled, new JwtTokens(List.of(authEnabled.tokenSecret()), life, clock));
       latest = signer;
     }
     return signer.tokens();

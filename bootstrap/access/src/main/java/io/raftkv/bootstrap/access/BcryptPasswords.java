@@ -127,8 +127,8 @@ public final class BcryptPasswords implements Passwords, AutoCloseable {
     public void run() {
       try {
         result.complete(work.get());
-      } catch (RuntimeException fault) {
-        result.completeExceptionally(fault);
+      } catch (RuntimeException error) {
+        result.completeExceptionally(error);
       }
     }
 

@@ -26,16 +26,16 @@ public final class SecretFingerprints {
   /** Returns the fingerprints of the secrets, in their order. Takes some tenths of a second. */
   public static List<String> of(List<String> secrets, UUID clusterId) {
     byte[] salt = ("raftkv auth.jwt_secret " + clusterId).getBytes(StandardCharsets.UTF_8);
-    List<String> marks = new ArrayList<>();
+    List<String> fingerprints = new ArrayList<>();
     try {
       SecretKeyFactory slowHash = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256");
       for (String secret : secrets) {
         PBEKeySpec spec = new PBEKeySpec(secret.toCharArray(), salt, ITERATIONS, BITS);
-        marks.add(HexFormat.of().formatHex(slowHash.generateSecret(spec).getEncoded()));
+        fingerprints.add(HexFormat.of().formatHex(slowHash.generateSecret(spec).getEncoded()));
       }
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java has PBKDF2", e);
     }
-    return marks;
+    return fingerprints;
   }
 }

@@ -22,7 +22,7 @@ final class AnonymousAuditLimit {
 
   /** Returns whether the event may be written, and counts it as suppressed if not. */
   synchronized boolean admits(AuditEvent event) {
-    if (event.verdict() != AuditEvent.Verdict.DENIED || !isStranger(event)) {
+    if (event.verdict() != AuditEvent.Verdict.DENIED || !isUnauthenticated(event)) {
       return true;
     }
     long now = clock.millis() / 1000;
@@ -39,7 +39,7 @@ final class AnonymousAuditLimit {
   }
 
   /** Returns whether the caller is unauthenticated, or failed to log in with a password. */
-  private static boolean isStranger(AuditEvent event) {
+  private static boolean isUnauthenticated(AuditEvent event) {
     return event.who().isEmpty() || event.credential().equals("password");
   }
 

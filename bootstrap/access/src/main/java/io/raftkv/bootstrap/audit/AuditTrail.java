@@ -27,14 +27,14 @@ public final class AuditTrail implements AuditLog {
   private final Optional<Path> file;
   private final InstantSource clock;
   private final AtomicLong lost = new AtomicLong();
-  private final AnonymousAuditLimit budget;
+  private final AnonymousAuditLimit anonymousLimit;
   private volatile @Nullable AuditFile opened;
 
   /** Creates an audit log in the file, which {@link #open} opens, or in the server's log. */
   public AuditTrail(Optional<Path> file, InstantSource clock) {
     this.file = file;
     this.clock = clock;
-    this.budget = new AnonymousAuditLimit(clock);
+    this.anonymousLimit = new AnonymousAuditLimit(clock);
   }
 
   /** Makes the server's log take events whatever its level. Call this once that log is set up. */
@@ -73,10 +73,10 @@ public final class AuditTrail implements AuditLog {
 
   @Override
   public void record(AuditEvent event) {
-    if (!budget.admits(event)) {
+    if (!anonymousLimit.admits(event)) {
       return;
     }
-    long suppressed = budget.takeSuppressed();
+    long suppressed = anonymousLimit.takeSuppressed();
     if (suppressed > 0) {
       write(
           new AuditEvent(
@@ -113,13 +113,13 @@ public final class AuditTrail implements AuditLog {
   }
 
   /** Counts a lost event. Only the first in a row is logged, lest a full disk fill that log too. */
-  private void lost(RuntimeException fault) {
+  private void lost(RuntimeException error) {
     if (lost.getAndIncrement() == 0) {
       LOG.error(
           "the audit log {} cannot be written, and events are missing in it until it can be; make"
               + " room on the disk, or repair it",
           file.map(Path::toString).orElse(LOGGER),
-          fault);
+          error);
     }
   }
 }

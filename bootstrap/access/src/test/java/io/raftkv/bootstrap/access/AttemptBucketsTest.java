@@ -28,7 +28,7 @@ final class AttemptBucketsTest {
     return Origin.of(address, false, "r");
   }
 
-  private static Origin stranger(int n) {
+  private static Origin unknownOrigin(int n) {
     return from("203.0.113." + n);
   }
 
@@ -52,7 +52,7 @@ final class AttemptBucketsTest {
   private int guessFromManyAddresses(String name) {
     int admitted = 0;
     for (int n = 0; n < 200; n++) {
-      admitted += admitted(PAIR_MAX, name, stranger(n));
+      admitted += admitted(PAIR_MAX, name, unknownOrigin(n));
     }
     return admitted;
   }
@@ -84,7 +84,7 @@ final class AttemptBucketsTest {
   @Test
   void manyAddressesTogetherCanTryANameOnlySlowly() {
     assertEquals(STRANGERS_MAX, guessFromManyAddresses("alice"));
-    assertTrue(isAdmitted("bob", stranger(201)), "another name is not affected");
+    assertTrue(isAdmitted("bob", unknownOrigin(201)), "another name is not affected");
     pass(Duration.ofSeconds(6));
     assertEquals(1, guessFromManyAddresses("alice"));
   }
@@ -114,7 +114,7 @@ final class AttemptBucketsTest {
   void unknownAddressesDoNotLockAUserOutOnTheServersMachine() {
     assertEquals(STRANGERS_MAX, guessFromManyAddresses("alice"));
     assertEquals(PAIR_MAX, admitted(100, "alice", LOCAL));
-    assertEquals(0, admitted(1, "alice", stranger(0)));
+    assertEquals(0, admitted(1, "alice", unknownOrigin(0)));
   }
 
   @Test

@@ -12,11 +12,11 @@ final class SecretFingerprintsTest {
 
   @Test
   void fingerprintDependsOnSecretAndClusterAndIsShort() {
-    List<String> marks = SecretFingerprints.of(List.of("first secret", "second"), CLUSTER);
-    assertEquals(marks, SecretFingerprints.of(List.of("first secret", "second"), CLUSTER));
-    assertNotEquals(marks.getFirst(), marks.getLast());
+    List<String> fingerprints = SecretFingerprints.of(List.of("first secret", "second"), CLUSTER);
+    assertEquals(fingerprints, SecretFingerprints.of(List.of("first secret", "second"), CLUSTER));
+    assertNotEquals(fingerprints.getFirst(), fingerprints.getLast());
     assertNotEquals(
-        marks, SecretFingerprints.of(List.of("first secret", "second"), new UUID(1, 3)));
-    assertEquals(4, marks.getFirst().length(), "more would help to guess the secret");
+        fingerprints, SecretFingerprints.of(List.of("first secret", "second"), new UUID(1, 3)));
+    assertEquals(4, fingerprints.getFirst().length(), "more would help to guess the secret");
   }
 }

@@ -53,7 +53,7 @@ final class TokenLifeTest {
 
   private final AtomicLong millis = new AtomicLong(START);
   private final InstantSource clock = () -> Instant.ofEpochMilli(millis.get());
-  private final AuthState directory = new AuthState(new Unwatched());
+  private final AuthState authState = new AuthState(new Unwatched());
   private final JwtTokens tokens =
       new JwtTokens(List.of("a secret of no less than 32 bytes"), Duration.ofDays(36_500), clock);
   private final UserAuth access = access(tokens);
@@ -70,7 +70,7 @@ final class TokenLifeTest {
   TokenLifeTest() {
     User user =
         new User(USER, "admin", "hash", Role.ADMIN, Scope.ALL, false, false, 3, START, START);
-    assertNull(directory.apply(new AccessChange.CreateFirstAdmin(user, null)));
+    assertNull(authState.apply(new AccessChange.CreateFirstAdmin(user, null)));
   }
 
   private static Tokens.Claims claims(Role role) {
@@ -86,10 +86,10 @@ final class TokenLifeTest {
             System::nanoTime);
     return new UserAuth(
         true,
-        () -> directory,
+        () -> authState,
         verifier,
-        new ApiKeyUsage(() -> directory, unused),
-        authority -> {
+        new ApiKeyUsage(() -> authState, unused),
+        ca -> {
           throw new IllegalStateException("not used by these tests");
         },
         new TenantQuotas(new StateMachine(new Retention(1, 1), ChangeListener.NONE), _ -> 0),
@@ -170,14 +170,14 @@ final class TokenLifeTest {
   void aCachedTokenCanBeRevoked() {
     assertInstanceOf(AuthReply.Admitted.class, reply(access));
     assertNull(
-        directory.apply(new AccessChange.Revoke(new RevokedToken(TOKEN, USER, START + 2 * HOUR))));
+        authState.apply(new AccessChange.Revoke(new RevokedToken(TOKEN, USER, START + 2 * HOUR))));
     assertRefused("the token was revoked", reply(access));
   }
 
   @Test
   void aNewPasswordRevokesCachedTokens() {
     assertInstanceOf(AuthReply.Admitted.class, reply(access));
-    assertNull(directory.apply(new AccessChange.SetPassword(USER, "other", 3, START)));
+    assertNull(authState.apply(new AccessChange.SetPassword(USER, "other", 3, START)));
     assertRefused("the token was revoked", reply(access));
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class AnonymousAuditLimitTest {
   private final AtomicLong millis = new AtomicLong(1_000_000);
-  private final AnonymousAuditLimit budget =
+  private final AnonymousAuditLimit limit =
       new AnonymousAuditLimit(() -> Instant.ofEpochMilli(millis.get()));
 
   private static AuditEvent event(String who, String credential, Verdict verdict) {
@@ -21,7 +21,7 @@ final class AnonymousAuditLimitTest {
   private long admitted(int times, AuditEvent event) {
     long admitted = 0;
     for (int i = 0; i < times; i++) {
-      admitted += budget.admits(event) ? 1 : 0;
+      admitted += limit.admits(event) ? 1 : 0;
     }
     return admitted;
   }
@@ -30,8 +30,8 @@ final class AnonymousAuditLimitTest {
   void denialsOfUnauthenticatedCallersAreLimitedPerSecond() {
     assertEquals(50, admitted(200, event("", "api_key", Verdict.DENIED)));
     assertEquals(0, admitted(30, event("admin", "password", Verdict.DENIED)));
-    assertEquals(180, budget.takeSuppressed());
-    assertEquals(0, budget.takeSuppressed());
+    assertEquals(180, limit.takeSuppressed());
+    assertEquals(0, limit.takeSuppressed());
     millis.addAndGet(1_000);
     assertEquals(50, admitted(60, event("", "token", Verdict.DENIED)));
   }
@@ -39,8 +39,8 @@ final class AnonymousAuditLimitTest {
   @Test
   void eventsOfUsersAreAlwaysWritten() {
     assertEquals(50, admitted(200, event("", "api_key", Verdict.DENIED)));
-    assertTrue(budget.admits(event("ann", "token", Verdict.DENIED)));
-    assertTrue(budget.admits(event("admin", "password", Verdict.ALLOWED)));
-    assertTrue(budget.admits(event("", "cluster_token", Verdict.ALLOWED)));
+    assertTrue(limit.admits(event("ann", "token", Verdict.DENIED)));
+    assertTrue(limit.admits(event("admin", "password", Verdict.ALLOWED)));
+    assertTrue(limit.admits(event("", "cluster_token", Verdict.ALLOWED)));
   }
 }

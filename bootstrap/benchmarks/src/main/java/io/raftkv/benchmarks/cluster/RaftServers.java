@@ -74,17 +74,17 @@ final class RaftServers extends Servers {
 
   @Override
   int leaderKnownTo(int node) throws IOException, InterruptedException {
-    if (!READY.matcher(ask(node, "/ready")).find()) {
+    if (!READY.matcher(fetch(node, "/ready")).find()) {
       return -1;
     }
     if (count() == 1) {
       return 0;
     }
-    Matcher leader = LEADER.matcher(ask(node, "/cluster/leader"));
+    Matcher leader = LEADER.matcher(fetch(node, "/cluster/leader"));
     return leader.find() ? Integer.parseInt(leader.group(1)) - 1 : -1;
   }
 
-  private String ask(int node, String path) throws IOException, InterruptedException {
+  private String fetch(int node, String path) throws IOException, InterruptedException {
     return send(HttpRequest.newBuilder(clientUri(node).resolve(path)).build());
   }
 

@@ -23,7 +23,7 @@ abstract class Servers implements AutoCloseable {
   /** The value that loads over gRPC write. */
   private static final String VALUE = "x".repeat(100);
 
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final long POLL_MILLIS = 20;
 
   private final Path folder;
@@ -132,8 +132,8 @@ abstract class Servers implements AutoCloseable {
               name() + " ended: " + Files.readString(folder.resolve(nameOf(node) + ".log")));
         }
       }
-      if (System.nanoTime() - began > PATIENCE.toNanos()) {
-        throw new IllegalStateException(name() + " found no leader within " + PATIENCE);
+      if (System.nanoTime() - began > TIMEOUT.toNanos()) {
+        throw new IllegalStateException(name() + " found no leader within " + TIMEOUT);
       }
       var _ = processes.getFirst().waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -234,11 +234,11 @@ abstract class Servers implements AutoCloseable {
 
   /** Sends a request and returns the body of the response, which must be a success. */
   String send(HttpRequest request) throws IOException, InterruptedException {
-    HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-    if (answer.statusCode() / 100 != 2) {
-      throw new IOException(name() + " answered " + answer.statusCode() + ": " + answer.body());
+    HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() / 100 != 2) {
+      throw new IOException(name() + " answered " + response.statusCode() + ": " + response.body());
     }
-    return answer.body();
+    return response.body();
   }
 
   Metrics metrics(int node) throws IOException, InterruptedException {

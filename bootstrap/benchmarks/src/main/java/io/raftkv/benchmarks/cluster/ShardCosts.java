@@ -48,14 +48,14 @@ public final class ShardCosts {
   private static String requests(ShardedServers cluster, Effort effort)
       throws IOException, InterruptedException {
     int leader = cluster.leaderOf(0);
-    int distant = cluster.otherNode(0, false);
+    int remote = cluster.otherNode(0, false);
     List<Side> sides =
         List.of(
             new Side("put at the leader", "PUT", leader, List.of(0)),
             new Side("put at a follower", "PUT", cluster.otherNode(0, true), List.of(0)),
-            new Side("put, forwarded", "PUT", distant, List.of(0)),
+            new Side("put, forwarded", "PUT", remote, List.of(0)),
             new Side("get at the leader", "GET", leader, List.of(0)),
-            new Side("get, forwarded", "GET", distant, List.of(0)),
+            new Side("get, forwarded", "GET", remote, List.of(0)),
             new Side("transaction in one shard", "TXN", leader, List.of(0)),
             new Side("transaction over two shards", "TXN", leader, List.of(0, 1)));
     for (Side side : sides) {

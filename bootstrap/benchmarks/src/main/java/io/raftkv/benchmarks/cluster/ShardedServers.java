@@ -30,7 +30,7 @@ final class ShardedServers implements AutoCloseable {
   private static final String VALUE = "x".repeat(100);
   private static final String SHARDS = "/cluster/shards";
   private static final String SCRIPT = "bootstrap/benchmarks/load/shards.lua";
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final WorkFolder folder;
   private final RaftServers servers;
@@ -83,7 +83,7 @@ final class ShardedServers implements AutoCloseable {
       throws IOException, InterruptedException {
     return servers.send(
         HttpRequest.newBuilder(servers.clientUri(servers.leader()).resolve(path))
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build());
   }
@@ -121,13 +121,13 @@ final class ShardedServers implements AutoCloseable {
   void awaitRest() throws IOException, InterruptedException {
     long began = System.nanoTime();
     while (!rests()) {
-      checkPatience(began);
+      checkDeadline(began);
       servers.runFor(Duration.ofMillis(250));
     }
   }
 
-  private void checkPatience(long beganNanos) throws IOException, InterruptedException {
-    if (System.nanoTime() - beganNanos > PATIENCE.toNanos()) {
+  private void checkDeadline(long beganNanos) throws IOException, InterruptedException {
+    if (System.nanoTime() - beganNanos > TIMEOUT.toNanos()) {
       throw new IllegalStateException("the shards do not serve: " + send("GET", SHARDS, ""));
     }
   }

@@ -37,12 +37,12 @@ final class Watchers implements AutoCloseable {
   private static final String MARK = "@@@@";
   private static final int TIME_DIGITS = 19;
   private static final int VALUE_BYTES = 100;
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final Histogram micros = new ConcurrentHistogram(DIGITS);
   private final AtomicLong delivered = new AtomicLong();
-  private final AtomicReference<@Nullable Status> fault = new AtomicReference<>();
+  private final AtomicReference<@Nullable Status> error = new AtomicReference<>();
 
   /** Creates the channels, which connect when they are first used. */
   Watchers(URI server) {
@@ -60,9 +60,9 @@ final class Watchers implements AutoCloseable {
     for (int i = 0; i < count; i++) {
       start(channels.get(i % CONNECTIONS), watch.apply(i), new Watch(opened), Integer.MAX_VALUE);
     }
-    if (!opened.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+    if (!opened.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new IllegalStateException(
-          opened.getCount() + " watches were not opened: " + fault.get());
+          opened.getCount() + " watches were not opened: " + error.get());
     }
   }
 
@@ -121,7 +121,7 @@ final class Watchers implements AutoCloseable {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      fault.compareAndSet(null, status);
+      error.compareAndSet(null, status);
     }
   }
 
@@ -169,13 +169,13 @@ final class Watchers implements AutoCloseable {
       start(channels.get(i % CONNECTIONS), call, new Written(acknowledged), 2);
     }
     long expected = before + (long) writes * eventsPerWrite;
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (acknowledged.getCount() > 0 || delivered.get() < expected) {
-      if (System.nanoTime() > end || fault.get() != null) {
+      if (System.nanoTime() > end || error.get() != null) {
         throw new IllegalStateException(
             "%d writes not acknowledged, %d of %d events: %s"
                 .formatted(
-                    acknowledged.getCount(), delivered.get() - before, expected, fault.get()));
+                    acknowledged.getCount(), delivered.get() - before, expected, error.get()));
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
     }
@@ -203,7 +203,7 @@ final class Watchers implements AutoCloseable {
       if (status.isOk()) {
         acknowledged.countDown();
       } else {
-        fault.compareAndSet(null, status);
+        error.compareAndSet(null, status);
       }
     }
   }
@@ -213,7 +213,7 @@ final class Watchers implements AutoCloseable {
     channels.forEach(ManagedChannel::shutdownNow);
     try {
       for (ManagedChannel channel : channels) {
-        var _ = channel.awaitTermination(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = channel.awaitTermination(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

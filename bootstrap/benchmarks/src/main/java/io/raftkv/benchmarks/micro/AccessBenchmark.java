@@ -75,7 +75,7 @@ public class AccessBenchmark {
             folder.path(), new StandaloneStore.Options(false, true, true), WalObserver.NONE);
     try (BcryptPasswords passwords = new BcryptPasswords(LEAST_COST)) {
       new AdminBootstrap(
-              opened.stateMachine()::directory,
+              opened.stateMachine()::authState,
               new ReadGate(ReadBarrier.ALONE),
               opened.groupCommit(),
               passwords,
@@ -86,7 +86,7 @@ public class AccessBenchmark {
           .join();
     }
     User admin =
-        Objects.requireNonNull(opened.stateMachine().directory().user(AdminBootstrap.ADMIN));
+        Objects.requireNonNull(opened.stateMachine().authState().user(AdminBootstrap.ADMIN));
     JwtTokens tokens = new JwtTokens(SECRETS, Duration.ofDays(36_500), clock);
     fresh = new String[FRESH_TOKENS];
     for (int i = 0; i < FRESH_TOKENS; i++) {
@@ -114,9 +114,9 @@ public class AccessBenchmark {
     access =
         new UserAuth(
             true,
-            opened.stateMachine()::directory,
+            opened.stateMachine()::authState,
             new JwtTokens(SECRETS, Duration.ofDays(36_500), clock),
-            new ApiKeyUsage(opened.stateMachine()::directory, opened.groupCommit()),
+            new ApiKeyUsage(opened.stateMachine()::authState, opened.groupCommit()),
             opened.store()::forCaller,
             new TenantQuotas(opened.stateMachine(), _ -> 0),
             new ReadGate(ReadBarrier.ALONE),

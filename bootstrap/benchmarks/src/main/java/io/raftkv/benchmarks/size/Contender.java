@@ -21,8 +21,8 @@ interface Contender {
   HttpRequest read(URI server, long key);
 
   /** Returns whether the response to a read shows a ready server. The key may be absent. */
-  boolean serves(HttpResponse<String> answer);
+  boolean serves(HttpResponse<String> response);
 
   /** Returns whether the response to a read contains the key's value. */
-  boolean holds(HttpResponse<String> answer, long key);
+  boolean holds(HttpResponse<String> response, long key);
 }

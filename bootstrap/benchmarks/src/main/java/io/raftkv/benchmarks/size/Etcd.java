@@ -64,12 +64,12 @@ record Etcd() implements Contender {
   }
 
   @Override
-  public boolean serves(HttpResponse<String> answer) {
-    return answer.statusCode() == OK;
+  public boolean serves(HttpResponse<String> response) {
+    return response.statusCode() == OK;
   }
 
   @Override
-  public boolean holds(HttpResponse<String> answer, long key) {
-    return answer.statusCode() == OK && answer.body().contains(base64(Dataset.valueText(key)));
+  public boolean holds(HttpResponse<String> response, long key) {
+    return response.statusCode() == OK && response.body().contains(base64(Dataset.valueText(key)));
   }
 }

@@ -63,12 +63,12 @@ record RaftKv(Path distribution, long snapshotEvery) implements Contender {
   }
 
   @Override
-  public boolean serves(HttpResponse<String> answer) {
-    return answer.statusCode() == OK || answer.statusCode() == NOT_FOUND;
+  public boolean serves(HttpResponse<String> response) {
+    return response.statusCode() == OK || response.statusCode() == NOT_FOUND;
   }
 
   @Override
-  public boolean holds(HttpResponse<String> answer, long key) {
-    return answer.statusCode() == OK && answer.body().equals(Dataset.valueText(key));
+  public boolean holds(HttpResponse<String> response, long key) {
+    return response.statusCode() == OK && response.body().equals(Dataset.valueText(key));
   }
 }

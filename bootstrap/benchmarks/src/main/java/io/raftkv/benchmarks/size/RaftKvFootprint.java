@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /** Measures the footprint of RaftKV. */
 final class RaftKvFootprint {
   private static final Pattern READY = Pattern.compile("ready in (\\d+) ms");
-  private static final long SNAPSHOT_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long SNAPSHOT_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
   private static final int PUTS_IN_FLIGHT = 10_000;
 
   private final Footprint.Plan plan;
@@ -154,7 +154,7 @@ final class RaftKvFootprint {
       throws IOException, InterruptedException {
     HttpRequest request = HttpRequest.newBuilder(server.uri().resolve("/metrics")).build();
     long began = System.nanoTime();
-    while (System.nanoTime() - began < SNAPSHOT_PATIENCE_NANOS) {
+    while (System.nanoTime() - began < SNAPSHOT_TIMEOUT_NANOS) {
       String metrics = server.send(request);
       if (series(metrics, "raftkv_snapshot_creation_duration_seconds_count") >= 1) {
         return new Written(

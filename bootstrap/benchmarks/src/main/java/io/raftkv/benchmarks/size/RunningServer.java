@@ -17,7 +17,7 @@ final class RunningServer implements AutoCloseable {
   /** The number of keys in one write request: the largest batch that RaftKV accepts. */
   static final int KEYS_PER_WRITE = 1_000;
 
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final long POLL_MILLIS = 5;
 
   private final Contender contender;
@@ -72,7 +72,7 @@ final class RunningServer implements AutoCloseable {
     HttpRequest read = contender.read(uri, 0);
     long began = System.nanoTime();
     Process process = builder.start();
-    while (System.nanoTime() - began < PATIENCE.toNanos() && process.isAlive()) {
+    while (System.nanoTime() - began < TIMEOUT.toNanos() && process.isAlive()) {
       if (serves(contender, http, read)) {
         Start start = new Start(System.nanoTime() - began, cpu(process).toNanos());
         return new RunningServer(contender, process, output, uri, http, start);
@@ -117,12 +117,12 @@ final class RunningServer implements AutoCloseable {
 
   /** Sends a request and returns the body of the response, whose status must be 200. */
   String send(HttpRequest request) throws IOException, InterruptedException {
-    HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-    if (answer.statusCode() != 200) {
+    HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() != 200) {
       throw new IllegalStateException(
-          contender.name() + " answered " + answer.statusCode() + ": " + answer.body());
+          contender.name() + " answered " + response.statusCode() + ": " + response.body());
     }
-    return answer.body();
+    return response.body();
   }
 
   /** Writes the first keys of the data set by consecutive requests. Returns the time, in ns. */
@@ -137,11 +137,11 @@ final class RunningServer implements AutoCloseable {
   /** Fails unless the server holds the first and the last key. */
   void check(long keys) throws IOException, InterruptedException {
     for (long key : new long[] {0, keys - 1}) {
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           http.send(contender.read(uri, key), HttpResponse.BodyHandlers.ofString());
-      if (!contender.holds(answer, key)) {
+      if (!contender.holds(response, key)) {
         throw new IllegalStateException(
-            contender.name() + " does not hold key " + key + ": " + answer.body());
+            contender.name() + " does not hold key " + key + ": " + response.body());
       }
     }
   }

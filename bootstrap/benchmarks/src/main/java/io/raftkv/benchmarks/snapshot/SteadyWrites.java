@@ -42,7 +42,7 @@ final class SteadyWrites {
    */
   Histogram run(Duration time) throws InterruptedException {
     Recorder latencies = Latencies.recorder();
-    AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
+    AtomicReference<@Nullable Throwable> error = new AtomicReference<>();
     Semaphore slots = new Semaphore(IN_FLIGHT_MAX);
     long began = System.nanoTime();
     long puts = time.toNanos() / periodNanos;
@@ -66,7 +66,7 @@ final class SteadyWrites {
                   (reply, failure) -> {
                     latencies.recordValue(System.nanoTime() - due);
                     if (!(reply instanceof WriteReply.Applied)) {
-                      fault.compareAndSet(
+                      error.compareAndSet(
                           null,
                           failure == null ? new IllegalStateException(reply.toString()) : failure);
                     }
@@ -74,7 +74,7 @@ final class SteadyWrites {
                   });
     }
     slots.acquire(IN_FLIGHT_MAX);
-    Throwable first = fault.get();
+    Throwable first = error.get();
     if (first != null) {
       throw new IllegalStateException("a put was not applied", first);
     }

@@ -24,7 +24,7 @@ final class AuthRules {
       return;
     }
     if (configuration.value(Settings.JWT_SECRET).isEmpty()) {
-      throw fault(
+      throw error(
           configuration,
           Settings.AUTH_ENABLED,
           "auth.jwt_secret is needed as well: 32 random bytes or more, the same on all nodes, such"
@@ -33,20 +33,20 @@ final class AuthRules {
     checkKey(configuration);
     checkPassword(configuration);
     if (configuration.value(Settings.TOKEN_EXPIRY).toSeconds() < 1) {
-      throw fault(configuration, Settings.TOKEN_EXPIRY, "it must be a second or more");
+      throw error(configuration, Settings.TOKEN_EXPIRY, "it must be a second or more");
     }
   }
 
   private static void checkKey(Configuration configuration) throws ConfigException {
     int length = configuration.value(Settings.ADMIN_KEY).length();
     if (length > 0 && length < ADMIN_KEY_CHARS_MIN) {
-      throw fault(
+      throw error(
           configuration,
           Settings.ADMIN_KEY,
           "it must have " + ADMIN_KEY_CHARS_MIN + " characters or more, so that nobody guesses it");
     }
     if (length > ADMIN_KEY_CHARS_MAX) {
-      throw fault(
+      throw error(
           configuration,
           Settings.ADMIN_KEY,
           "it must have " + ADMIN_KEY_CHARS_MAX + " characters or fewer");
@@ -57,27 +57,27 @@ final class AuthRules {
   private static void checkPassword(Configuration configuration) throws ConfigException {
     String password = configuration.value(Settings.ADMIN_PASSWORD);
     if (configuration.value(Settings.RESET_ADMIN) && password.isEmpty()) {
-      throw fault(
+      throw error(
           configuration,
           Settings.RESET_ADMIN,
           "auth.admin_password is needed as well: the new password");
     }
     int bytes = password.getBytes(StandardCharsets.UTF_8).length;
     if (bytes > Passwords.BYTES_MAX) {
-      throw fault(
+      throw error(
           configuration,
           Settings.ADMIN_PASSWORD,
           "it must have " + Passwords.BYTES_MAX + " bytes or fewer");
     }
     if (bytes > 0 && password.codePointCount(0, password.length()) < ADMIN_PASSWORD_CHARS_MIN) {
-      throw fault(
+      throw error(
           configuration,
           Settings.ADMIN_PASSWORD,
           "it must have " + ADMIN_PASSWORD_CHARS_MIN + " characters or more");
     }
   }
 
-  private static ConfigException fault(
+  private static ConfigException error(
       Configuration configuration, Setting<?> setting, String what) {
     return new ConfigException(configuration.origin(setting) + ": " + setting.name() + ": " + what);
   }

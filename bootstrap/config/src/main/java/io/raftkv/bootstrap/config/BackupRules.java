@@ -20,20 +20,20 @@ final class BackupRules {
     if (configuration.value(BackupSettings.TO).isEmpty()) {
       for (Setting<?> idle : List.of(BackupSettings.RECIPIENTS, BackupSettings.S3_ENDPOINT)) {
         if (!configuration.text(idle).isEmpty()) {
-          throw fault(configuration, idle, "no backups are taken; set backup.to as well");
+          throw error(configuration, idle, "no backups are taken; set backup.to as well");
         }
       }
       return;
     }
     if (configuration.value(BackupSettings.EVERY).compareTo(LEAST) < 0) {
-      throw fault(configuration, BackupSettings.EVERY, "it must be a second at least");
+      throw error(configuration, BackupSettings.EVERY, "it must be a second at least");
     }
     if (configuration.value(BackupSettings.TO).get()
         instanceof BackupLocation.Folder(Path folder)) {
       for (Path data :
           List.of(configuration.value(Settings.DATA_DIR), configuration.raftFolder())) {
         if (absolute(folder).startsWith(absolute(data))) {
-          throw fault(
+          throw error(
               configuration,
               BackupSettings.TO,
               "it lies within the data folder "
@@ -48,7 +48,7 @@ final class BackupRules {
     return path.toAbsolutePath().normalize();
   }
 
-  private static ConfigException fault(
+  private static ConfigException error(
       Configuration configuration, Setting<?> setting, String what) {
     return new ConfigException(configuration.origin(setting) + ": " + setting.name() + ": " + what);
   }

@@ -14,7 +14,7 @@ public final class BackupSettings {
   public static final Setting<Optional<BackupLocation>> TO =
       TABLE.plain(
           "backup.to",
-          BackupTypes.PLACE,
+          BackupTypes.LOCATION,
           "",
           "the place for the server's backups, the same on all nodes: an existing folder, or"
               + " s3://bucket/prefix; if empty, the server takes no backups");

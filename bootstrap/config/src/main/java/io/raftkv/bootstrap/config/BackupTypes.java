@@ -7,14 +7,14 @@ import java.util.Optional;
 /** The types of the settings for the location and the encryption of backups. */
 final class BackupTypes {
   /** The location of backups; an empty text means none. */
-  static final SettingType<Optional<BackupLocation>> PLACE =
+  static final SettingType<Optional<BackupLocation>> LOCATION =
       new SettingType<>(
           "place",
           text ->
               text.isEmpty()
                   ? Optional.empty()
                   : Optional.of(SettingType.parsed(text, BackupLocation::parse)),
-          place -> place.map(BackupLocation::toString).orElse(""));
+          location -> location.map(BackupLocation::toString).orElse(""));
 
   static final SettingType<AgeRecipients> RECIPIENTS =
       new SettingType<>(

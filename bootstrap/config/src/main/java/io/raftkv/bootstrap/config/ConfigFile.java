@@ -57,19 +57,19 @@ final class ConfigFile {
               + ": not valid YAML or JSON: "
               + problem(e));
     } catch (YAMLException e) {
-      if (e.getCause() instanceof IOException fault) {
-        throw unreadable(path, fault);
+      if (e.getCause() instanceof IOException error) {
+        throw unreadable(path, error);
       }
       throw new ConfigException(path + ": not valid YAML or JSON: " + firstLine(e));
     }
     return file.found;
   }
 
-  private static ConfigException unreadable(Path path, IOException fault) {
+  private static ConfigException unreadable(Path path, IOException error) {
     return new ConfigException(
         path
             + ": the configuration file cannot be read ("
-            + IoReason.alone(fault)
+            + IoReason.alone(error)
             + "); check --config");
   }
 

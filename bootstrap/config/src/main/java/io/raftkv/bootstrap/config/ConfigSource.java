@@ -45,8 +45,8 @@ public final class ConfigSource {
       return parsed.print()
           ? new ConfigOutcome.Print(configuration.print())
           : new ConfigOutcome.Run(configuration);
-    } catch (ConfigException fault) {
-      return new ConfigOutcome.Refused(fault.line());
+    } catch (ConfigException error) {
+      return new ConfigOutcome.Refused(error.line());
     }
   }
 

@@ -87,11 +87,11 @@ public record HeapBudget(long heapBytes) {
   /** Returns the limit for keys and values. */
   public long quotaBytes(Configuration configuration) {
     long given = configuration.value(Settings.QUOTA_BYTES);
-    return given == 0 ? bearableBytes(configuration) : given;
+    return given == 0 ? safeQuotaBytes(configuration) : given;
   }
 
   /** Returns the most that keys and values may take without harm, however they are written. */
-  public long bearableBytes(Configuration configuration) {
+  public long safeQuotaBytes(Configuration configuration) {
     long besides = SERVER_BYTES + (configuration.value(Settings.RAFT_ENABLED) ? NODE_BYTES : 0);
     return Math.max(heapBytes / 8, (heapBytes - besides) / 2);
   }
@@ -107,7 +107,7 @@ public record HeapBudget(long heapBytes) {
   }
 
   /** Returns the limit for the responses in flight, in all APIs together. */
-  public long answerBytes() {
+  public long responseBytes() {
     return Math.min(MESSAGE_BYTES_MAX, heapBytes / 8);
   }
 
@@ -118,7 +118,7 @@ public record HeapBudget(long heapBytes) {
    *
    * @param spareBytes the memory of the machine or container besides the largest heap
    */
-  public long largestAnswerBytes(long spareBytes) {
+  public long largestResponseBytes(long spareBytes) {
     long possible = Math.min(heapBytes / 3 * 2, spareBytes / 2);
     return Math.min(MESSAGE_BYTES_MAX, Math.max(heapBytes / 6, possible));
   }

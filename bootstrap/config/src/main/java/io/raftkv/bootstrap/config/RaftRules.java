@@ -18,7 +18,7 @@ final class RaftRules {
       given.add(Settings.JOIN_ADDR); // beside initial_cluster it is for a node that lost its data
     }
     if (given.size() > 1) {
-      throw fault(
+      throw error(
           configuration,
           given.get(1),
           "a node can start or join its cluster in one way only, and "
@@ -26,16 +26,16 @@ final class RaftRules {
               + " is set too; keep one of them");
     }
     if (!given.isEmpty() && !configuration.value(Settings.RAFT_ENABLED)) {
-      throw fault(
+      throw error(
           configuration, given.getFirst(), "a node alone has no cluster; set raft.enabled as well");
     }
     HostPort address = configuration.value(Settings.RAFT_ADDR);
     if (address.isEveryInterface() || address.port() == 0) {
-      throw fault(
+      throw error(
           configuration, Settings.RAFT_ADDR, "it must name a host and a port that peers can call");
     }
     if (configuration.electionTimeout().compareTo(configuration.heartbeatTimeout()) <= 0) {
-      throw fault(
+      throw error(
           configuration,
           Settings.ELECTION_TIMEOUT,
           "it must be longer than raft.heartbeat_timeout, "
@@ -43,7 +43,7 @@ final class RaftRules {
     }
   }
 
-  private static ConfigException fault(
+  private static ConfigException error(
       Configuration configuration, Setting<?> setting, String what) {
     return new ConfigException(configuration.origin(setting) + ": " + setting.name() + ": " + what);
   }

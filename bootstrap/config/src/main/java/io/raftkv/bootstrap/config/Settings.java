@@ -290,7 +290,7 @@ public final class Settings {
           "the certificate's private key, unencrypted: PKCS #8, or openssl's older RSA or EC"
               + " format");
 
-  public static final Setting<Path> TLS_AUTHORITIES =
+  public static final Setting<Path> TLS_CA_FILE =
       plain(
           "tls.ca_file",
           SettingType.PATH,

@@ -37,40 +37,40 @@ public final class IoReason {
   private IoReason() {}
 
   /** Returns the reason and, if known, the file: {@code permission denied: /data/wal}. */
-  public static String of(IOException fault) {
-    return fault instanceof FileSystemException named && named.getFile() != null
-        ? alone(fault) + ": " + named.getFile()
-        : alone(fault);
+  public static String of(IOException error) {
+    return error instanceof FileSystemException named && named.getFile() != null
+        ? alone(error) + ": " + named.getFile()
+        : alone(error);
   }
 
   /** Returns the reason without the file. */
-  public static String alone(IOException fault) {
-    return switch (fault) {
+  public static String alone(IOException error) {
+    return switch (error) {
       case FileSystemException named -> reason(named);
       case CharacterCodingException _ -> "it is not UTF-8 text";
-      default -> fault.getMessage() == null ? fault.toString() : fault.getMessage();
+      default -> error.getMessage() == null ? error.toString() : error.getMessage();
     };
   }
 
-  private static String reason(FileSystemException fault) {
-    String given = fault.getReason();
+  private static String reason(FileSystemException error) {
+    String given = error.getReason();
     if (given != null) {
       // Our lines continue in lower case. An acronym stays as it is.
       return given.length() > 1 && Character.isLowerCase(given.charAt(1))
           ? Character.toLowerCase(given.charAt(0)) + given.substring(1)
           : given;
     }
-    return switch (fault) {
+    return switch (error) {
       case AccessDeniedException _ -> DENIED;
       case NoSuchFileException _ -> "no such file or directory";
       case NotDirectoryException _, FileAlreadyExistsException _ -> NOT_A_FOLDER;
-      default -> fault.getClass().getSimpleName();
+      default -> error.getClass().getSimpleName();
     };
   }
 
   /** Returns advice for the operator, with the alternative that always works. */
-  public static String advice(IOException fault, String otherwise) {
-    String reason = alone(fault).toLowerCase(Locale.ROOT);
+  public static String advice(IOException error, String otherwise) {
+    String reason = alone(error).toLowerCase(Locale.ROOT);
     return ADVICE.entrySet().stream()
         .filter(advice -> reason.startsWith(advice.getKey()))
         .findFirst()

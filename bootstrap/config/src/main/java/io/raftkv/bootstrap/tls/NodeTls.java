@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's TLS context, loaded from its PEM files. When the files change, new connections use the
  * new contents, and open ones stay. Invalid files are ignored. Thread-safe, but only one thread may
- * call {@link #look}.
+ * call {@link #reload}.
  */
 public final class NodeTls {
   private static final Logger LOG = LogManager.getLogger(NodeTls.class);
@@ -33,9 +33,9 @@ public final class NodeTls {
   private final @Nullable X509ExtendedTrustManager peerTrust;
   private volatile SSLContext context;
   private TlsFiles.Texts used;
-  private volatile Instant ends;
+  private volatile Instant expiresAt;
   private Instant nextReminder = Instant.MIN;
-  private String trouble = ""; // why the current files are not used
+  private String rejectionReason = ""; // why the current files are not used
   private boolean reported; // whether that reason was logged
 
   NodeTls(TlsFiles files, boolean inCluster, InstantSource clock) {
@@ -45,7 +45,7 @@ public final class NodeTls {
     used = files.read();
     TlsMaterial first = TlsMaterial.of(used, inCluster, clock.instant());
     context = first.context();
-    ends = first.ends();
+    expiresAt = first.expiresAt();
     peerKeys = KeyManagerUtils.createSwappableKeyManager(first.keys());
     swappableTrust =
         first.trust() == null ? null : TrustManagerUtils.createSwappableTrustManager(first.trust());
@@ -61,12 +61,12 @@ public final class NodeTls {
    */
   public static NodeTls of(Configuration configuration, InstantSource clock) {
     boolean inCluster = configuration.value(Settings.RAFT_ENABLED);
-    boolean needsAuthorities = inCluster || configuration.value(Settings.TLS_CLIENTS);
+    boolean needsCas = inCluster || configuration.value(Settings.TLS_CLIENTS);
     return new NodeTls(
         new TlsFiles(
             configuration.value(Settings.TLS_CERTIFICATE),
             configuration.value(Settings.TLS_KEY),
-            needsAuthorities ? configuration.value(Settings.TLS_AUTHORITIES) : null),
+            needsCas ? configuration.value(Settings.TLS_CA_FILE) : null),
         inCluster,
         clock);
   }
@@ -80,8 +80,8 @@ public final class NodeTls {
   }
 
   /** Returns when the certificate in use expires, or the first one of its chain. */
-  public Instant ends() {
-    return ends;
+  public Instant expiresAt() {
+    return expiresAt;
   }
 
   /**
@@ -118,7 +118,7 @@ public final class NodeTls {
    * reported when they are found a second time: files that are copied one after the other do not
    * fit together for a moment.
    */
-  public void look() {
+  public void reload() {
     try {
       TlsFiles.Texts texts = files.read();
       if (!texts.equals(used)) {
@@ -126,37 +126,38 @@ public final class NodeTls {
       } else if (reported) {
         LOG.info("the files of TLS are valid again, and the same as before");
       }
-      trouble = "";
+      rejectionReason = "";
       reported = false;
-    } catch (TlsException fault) {
-      reject(String.valueOf(fault.getMessage()));
+    } catch (TlsException error) {
+      reject(String.valueOf(error.getMessage()));
     }
     remind();
   }
 
-  private void use(TlsFiles.Texts texts, TlsMaterial credentials) {
+  private void use(TlsFiles.Texts texts, TlsMaterial material) {
     used = texts;
-    ends = credentials.ends();
+    expiresAt = material.expiresAt();
     nextReminder = Instant.MIN;
-    context = credentials.context();
-    if (swappableTrust != null && credentials.trust() != null) {
-      TrustManagerUtils.swapTrustManager(swappableTrust, credentials.trust());
+    context = material.context();
+    if (swappableTrust != null && material.trust() != null) {
+      TrustManagerUtils.swapTrustManager(swappableTrust, material.trust());
     }
-    KeyManagerUtils.swapKeyManager(peerKeys, credentials.keys());
+    KeyManagerUtils.swapKeyManager(peerKeys, material.keys());
     LOG.info(
-        "TLS uses the new files for all new connections; the certificate is valid until {}", ends);
-    warn(credentials);
+        "TLS uses the new files for all new connections; the certificate is valid until {}",
+        expiresAt);
+    warn(material);
   }
 
-  private void warn(TlsMaterial credentials) {
-    if (credentials.warning() != null) {
-      LOG.warn("{}: {}; {}", files.certificate(), credentials.warning(), CertifiedKey.ADVICE);
+  private void warn(TlsMaterial material) {
+    if (material.warning() != null) {
+      LOG.warn("{}: {}; {}", files.certificate(), material.warning(), CertifiedKey.ADVICE);
     }
   }
 
   private void reject(String why) {
-    if (!why.equals(trouble)) {
-      trouble = why;
+    if (!why.equals(rejectionReason)) {
+      rejectionReason = why;
       reported = false;
     } else if (!reported) {
       reported = true;
@@ -167,23 +168,23 @@ public final class NodeTls {
 
   private void remind() {
     Instant now = clock.instant();
-    if (ends.isAfter(now.plus(SOON)) || now.isBefore(nextReminder)) {
+    if (expiresAt.isAfter(now.plus(SOON)) || now.isBefore(nextReminder)) {
       return;
     }
     nextReminder = now.plus(REMIND);
-    if (now.isAfter(ends)) {
+    if (now.isAfter(expiresAt)) {
       LOG.error(
           "the certificate in {} expired at {}: no client accepts it any more; renew it; the server"
               + " uses the new one without a restart",
           files.certificate(),
-          ends);
+          expiresAt);
     } else {
       LOG.warn(
           "the certificate in {} expires at {}, in {} days; renew it; the server uses the new one"
               + " without a restart",
           files.certificate(),
-          ends,
-          Duration.between(now, ends).toDays());
+          expiresAt,
+          Duration.between(now, expiresAt).toDays());
     }
   }
 }

@@ -24,19 +24,19 @@ final class PeerTrust extends X509ExtendedTrustManager {
   private static final String HOST_CHECK = "HTTPS";
   private static final long WARN_EVERY_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private final X509ExtendedTrustManager authorities;
+  private final X509ExtendedTrustManager cas;
   private final AtomicLong lastWarned = new AtomicLong(System.nanoTime() - WARN_EVERY_NANOS);
 
   /** Creates the trust manager, with CAs that may be replaced later. */
-  PeerTrust(X509ExtendedTrustManager authorities) {
-    this.authorities = authorities;
+  PeerTrust(X509ExtendedTrustManager cas) {
+    this.cas = cas;
   }
 
   /** Checks a node's certificates without a connection. */
-  static void check(X509ExtendedTrustManager authorities, X509Certificate[] chain)
+  static void check(X509ExtendedTrustManager cas, X509Certificate[] chain)
       throws CertificateException {
-    authorities.checkClientTrusted(chain, ANY_KEY);
-    authorities.checkServerTrusted(chain, ANY_KEY);
+    cas.checkClientTrusted(chain, ANY_KEY);
+    cas.checkServerTrusted(chain, ANY_KEY);
   }
 
   private interface Check {
@@ -72,8 +72,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
         "a caller at the peers' port",
         chain,
         () -> {
-          authorities.checkClientTrusted(chain, authType, engine);
-          authorities.checkServerTrusted(chain, ANY_KEY);
+          cas.checkClientTrusted(chain, authType, engine);
+          cas.checkServerTrusted(chain, ANY_KEY);
         });
   }
 
@@ -87,8 +87,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
         "the peer at " + engine.getPeerHost() + ":" + engine.getPeerPort(),
         chain,
         () -> {
-          authorities.checkServerTrusted(chain, authType, engine);
-          authorities.checkClientTrusted(chain, ANY_KEY);
+          cas.checkServerTrusted(chain, authType, engine);
+          cas.checkClientTrusted(chain, ANY_KEY);
         });
   }
 
@@ -118,6 +118,6 @@ final class PeerTrust extends X509ExtendedTrustManager {
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return authorities.getAcceptedIssuers();
+    return cas.getAcceptedIssuers();
   }
 }

@@ -36,7 +36,7 @@ record PemText(String setting, Path file, String text) {
     try {
       return PemUtils.parseCertificate(text);
     } catch (RuntimeException unreadable) { // of Ayza's or Bouncy Castle's
-      throw fault("it holds no certificate in PEM form, or a damaged one; replace it");
+      throw error("it holds no certificate in PEM form, or a damaged one; replace it");
     }
   }
 
@@ -45,20 +45,20 @@ record PemText(String setting, Path file, String text) {
     String kind = certified.getAlgorithm();
     String signature = SIGNATURES.get(kind);
     if (signature == null) {
-      throw fault("keys of the kind " + kind + " are not supported; " + CertifiedKey.ADVICE);
+      throw error("keys of the kind " + kind + " are not supported; " + CertifiedKey.ADVICE);
     }
     String curve = CertifiedKey.unusableCurve(certified);
     if (curve != null) {
-      throw fault("keys on the curve " + curve + " are not supported; " + CertifiedKey.ADVICE);
+      throw error("keys on the curve " + curve + " are not supported; " + CertifiedKey.ADVICE);
     }
     if (text.contains("ENCRYPTED")) {
-      throw fault(
+      throw error(
           "it is encrypted, but there is no setting for a passphrase; decrypt it by openssl pkey"
               + " -in OLD -out NEW");
     }
     byte[] encoded = encoded();
     if (encoded == null) {
-      throw fault("it holds no private key in PEM form, or a damaged one; replace it");
+      throw error("it holds no private key in PEM form, or a damaged one; replace it");
     }
     try {
       // Creates a key of the JDK: with Bouncy Castle's, slower code would sign each handshake.
@@ -70,7 +70,7 @@ record PemText(String setting, Path file, String text) {
     } catch (GeneralSecurityException wrongKind) {
       // reported below
     }
-    throw fault(
+    throw error(
         "it is not the key of the certificate in "
             + TlsFiles.CERTIFICATE
             + "; name two files that belong together");
@@ -95,7 +95,7 @@ record PemText(String setting, Path file, String text) {
     return signature.verify(signed);
   }
 
-  TlsException fault(String what) {
+  TlsException error(String what) {
     return new TlsException(setting, file, what);
   }
 

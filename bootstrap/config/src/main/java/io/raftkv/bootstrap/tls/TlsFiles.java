@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param certificate the node's certificate, followed by any intermediate ones
  * @param key the certificate's private key
- * @param authorities the trusted CAs; null if no other party shows a certificate
+ * @param cas the trusted CAs; null if no other party shows a certificate
  */
-record TlsFiles(Path certificate, Path key, @Nullable Path authorities) {
+record TlsFiles(Path certificate, Path key, @Nullable Path cas) {
   static final String CERTIFICATE = "tls.cert_file";
   static final String KEY = "tls.key_file";
-  static final String AUTHORITIES = "tls.ca_file";
+  static final String CA_FILE = "tls.ca_file";
 
   /** The contents of the files at one moment. */
-  record Texts(PemText certificate, PemText key, @Nullable PemText authorities) {
+  record Texts(PemText certificate, PemText key, @Nullable PemText cas) {
     /** Returns no contents, since a log must not show the key. */
     @Override
     public String toString() {
@@ -35,9 +35,7 @@ record TlsFiles(Path certificate, Path key, @Nullable Path authorities) {
    */
   Texts read() {
     return new Texts(
-        read(CERTIFICATE, certificate),
-        read(KEY, key),
-        authorities == null ? null : read(AUTHORITIES, authorities));
+        read(CERTIFICATE, certificate), read(KEY, key), cas == null ? null : read(CA_FILE, cas));
   }
 
   private static PemText read(String setting, Path file) {

@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keys the node's certificate and its key
  * @param trust the check of other parties' certificates; null if none is needed
- * @param ends when the first certificate of the node's chain expires
+ * @param expiresAt when the first certificate of the node's chain expires
  * @param warning a warning that many clients do not accept the node's key; null if they do
  */
 record TlsMaterial(
     X509ExtendedKeyManager keys,
     @Nullable X509ExtendedTrustManager trust,
-    Instant ends,
+    Instant expiresAt,
     @Nullable String warning) {
   private static final String SERVERS = "1.3.6.1.5.5.7.3.1";
   private static final String CLIENTS = "1.3.6.1.5.5.7.3.2";
@@ -57,17 +57,17 @@ record TlsMaterial(
     checkTime(texts.certificate(), chain, now);
     checkUsage(texts.certificate(), own, ofPeer);
     X509ExtendedTrustManager trust = null;
-    if (texts.authorities() != null) {
-      trust = trust(texts.authorities().certificates());
+    if (texts.cas() != null) {
+      trust = trust(texts.cas().certificates());
       if (ofPeer) {
         checkTrusted(texts.certificate(), chain, trust);
       }
     }
-    Instant ends = chain.stream().map(TlsMaterial::end).min(Instant::compareTo).orElseThrow();
+    Instant expiresAt = chain.stream().map(TlsMaterial::end).min(Instant::compareTo).orElseThrow();
     return new TlsMaterial(
         keys(texts.certificate(), chain, key),
         trust,
-        ends,
+        expiresAt,
         CertifiedKey.warning(own.getPublicKey()));
   }
 
@@ -78,11 +78,11 @@ record TlsMaterial(
   private static void checkTime(PemText file, List<X509Certificate> chain, Instant now) {
     for (X509Certificate certificate : chain) {
       if (now.isAfter(end(certificate))) {
-        throw file.fault("the certificate expired at " + end(certificate) + "; renew it");
+        throw file.error("the certificate expired at " + end(certificate) + "; renew it");
       }
       Instant begins = certificate.getNotBefore().toInstant();
       if (now.isBefore(begins)) {
-        throw file.fault(
+        throw file.error(
             "the certificate is not valid before " + begins + "; wait, or check the clock");
       }
     }
@@ -93,17 +93,17 @@ record TlsMaterial(
     try {
       usages = own.getExtendedKeyUsage();
     } catch (CertificateParsingException e) {
-      throw file.fault("the certificate's extended key usage cannot be read; make another");
+      throw file.error("the certificate's extended key usage cannot be read; make another");
     }
     if (usages == null || usages.contains(ANYTHING)) {
       return;
     }
     if (!usages.contains(SERVERS)) {
-      throw file.fault(
+      throw file.error(
           "the certificate is not one for servers; its extended key usage must include serverAuth");
     }
     if (ofPeer && !usages.contains(CLIENTS)) {
-      throw file.fault(
+      throw file.error(
           "a cluster's node also calls others with it, but it is for servers only; its extended key"
               + " usage must include clientAuth as well");
     }
@@ -118,9 +118,9 @@ record TlsMaterial(
     try {
       PeerTrust.check(trust, chain.toArray(X509Certificate[]::new));
     } catch (CertificateException e) {
-      throw file.fault(
+      throw file.error(
           "the other nodes would refuse the certificate, since no authority in "
-              + TlsFiles.AUTHORITIES
+              + TlsFiles.CA_FILE
               + " vouches for it ("
               + e.getMessage()
               + "); add its authority there, and put intermediate certificates behind the node's own");
@@ -137,7 +137,7 @@ record TlsMaterial(
       factory.init(store, NO_PASSWORD);
       return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
     } catch (KeyStoreException outOfOrder) {
-      throw file.fault(
+      throw file.error(
           "its certificates are no chain; the node's own must be first, then the one that signed"
               + " it, and so on");
     } catch (GeneralSecurityException | IOException e) {
@@ -145,11 +145,11 @@ record TlsMaterial(
     }
   }
 
-  private static X509ExtendedTrustManager trust(List<X509Certificate> authorities) {
+  private static X509ExtendedTrustManager trust(List<X509Certificate> cas) {
     try {
       KeyStore store = emptyStore();
-      for (X509Certificate authority : authorities) {
-        store.setCertificateEntry("authority-" + store.size(), authority);
+      for (X509Certificate ca : cas) {
+        store.setCertificateEntry("authority-" + store.size(), ca);
       }
       TrustManagerFactory factory =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

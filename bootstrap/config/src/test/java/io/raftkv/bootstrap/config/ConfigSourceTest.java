@@ -286,7 +286,7 @@ final class ConfigSourceTest {
     assertTrue(configuration.value(Settings.TLS_ENABLED));
     assertEquals(Path.of("c.pem"), configuration.value(Settings.TLS_CERTIFICATE));
     assertEquals(Path.of("k.pem"), configuration.value(Settings.TLS_KEY));
-    assertEquals(Path.of("a.pem"), configuration.value(Settings.TLS_AUTHORITIES));
+    assertEquals(Path.of("a.pem"), configuration.value(Settings.TLS_CA_FILE));
     assertFalse(configuration.value(Settings.TLS_CLIENTS));
   }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class IoReasonTest {
-  private static FileSystemException faultWith(String reason) {
+  private static FileSystemException errorWith(String reason) {
     return new FileSystemException("/d", null, reason);
   }
 
@@ -26,9 +26,9 @@ final class IoReasonTest {
             "no such file or directory: /d",
             new FileAlreadyExistsException("/d"),
             "not a directory: /d",
-            faultWith("Read-only file system"),
+            errorWith("Read-only file system"),
             "read-only file system: /d",
-            faultWith("NFS went away"),
+            errorWith("NFS went away"),
             "NFS went away: /d",
             new FileSystemException("/d"),
             "FileSystemException: /d",
@@ -38,7 +38,7 @@ final class IoReasonTest {
             "it is not UTF-8 text",
             new IOException(),
             "java.io.IOException");
-    reasons.forEach((fault, reason) -> assertEquals(reason, IoReason.of(fault)));
+    reasons.forEach((error, reason) -> assertEquals(reason, IoReason.of(error)));
   }
 
   @Test
@@ -47,21 +47,21 @@ final class IoReasonTest {
         Map.of(
             new AccessDeniedException("/d"),
             "let the user that runs the server read and write there, or leave",
-            faultWith("Not a directory"),
+            errorWith("Not a directory"),
             "move the file in its way, or leave",
-            faultWith("Read-only file system"),
+            errorWith("Read-only file system"),
             "mount it for writing, or name it in ReadWritePaths of the unit where systemd runs the"
                 + " server, or leave",
-            faultWith("No space left on device"),
+            errorWith("No space left on device"),
             "make room there, or leave",
-            faultWith("Too many open files in system"),
+            errorWith("Too many open files in system"),
             "raise the limit of open files (ulimit -n), or leave",
             new IOException("Input/output error"),
             "check the disk (dmesg), or leave",
-            faultWith("No such device or address"),
+            errorWith("No such device or address"),
             "check that the disk is there and mounted, or leave",
-            faultWith("Stale file handle"),
+            errorWith("Stale file handle"),
             "leave");
-    advice.forEach((fault, text) -> assertEquals(text, IoReason.advice(fault, "leave")));
+    advice.forEach((error, text) -> assertEquals(text, IoReason.advice(error, "leave")));
   }
 }

@@ -39,13 +39,13 @@ final class NodeTlsTest {
     return folder.resolve(name);
   }
 
-  private TlsFiles files(boolean withAuthorities) {
-    return new TlsFiles(file("cert.pem"), file("key.pem"), withAuthorities ? file("ca.pem") : null);
+  private TlsFiles files(boolean withCas) {
+    return new TlsFiles(file("cert.pem"), file("key.pem"), withCas ? file("ca.pem") : null);
   }
 
-  private void write(TestIdentity own, TestCa authority) throws IOException {
+  private void write(TestIdentity own, TestCa ca) throws IOException {
     own.write(file("cert.pem"), file("key.pem"));
-    Files.writeString(file("ca.pem"), authority.text());
+    Files.writeString(file("ca.pem"), ca.text());
   }
 
   private NodeTls standalone() {
@@ -111,8 +111,8 @@ final class NodeTlsTest {
   }
 
   private void assertRefused(String setting, String why) {
-    TlsException fault = assertThrows(TlsException.class, this::inCluster);
-    String line = String.valueOf(fault.getMessage());
+    TlsException error = assertThrows(TlsException.class, this::inCluster);
+    String line = String.valueOf(error.getMessage());
     assertTrue(line.startsWith(setting + " " + folder), line);
     assertTrue(line.contains(why), line);
     assertEquals(1, line.lines().count());
@@ -171,11 +171,11 @@ final class NodeTlsTest {
     write(AUTHORITY.issue(CertificateSpec.node("n1")), AUTHORITY);
     NodeTls tls = inCluster();
     SSLContext before = tls.context();
-    tls.look();
+    tls.reload();
     assertSame(before, tls.context());
     TestIdentity renewed = OTHER.issue(CertificateSpec.node("n1"));
     write(renewed, OTHER);
-    tls.look();
+    tls.reload();
     assertEquals(renewed.chain().getFirst(), certificateOf(tls));
     assertEquals(
         "CN=other", tls.peerTrust().getAcceptedIssuers()[0].getSubjectX500Principal().getName());
@@ -193,7 +193,7 @@ final class NodeTlsTest {
     write(renewed, AUTHORITY);
     Files.setLastModifiedTime(file("cert.pem"), time);
     Files.setLastModifiedTime(file("key.pem"), time);
-    tls.look();
+    tls.reload();
     assertEquals(renewed.chain().getFirst(), certificateOf(tls));
   }
 
@@ -214,7 +214,7 @@ final class NodeTlsTest {
     assertEquals(first.chain().getFirst(), certificateOf(tls));
     Files.createSymbolicLink(file("..turn"), two.getFileName());
     Files.move(file("..turn"), file("..data"), StandardCopyOption.ATOMIC_MOVE);
-    tls.look();
+    tls.reload();
     assertEquals(second.chain().getFirst(), certificateOf(tls));
   }
 
@@ -240,10 +240,10 @@ final class NodeTlsTest {
         case "of a client" -> write(AUTHORITY.issue(CertificateSpec.client("n1")), AUTHORITY);
         default -> throw new IllegalArgumentException(what);
       }
-      tls.look();
+      tls.reload();
       assertEquals(List.of(), log.lines(), "the file may be half written");
-      tls.look();
-      tls.look();
+      tls.reload();
+      tls.reload();
       assertEquals(1, log.lines().size(), log.lines().toString());
       assertTrue(
           log.lines().getFirst().startsWith("WARN the files of TLS"), log.lines().toString());
@@ -251,8 +251,8 @@ final class NodeTlsTest {
       assertSame(before, tls.context());
       assertEquals(own.chain().getFirst(), certificateOf(tls));
       write(what.equals("gone") ? own : renewed, AUTHORITY);
-      tls.look();
-      tls.look();
+      tls.reload();
+      tls.reload();
       assertEquals(2, log.lines().size(), log.lines().toString());
       assertTrue(log.lines().getLast().startsWith("INFO"), log.lines().toString());
       assertEquals((what.equals("gone") ? own : renewed).chain().getFirst(), certificateOf(tls));
@@ -270,13 +270,13 @@ final class NodeTlsTest {
       NodeTls tls = standalone();
       assertEquals(List.of(), log.lines());
       now = now.plus(Duration.ofDays(2));
-      tls.look();
-      tls.look();
+      tls.reload();
+      tls.reload();
       now = now.plus(Duration.ofHours(25));
-      tls.look();
+      tls.reload();
       now = now.plus(Duration.ofDays(40));
-      tls.look();
-      tls.look();
+      tls.reload();
+      tls.reload();
       assertEquals(3, log.lines().size(), log.lines().toString());
       assertTrue(log.lines().getFirst().startsWith("WARN"), log.lines().toString());
       assertTrue(log.lines().getFirst().contains("in 28 days"), log.lines().toString());
@@ -298,10 +298,10 @@ final class NodeTlsTest {
       assertTrue(log.lines().getFirst().contains("kind " + name + ":"), log.lines().toString());
       assertTrue(log.lines().getFirst().contains("openssl req"), log.lines().toString());
       write(AUTHORITY.issue(CertificateSpec.node("n1").withKey("secp384r1")), AUTHORITY);
-      tls.look();
+      tls.reload();
       assertEquals(2, log.lines().size(), log.lines().toString());
       write(AUTHORITY.issue(rare), AUTHORITY);
-      tls.look();
+      tls.reload();
       assertEquals(4, log.lines().size(), log.lines().toString());
       assertTrue(log.lines().getLast().startsWith("WARN"), log.lines().toString());
     }

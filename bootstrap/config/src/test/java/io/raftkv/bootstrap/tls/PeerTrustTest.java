@@ -72,9 +72,9 @@ final class PeerTrustTest {
 
   @Test
   void certificatesOfOtherCasAreRefused() {
-    TestIdentity stranger = OTHER.issue(CertificateSpec.node("n1"));
-    assertThrows(SSLException.class, () -> handshake(node(NODE), withKeys(stranger)));
-    assertThrows(SSLException.class, () -> handshake(OTHER.context(stranger), node(NODE)));
+    TestIdentity untrusted = OTHER.issue(CertificateSpec.node("n1"));
+    assertThrows(SSLException.class, () -> handshake(node(NODE), withKeys(untrusted)));
+    assertThrows(SSLException.class, () -> handshake(OTHER.context(untrusted), node(NODE)));
   }
 
   /** Returns a context that sends this certificate and trusts the node. */

@@ -63,11 +63,11 @@ public final class KvCli {
   /** Flushes the output and returns the exit code. A write error turns success into failure. */
   int exitCodeAfterFlush(int exitCode, CheckedOutput output) {
     cli.out().flush();
-    IOException fault = output.fault();
-    if (fault == null) {
+    IOException error = output.error();
+    if (error == null) {
       return exitCode;
     }
-    String reason = FileErrors.reason(fault);
+    String reason = FileErrors.reason(error);
     if (!reason.equals("Broken pipe")) { // head and similar programs close the pipe early
       cli.printError("the output could not be written: " + reason);
     }
@@ -105,8 +105,8 @@ public final class KvCli {
     }
     try {
       return commands.execute(arguments);
-    } catch (Error fault) { // picocli does not catch errors
-      cli.printError(UsageErrors.unexpected(fault));
+    } catch (Error error) { // picocli does not catch errors
+      cli.printError(UsageErrors.unexpected(error));
       return CliException.REFUSED;
     }
   }
@@ -174,12 +174,12 @@ public final class KvCli {
     line.setOut(new java.io.PrintWriter(cli.out(), true, StandardCharsets.UTF_8));
     line.setErr(new java.io.PrintWriter(cli.err(), true, StandardCharsets.UTF_8));
     line.setExecutionStrategy(this::execute);
-    line.setParameterExceptionHandler((fault, given) -> cli.usageError(UsageErrors.text(fault)));
+    line.setParameterExceptionHandler((error, given) -> cli.usageError(UsageErrors.text(error)));
     line.setExecutionExceptionHandler(
         (thrown, command, parsed) -> {
-          if (thrown instanceof CliException fault) {
-            cli.printError(fault.text());
-            return fault.exitCode();
+          if (thrown instanceof CliException error) {
+            cli.printError(error.text());
+            return error.exitCode();
           }
           cli.printError(UsageErrors.unexpected(thrown));
           return CliException.REFUSED;

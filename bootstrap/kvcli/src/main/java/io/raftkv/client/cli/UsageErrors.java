@@ -41,21 +41,21 @@ final class UsageErrors {
 
   private UsageErrors() {}
 
-  static String text(ParameterException fault) {
-    CommandLine command = fault.getCommandLine();
+  static String text(ParameterException error) {
+    CommandLine command = error.getCommandLine();
     String help = "ee " + command.getCommandSpec().qualifiedName() + " --help";
     String problem =
-        fault instanceof UnmatchedArgumentException unmatched
+        error instanceof UnmatchedArgumentException unmatched
             ? unmatched(unmatched)
-            : String.valueOf(fault.getMessage());
+            : String.valueOf(error.getMessage());
     String line = problem.lines().findFirst().orElse("a bad command line");
     return line + (line.endsWith("?") ? " S" : "; s") + help;
   }
 
-  private static String unmatched(UnmatchedArgumentException fault) {
+  private static String unmatched(UnmatchedArgumentException error) {
     // Name only the first argument, since a later one may be a secret.
-    String first = fault.getUnmatched().getFirst();
-    CommandLine command = fault.getCommandLine();
+    String first = error.getUnmatched().getFirst();
+    CommandLine command = error.getCommandLine();
     if (first.startsWith("-")) {
       String option = first.contains("=") ? first.substring(0, first.indexOf('=')) : first;
       return "unknown option " + option + near(option, command.getCommandSpec().optionsMap());
@@ -99,11 +99,11 @@ final class UsageErrors {
     String left = other;
     int strays = 0;
     for (int i = 0; i < one.length(); i++) {
-      int place = left.indexOf(one.charAt(i));
-      if (place < 0) {
+      int index = left.indexOf(one.charAt(i));
+      if (index < 0) {
         strays++;
       } else {
-        left = left.substring(0, place) + left.substring(place + 1);
+        left = left.substring(0, index) + left.substring(index + 1);
       }
     }
     return strays;
@@ -113,12 +113,12 @@ final class UsageErrors {
    * Returns the message for a bug in kvcli. The text of the exception is left out: it may hold a
    * secret.
    */
-  static String unexpected(Throwable fault) {
-    if (fault instanceof OutOfMemoryError) {
+  static String unexpected(Throwable error) {
+    if (error instanceof OutOfMemoryError) {
       return "out of memory; give kvcli more with KVCLI_OPTS=-Xmx1g";
     }
-    StackTraceElement[] trace = fault.getStackTrace();
-    String place = trace.length == 0 ? "" : " at " + trace[0];
-    return "a bug in kvcli, please report it: " + fault.getClass().getName() + place;
+    StackTraceElement[] trace = error.getStackTrace();
+    String location = trace.length == 0 ? "" : " at " + trace[0];
+    return "a bug in kvcli, please report it: " + error.getClass().getName() + location;
   }
 }

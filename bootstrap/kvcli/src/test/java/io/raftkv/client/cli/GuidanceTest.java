@@ -60,7 +60,7 @@ final class GuidanceTest {
     String refusal =
         "{\"error\":\"no credentials; send X-API-Key, or Authorization: Bearer with a token that"
             + " POST /auth/login gives\",\"code\":\"unauthenticated\"}";
-    try (CannedServer server = CannedServer.answering(_ -> new CannedServer.Reply(401, refusal))) {
+    try (CannedServer server = CannedServer.responding(_ -> new CannedServer.Reply(401, refusal))) {
       Map<String, String> environment = Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port());
       for (String command : new String[] {"get", "watch"}) {
         assertEquals(

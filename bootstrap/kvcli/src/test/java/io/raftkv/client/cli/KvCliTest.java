@@ -147,7 +147,7 @@ final class KvCliTest {
   @ValueSource(ints = {500, 502, 503, 504})
   void warnsThatAWriteFailedByAProxyMayBeApplied(int status) throws IOException {
     try (CannedServer proxy =
-        CannedServer.answering(request -> new CannedServer.Reply(status, "<h1>Sorry</h1>"))) {
+        CannedServer.responding(request -> new CannedServer.Reply(status, "<h1>Sorry</h1>"))) {
       String address = "127.0.0.1:" + proxy.port();
       Ended write = cli("--server", address, "put", "k", "v");
       assertEquals(CliException.UNREACHABLE, write.code(), write.toString());
@@ -163,7 +163,7 @@ final class KvCliTest {
   void doesNotWarnIfTheServerRefusesAWrite() throws IOException {
     String refusal = "{\"error\":\"no leader was found in time; retry\",\"code\":\"no_leader\"}";
     try (CannedServer refusing =
-        CannedServer.answering(request -> new CannedServer.Reply(503, refusal))) {
+        CannedServer.responding(request -> new CannedServer.Reply(503, refusal))) {
       Ended ended = cli("--server", "127.0.0.1:" + refusing.port(), "put", "k", "v");
       assertEquals(new Ended(1, "", "Error: no leader was found in time; retry\n"), ended);
     }

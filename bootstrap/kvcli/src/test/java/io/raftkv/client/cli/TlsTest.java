@@ -145,11 +145,11 @@ final class TlsTest {
 
   @Test
   void aShellNoticesNewContentOfTheFiles() throws IOException {
-    Path authorities = Files.copy(folder.resolve("client.crt"), folder.resolve("renewed.crt"));
+    Path cas = Files.copy(folder.resolve("client.crt"), folder.resolve("renewed.crt"));
     Map<String, String> environment =
         Map.of(
             "RAFTKV_SERVER", "https://127.0.0.1:" + server.port(),
-            "RAFTKV_CA_CERT", authorities.toString(),
+            "RAFTKV_CA_CERT", cas.toString(),
             "RAFTKV_CERT", file("client.crt"),
             "RAFTKV_KEY", file("client.key"));
     PrintStream out = new PrintStream(new ByteArrayOutputStream(), true, US_ASCII);
@@ -158,7 +158,7 @@ final class TlsTest {
     assertTrue(shell.becomeShell());
     ShellLines lines = new KvCli(shell).shellLines();
     assertEquals(CliException.UNREACHABLE, lines.run("get k"));
-    Files.copy(folder.resolve("server.crt"), authorities, REPLACE_EXISTING);
+    Files.copy(folder.resolve("server.crt"), cas, REPLACE_EXISTING);
     assertEquals(0, lines.run("get k"));
     shell.endShell();
   }

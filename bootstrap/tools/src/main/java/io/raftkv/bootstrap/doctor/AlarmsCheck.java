@@ -10,28 +10,28 @@ import java.util.stream.Collectors;
 final class AlarmsCheck implements Check {
   private static final String SUBJECT = "alarms";
 
-  private final RunningNodes neighbours;
+  private final RunningNodes runningNodes;
 
-  AlarmsCheck(RunningNodes neighbours) {
-    this.neighbours = neighbours;
+  AlarmsCheck(RunningNodes runningNodes) {
+    this.runningNodes = runningNodes;
   }
 
   @Override
-  public List<Finding> look() {
+  public List<Finding> check() {
     Map<String, RunningNodes.Node> nodes = new LinkedHashMap<>(); // the settings may name one twice
-    neighbours.here().ifPresent(node -> nodes.put(node.place(), node));
-    neighbours.others().forEach(node -> nodes.put(node.place(), node));
+    runningNodes.here().ifPresent(node -> nodes.put(node.address(), node));
+    runningNodes.others().forEach(node -> nodes.put(node.address(), node));
     return nodes.isEmpty()
         ? List.of(Finding.ok(SUBJECT, "not checked: no node answers"))
-        : nodes.values().stream().map(AlarmsCheck::judged).toList();
+        : nodes.values().stream().map(AlarmsCheck::evaluate).toList();
   }
 
-  private static Finding judged(RunningNodes.Node node) {
+  private static Finding evaluate(RunningNodes.Node node) {
     return node.alarms().isEmpty()
-        ? Finding.ok(SUBJECT, node.place() + " has none")
+        ? Finding.ok(SUBJECT, node.address() + " has none")
         : Finding.warn(
             SUBJECT,
-            node.place()
+            node.address()
                 + " says: "
                 + node.alarms().stream().map(AlarmCode::summary).collect(Collectors.joining("; ")),
             "kvcli cluster status says since when, and what to do");

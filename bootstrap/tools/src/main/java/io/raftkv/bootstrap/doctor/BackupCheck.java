@@ -31,15 +31,15 @@ final class BackupCheck implements Check {
   }
 
   @Override
-  public List<Finding> look() {
+  public List<Finding> check() {
     List<Finding> findings = new ArrayList<>();
-    BackupStore place = address.open(BackupSettings.access(settings));
+    BackupStore store = address.open(BackupSettings.access(settings));
     try {
       long count =
-          place.list().stream()
+          store.list().stream()
               .filter(stored -> BackupName.parse(stored.name()).isPresent())
               .count();
-      probe(place);
+      probe(store);
       findings.add(
           Finding.ok(
               SUBJECT,
@@ -66,15 +66,15 @@ final class BackupCheck implements Check {
   }
 
   /** Writes, reads and removes a small file, as a backup does. */
-  private static void probe(BackupStore place) throws IOException {
+  private static void probe(BackupStore store) throws IOException {
     String name = "raftkv-doctor-" + UUID.randomUUID();
     byte[] text = name.getBytes(StandardCharsets.US_ASCII);
-    place.write(name, out -> out.write(text));
+    store.write(name, out -> out.write(text));
     boolean same;
-    try (InputStream back = place.read(name)) {
+    try (InputStream back = store.read(name)) {
       same = Arrays.equals(text, back.readAllBytes());
     } finally {
-      place.remove(name);
+      store.remove(name);
     }
     if (!same) {
       throw new IOException("what it reads back differs from what was written");

@@ -33,18 +33,18 @@ final class CertificatesCheck implements Check {
   }
 
   @Override
-  public List<Finding> look() {
+  public List<Finding> check() {
     Path file = settings.value(Settings.TLS_CERTIFICATE);
     NodeTls tls;
     X509Certificate own;
     try (InputStream in = Files.newInputStream(file)) {
       tls = NodeTls.of(settings, clock); // the same checks and messages as at a start
       own = (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-    } catch (TlsException fault) {
+    } catch (TlsException error) {
       return List.of(
           Finding.fail(
               "certificates",
-              String.valueOf(fault.getMessage()),
+              String.valueOf(error.getMessage()),
               "correct this: the server does not start with these files"));
     } catch (IOException | CertificateException e) {
       return List.of(
@@ -71,11 +71,11 @@ final class CertificatesCheck implements Check {
     return findings;
   }
 
-  private Finding time(Path file, Instant ends) {
-    long days = Duration.between(clock.instant(), ends).toDays();
+  private Finding time(Path file, Instant expiresAt) {
+    long days = Duration.between(clock.instant(), expiresAt).toDays();
     String text =
         "the certificate in " + file + " fits its key, and is valid for another " + days + " days";
-    return ends.isBefore(clock.instant().plus(SOON))
+    return expiresAt.isBefore(clock.instant().plus(SOON))
         ? Finding.warn(
             Settings.TLS_CERTIFICATE.name(),
             text,

@@ -8,5 +8,5 @@ import java.util.List;
  */
 interface Check {
   /** Returns the findings, at least one. */
-  List<Finding> look();
+  List<Finding> check();
 }

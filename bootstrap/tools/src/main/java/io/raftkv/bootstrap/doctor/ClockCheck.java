@@ -24,16 +24,16 @@ final class ClockCheck implements Check {
   private static final Duration APART = Duration.ofSeconds(2);
 
   private final boolean inCluster;
-  private final RunningNodes neighbours;
+  private final RunningNodes runningNodes;
 
-  ClockCheck(Configuration configuration, RunningNodes neighbours) {
+  ClockCheck(Configuration configuration, RunningNodes runningNodes) {
     this.inCluster = configuration.value(Settings.RAFT_ENABLED);
-    this.neighbours = neighbours;
+    this.runningNodes = runningNodes;
   }
 
   @Override
-  public List<Finding> look() {
-    List<RunningNodes.Node> others = neighbours.others();
+  public List<Finding> check() {
+    List<RunningNodes.Node> others = runningNodes.others();
     return others.isEmpty()
         ? List.of(alone(isSynchronized()))
         : others.stream().map(ClockCheck::compared).toList();
@@ -42,7 +42,7 @@ final class ClockCheck implements Check {
   private static Finding compared(RunningNodes.Node other) {
     Duration apart = other.ahead().abs();
     if (apart.compareTo(APART) <= 0) {
-      return Finding.ok(SUBJECT, "within two seconds of that of " + other.place());
+      return Finding.ok(SUBJECT, "within two seconds of that of " + other.address());
     }
     return Finding.warn(
         SUBJECT,
@@ -50,7 +50,7 @@ final class ClockCheck implements Check {
             + " s "
             + (other.ahead().isNegative() ? "ahead of" : "behind")
             + " that of "
-            + other.place()
+            + other.address()
             + ": keys and tokens expire that much too early or too late",
         ADVICE);
   }
@@ -64,8 +64,8 @@ final class ClockCheck implements Check {
   }
 
   /** Evaluates the clock if no other node can be reached, by whether a service synchronizes it. */
-  Finding alone(boolean kept) {
-    if (kept) {
+  Finding alone(boolean isSynchronized) {
+    if (isSynchronized) {
       return Finding.ok(SUBJECT, "a service of this machine synchronizes it");
     }
     return inCluster

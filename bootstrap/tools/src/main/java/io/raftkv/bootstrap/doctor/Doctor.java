@@ -24,26 +24,27 @@ public final class Doctor {
    */
   public Doctor(Configuration configuration, Map<String, String> environment) {
     InstantSource clock = InstantSource.system();
-    RunningNodes neighbours = new HttpRunningNodes(configuration, clock);
+    RunningNodes runningNodes = new HttpRunningNodes(configuration, clock);
     checks.add(new SettingsCheck(configuration));
     checks.add(new MachineCheck(configuration, Machine.here(), () -> ServerJvm.by(environment)));
     Duration slow = configuration.slowSync();
     folders(configuration)
         .forEach((setting, folder) -> checks.add(new DiskCheck(setting, folder, slow)));
     checks.add(
-        new PortsCheck(configuration, neighbours, InetAddress::getByName, ListeningProcesses::at));
+        new PortsCheck(
+            configuration, runningNodes, InetAddress::getByName, ListeningProcesses::at));
     if (configuration.value(Settings.TLS_ENABLED)) {
       checks.add(new CertificatesCheck(configuration, clock));
     }
     if (configuration.value(Settings.RAFT_ENABLED)) {
-      checks.add(new PeersCheck(configuration, neighbours));
+      checks.add(new PeersCheck(configuration, runningNodes));
     }
     checks.add(new EncryptionCheck(configuration, environment));
     configuration
         .value(BackupSettings.TO)
-        .ifPresent(place -> checks.add(new BackupCheck(configuration, place)));
-    checks.add(new ClockCheck(configuration, neighbours));
-    checks.add(new AlarmsCheck(neighbours));
+        .ifPresent(location -> checks.add(new BackupCheck(configuration, location)));
+    checks.add(new ClockCheck(configuration, runningNodes));
+    checks.add(new AlarmsCheck(runningNodes));
   }
 
   /** Returns the folders whose disks must be fast, by the names of their settings. */
@@ -61,7 +62,7 @@ public final class Doctor {
   }
 
   /** Runs the checks one after the other, and reports each finding at once. Blocks. */
-  public void look(Consumer<Finding> report) {
-    checks.forEach(check -> check.look().forEach(report));
+  public void run(Consumer<Finding> report) {
+    checks.forEach(check -> check.check().forEach(report));
   }
 }

@@ -30,7 +30,7 @@ final class EncryptionCheck implements Check {
   }
 
   @Override
-  public List<Finding> look() {
+  public List<Finding> check() {
     MasterKeys masters = EncryptionSettings.masterKeys(settings, environment);
     try {
       FolderEncryption.Status folder =

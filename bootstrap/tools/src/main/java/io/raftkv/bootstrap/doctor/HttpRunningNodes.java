@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the running nodes over HTTP. It sends only requests that need no credentials. */
 final class HttpRunningNodes implements RunningNodes {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** The mark of a node: only RaftKV has it in its responses. */
   private static final String MARK = "\"service\":\"RaftKV\"";
@@ -58,7 +58,7 @@ final class HttpRunningNodes implements RunningNodes {
   }
 
   private static HttpClient client(@Nullable SSLContext context) {
-    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(PATIENCE);
+    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(TIMEOUT);
     return (context == null ? builder : builder.sslContext(context)).build();
   }
 
@@ -69,7 +69,7 @@ final class HttpRunningNodes implements RunningNodes {
       return Optional.empty(); // the system chooses the port, so it is unknown
     }
     String host = own.isEveryInterface() ? "localhost" : own.host();
-    return ask(trustsAll, URI.create(scheme + "://" + new HostPort(host, own.port()))).join();
+    return probe(trustsAll, URI.create(scheme + "://" + new HostPort(host, own.port()))).join();
   }
 
   /**
@@ -78,8 +78,8 @@ final class HttpRunningNodes implements RunningNodes {
    */
   @Override
   public List<Node> others() {
-    Set<URI> places = new LinkedHashSet<>();
-    settings.value(Settings.JOIN_ADDR).forEach(member -> places.add(URI.create(member)));
+    Set<URI> addresses = new LinkedHashSet<>();
+    settings.value(Settings.JOIN_ADDR).forEach(member -> addresses.add(URI.create(member)));
     int port = settings.value(Settings.HTTP_ADDR).port();
     settings
         .value(Settings.INITIAL_CLUSTER)
@@ -87,21 +87,21 @@ final class HttpRunningNodes implements RunningNodes {
             (name, address) -> {
               if (!name.equals(settings.value(Settings.NODE_ID))) {
                 String host = address.substring(0, address.lastIndexOf(':'));
-                places.add(URI.create(scheme + "://" + host + ":" + port));
+                addresses.add(URI.create(scheme + "://" + host + ":" + port));
               }
             });
-    List<CompletableFuture<Optional<Node>>> asked = new ArrayList<>();
-    places.forEach(place -> asked.add(ask(client, place)));
-    return asked.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
+    List<CompletableFuture<Optional<Node>>> probes = new ArrayList<>();
+    addresses.forEach(uri -> probes.add(probe(client, uri)));
+    return probes.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
   }
 
-  private CompletableFuture<Optional<Node>> ask(HttpClient by, URI place) {
+  private CompletableFuture<Optional<Node>> probe(HttpClient by, URI address) {
     Instant sent = clock.instant();
     return by.sendAsync(
-            HttpRequest.newBuilder(place.resolve("/")).timeout(PATIENCE).build(),
+            HttpRequest.newBuilder(address.resolve("/")).timeout(TIMEOUT).build(),
             HttpResponse.BodyHandlers.ofString())
         .handle(
-            (response, fault) ->
+            (response, error) ->
                 response == null || !response.body().contains(MARK)
                     ? Optional.empty()
                     : response
@@ -110,15 +110,15 @@ final class HttpRunningNodes implements RunningNodes {
                         .map(
                             date ->
                                 new Node(
-                                    place.getAuthority(),
+                                    address.getAuthority(),
                                     ahead(date, sent),
                                     alarms(response.body()))));
   }
 
   /** Returns the codes in the field {@code alarms} of a node's response. */
-  static List<String> alarms(String answer) {
+  static List<String> alarms(String body) {
     List<String> codes = new ArrayList<>();
-    try (JsonParser parser = new JsonFactory().createParser(answer)) {
+    try (JsonParser parser = new JsonFactory().createParser(body)) {
       while (parser.nextToken() != null) {
         if ("alarms".equals(parser.currentName()) && parser.hasToken(JsonToken.START_ARRAY)) {
           while (parser.nextToken() == JsonToken.VALUE_STRING) {

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * trusts the certificate accepts it for a host.
  */
 final class LoopbackHandshake {
-  private static final int PATIENCE_MILLIS = (int) Duration.ofSeconds(5).toMillis();
+  private static final int TIMEOUT_MILLIS = (int) Duration.ofSeconds(5).toMillis();
 
   private LoopbackHandshake() {}
 
   /** Returns why a client of the host refuses the server's certificate; null if it does not. */
   static @Nullable String refusal(SSLContext server, X509Certificate own, String host) {
     try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      listening.setSoTimeout(PATIENCE_MILLIS);
+      listening.setSoTimeout(TIMEOUT_MILLIS);
       var _ = CompletableFuture.runAsync(() -> serve(listening, server)); // ends with the socket
       try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), listening.getLocalPort());
           SSLSocket client =
@@ -35,7 +35,7 @@ final class LoopbackHandshake {
                   trusting(own)
                       .getSocketFactory()
                       .createSocket(plain, host, listening.getLocalPort(), true)) {
-        client.setSoTimeout(PATIENCE_MILLIS);
+        client.setSoTimeout(TIMEOUT_MILLIS);
         SSLParameters parameters = client.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         client.setSSLParameters(parameters);
@@ -53,7 +53,7 @@ final class LoopbackHandshake {
     try (Socket accepted = listening.accept();
         SSLSocket server =
             (SSLSocket) context.getSocketFactory().createSocket(accepted, null, true)) {
-      server.setSoTimeout(PATIENCE_MILLIS);
+      server.setSoTimeout(TIMEOUT_MILLIS);
       server.startHandshake();
     } catch (IOException e) {
       return; // the client reports the reason

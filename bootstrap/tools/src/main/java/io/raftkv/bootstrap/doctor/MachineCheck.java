@@ -22,13 +22,13 @@ final class MachineCheck implements Check {
   }
 
   @Override
-  public List<Finding> look() {
+  public List<Finding> check() {
     return List.of(memory(), files());
   }
 
   private Finding memory() {
     try {
-      return memory(jvm.ask());
+      return memory(jvm.query());
     } catch (IOException e) {
       return Finding.fail(
           "memory",
@@ -40,7 +40,7 @@ final class MachineCheck implements Check {
   private Finding memory(ServerJvm server) {
     HeapBudget heap = HeapBudget.of(server.heapBytes(), server.regionBytes(), configuration);
     long quotaBytes = heap.quotaBytes(configuration);
-    long bearableBytes = heap.bearableBytes(configuration);
+    long safeQuotaBytes = heap.safeQuotaBytes(configuration);
     String text =
         "the machine has "
             + machine.memoryBytes() / MIB
@@ -55,12 +55,12 @@ final class MachineCheck implements Check {
           text + ": with a full heap, the system may become slow or end the server",
           "leave a quarter to the system and its file cache: set a smaller -Xmx in KVSTORE_OPTS");
     }
-    if (quotaBytes > bearableBytes) {
+    if (quotaBytes > safeQuotaBytes) {
       return Finding.warn(
           "memory",
           text + ": the server may run out of memory before it refuses writes",
           "set a larger heap (-Xmx in KVSTORE_OPTS), or set storage.quota_bytes to "
-              + bearableBytes
+              + safeQuotaBytes
               + " at most");
     }
     return server.heapBytes() < HEAP_MIN

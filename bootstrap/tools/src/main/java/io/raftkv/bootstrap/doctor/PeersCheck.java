@@ -23,18 +23,18 @@ import javax.net.ssl.SSLSocket;
 
 /** The check that the other members answer on their Raft ports, in time and over TLS if enabled. */
 final class PeersCheck implements Check {
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Configuration settings;
-  private final RunningNodes neighbours;
+  private final RunningNodes runningNodes;
 
-  PeersCheck(Configuration configuration, RunningNodes neighbours) {
+  PeersCheck(Configuration configuration, RunningNodes runningNodes) {
     this.settings = configuration;
-    this.neighbours = neighbours;
+    this.runningNodes = runningNodes;
   }
 
   @Override
-  public List<Finding> look() {
+  public List<Finding> check() {
     List<Finding> findings = new ArrayList<>();
     Map<String, String> members = settings.value(Settings.INITIAL_CLUSTER);
     Optional<NodeTls> tls = tls();
@@ -47,7 +47,7 @@ final class PeersCheck implements Check {
     String member = String.join(", ", settings.value(Settings.JOIN_ADDR));
     if (!member.isEmpty()) {
       findings.add(
-          neighbours.others().isEmpty()
+          runningNodes.others().isEmpty()
               ? Finding.warn(
                   Settings.JOIN_ADDR.name(),
                   "no node answers at " + member,
@@ -67,7 +67,7 @@ final class PeersCheck implements Check {
       return settings.value(Settings.TLS_ENABLED)
           ? Optional.of(NodeTls.of(settings, InstantSource.system()))
           : Optional.empty();
-    } catch (TlsException fault) {
+    } catch (TlsException error) {
       return Optional.empty();
     }
   }
@@ -75,9 +75,9 @@ final class PeersCheck implements Check {
   private Finding reach(String peer, String address, Optional<NodeTls> tls) {
     int colon = address.lastIndexOf(':');
     String host = address.substring(0, colon);
-    InetSocketAddress place =
+    InetSocketAddress target =
         new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1)));
-    if (place.isUnresolved()) {
+    if (target.isUnresolved()) {
       return Finding.fail(
           peer,
           "the host of " + address + " is unknown",
@@ -85,12 +85,12 @@ final class PeersCheck implements Check {
     }
     try (Socket socket = new Socket()) {
       long began = System.nanoTime();
-      socket.connect(place, (int) PATIENCE.toMillis());
-      Duration way = Duration.ofNanos(System.nanoTime() - began);
+      socket.connect(target, (int) TIMEOUT.toMillis());
+      Duration connectTime = Duration.ofNanos(System.nanoTime() - began);
       if (tls.isPresent()) {
-        shakeHands(socket, host, place.getPort(), tls.get());
+        shakeHands(socket, host, target.getPort(), tls.get());
       }
-      return reached(peer, address, way, tls.isPresent());
+      return reached(peer, address, connectTime, tls.isPresent());
     } catch (SSLException e) {
       String text = "the TLS handshake with " + address + " failed: " + e.getMessage();
       String advice =
@@ -115,13 +115,13 @@ final class PeersCheck implements Check {
     }
   }
 
-  private Finding reached(String peer, String address, Duration way, boolean tls) {
+  private Finding reached(String peer, String address, Duration connectTime, boolean tls) {
     String text =
         address
             + " answers"
             + (tls ? " over TLS" : "")
-            + String.format(Locale.ROOT, " within %.1f ms", way.toNanos() / 1e6);
-    return way.compareTo(settings.heartbeatTimeout().dividedBy(10)) > 0
+            + String.format(Locale.ROOT, " within %.1f ms", connectTime.toNanos() / 1e6);
+    return connectTime.compareTo(settings.heartbeatTimeout().dividedBy(10)) > 0
         ? Finding.warn(
             peer,
             text + ": this is slow for the current raft.heartbeat_timeout",
@@ -133,7 +133,7 @@ final class PeersCheck implements Check {
       throws IOException {
     try (SSLSocket secured =
         (SSLSocket) tls.context().getSocketFactory().createSocket(socket, host, port, false)) {
-      secured.setSoTimeout((int) PATIENCE.toMillis());
+      secured.setSoTimeout((int) TIMEOUT.toMillis());
       SSLParameters parameters = secured.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       parameters.setApplicationProtocols(new String[] {"h2"}); // nodes speak gRPC

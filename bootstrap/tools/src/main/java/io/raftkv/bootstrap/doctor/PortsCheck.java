@@ -24,7 +24,7 @@ final class PortsCheck implements Check {
   }
 
   private final Configuration settings;
-  private final RunningNodes neighbours;
+  private final RunningNodes runningNodes;
   private final Names names;
   private final IntFunction<Optional<ListeningProcesses.Owner>> listening;
 
@@ -35,93 +35,93 @@ final class PortsCheck implements Check {
    */
   PortsCheck(
       Configuration configuration,
-      RunningNodes neighbours,
+      RunningNodes runningNodes,
       Names names,
       IntFunction<Optional<ListeningProcesses.Owner>> listening) {
     this.settings = configuration;
-    this.neighbours = neighbours;
+    this.runningNodes = runningNodes;
     this.names = names;
     this.listening = listening;
   }
 
   @Override
-  public List<Finding> look() {
-    Map<String, HostPort> places = new LinkedHashMap<>();
-    places.put(Settings.HTTP_ADDR.name(), settings.value(Settings.HTTP_ADDR));
+  public List<Finding> check() {
+    Map<String, HostPort> addresses = new LinkedHashMap<>();
+    addresses.put(Settings.HTTP_ADDR.name(), settings.value(Settings.HTTP_ADDR));
     if (settings.value(Settings.ENABLE_GRPC)) {
-      places.put(Settings.GRPC_ADDR.name(), settings.value(Settings.GRPC_ADDR));
+      addresses.put(Settings.GRPC_ADDR.name(), settings.value(Settings.GRPC_ADDR));
     }
     settings
         .value(Settings.ETCD_ADDR)
-        .ifPresent(place -> places.put(Settings.ETCD_ADDR.name(), place));
+        .ifPresent(hostPort -> addresses.put(Settings.ETCD_ADDR.name(), hostPort));
     if (settings.value(Settings.RAFT_ENABLED)) {
       HostPort raft = settings.value(Settings.RAFT_ADDR);
       // Other nodes call a name; with one, the server listens on all interfaces.
-      places.put(
+      addresses.put(
           Settings.RAFT_ADDR.name(), raft.isLiteral() ? raft : new HostPort("", raft.port()));
     }
-    boolean runs = neighbours.here().isPresent();
+    boolean runs = runningNodes.here().isPresent();
     Optional<ListeningProcesses.Owner> server =
         runs ? listening.apply(settings.value(Settings.HTTP_ADDR).port()) : Optional.empty();
     List<Finding> findings = new ArrayList<>();
-    places.forEach(
-        (setting, place) -> {
-          findings.add(look(setting, place, runs, server));
-          ownName(setting, place).ifPresent(findings::add);
+    addresses.forEach(
+        (setting, hostPort) -> {
+          findings.add(check(setting, hostPort, runs, server));
+          ownName(setting, hostPort).ifPresent(findings::add);
         });
     return findings;
   }
 
   /** Warns of a loopback address, which Debian and others give the machine's own name. */
-  private Optional<Finding> ownName(String setting, HostPort place) {
-    if (place.isEveryInterface() || place.isLiteral()) {
+  private Optional<Finding> ownName(String setting, HostPort hostPort) {
+    if (hostPort.isEveryInterface() || hostPort.isLiteral()) {
       return Optional.empty();
     }
     try {
-      InetAddress address = names.resolve(place.host());
+      InetAddress address = names.resolve(hostPort.host());
       return address.isLoopbackAddress()
           ? Optional.of(
               Finding.warn(
                   setting,
-                  place.host()
+                  hostPort.host()
                       + " is "
                       + address.getHostAddress()
                       + " on this machine, so no other machine can reach "
-                      + place,
-                  "set it to :" + place.port() + " for all interfaces, or to an address"))
+                      + hostPort,
+                  "set it to :" + hostPort.port() + " for all interfaces, or to an address"))
           : Optional.empty();
     } catch (UnknownHostException reportedForThePort) {
       return Optional.empty();
     }
   }
 
-  private Finding look(
-      String setting, HostPort place, boolean runs, Optional<ListeningProcesses.Owner> server) {
-    if (place.port() == 0) {
+  private Finding check(
+      String setting, HostPort hostPort, boolean runs, Optional<ListeningProcesses.Owner> server) {
+    if (hostPort.port() == 0) {
       return Finding.ok(setting, "the system chooses the port");
     }
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true); // like the server, whose old connections may linger
       socket.bind(
-          place.isEveryInterface()
-              ? new InetSocketAddress(place.port())
-              : new InetSocketAddress(names.resolve(place.host()), place.port()));
-      return Finding.ok(setting, place + " is free");
+          hostPort.isEveryInterface()
+              ? new InetSocketAddress(hostPort.port())
+              : new InetSocketAddress(names.resolve(hostPort.host()), hostPort.port()));
+      return Finding.ok(setting, hostPort + " is free");
     } catch (IOException e) {
-      Optional<ListeningProcesses.Owner> occupant = listening.apply(place.port());
-      if (runs && occupant.equals(server)) {
+      Optional<ListeningProcesses.Owner> owner = listening.apply(hostPort.port());
+      if (runs && owner.equals(server)) {
         return Finding.ok(
             setting,
-            place + " is in use by a running RaftKV node" + occupant.map(p -> ", " + p).orElse(""));
+            hostPort + " is in use by a running RaftKV node" + owner.map(p -> ", " + p).orElse(""));
       }
-      return occupant.isPresent()
+      return owner.isPresent()
           ? Finding.fail(
               setting,
-              place + " is taken by " + occupant.get(),
+              hostPort + " is taken by " + owner.get(),
               "stop that process, or set another " + setting)
           : Finding.fail(
               setting,
-              "nothing can listen on " + place + ": " + e.getMessage(),
+              "nothing can listen on " + hostPort + ": " + e.getMessage(),
               "set another "
                   + setting
                   + ", or stop the process that uses it (ss -ltnp as root shows it)");

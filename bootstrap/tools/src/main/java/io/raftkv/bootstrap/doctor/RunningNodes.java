@@ -12,18 +12,18 @@ interface RunningNodes {
   /**
    * A node that has answered.
    *
-   * @param place the node's address
+   * @param address the node's address
    * @param ahead how far the node's clock is ahead of this machine's, to half a second and the
    *     network's delay
    * @param alarms the codes of the node's alarms
    */
-  record Node(String place, Duration ahead, List<String> alarms) {
+  record Node(String address, Duration ahead, List<String> alarms) {
     public Node {
       alarms = List.copyOf(alarms);
     }
 
-    Node(String place, Duration ahead) {
-      this(place, ahead, List.of());
+    Node(String address, Duration ahead) {
+      this(address, ahead, List.of());
     }
   }
 

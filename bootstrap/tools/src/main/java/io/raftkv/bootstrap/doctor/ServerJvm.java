@@ -37,7 +37,7 @@ record ServerJvm(long heapBytes, long regionBytes) {
      *
      * @throws IOException if no JVM starts with these flags; the message says why
      */
-    ServerJvm ask() throws IOException;
+    ServerJvm query() throws IOException;
   }
 
   /** Returns the heap that a server gets with the given environment variables. */

@@ -21,7 +21,7 @@ final class SettingsCheck implements Check {
   }
 
   @Override
-  public List<Finding> look() {
+  public List<Finding> check() {
     access();
     transition();
     if (settings.value(Settings.RAFT_ENABLED)) {

@@ -62,7 +62,7 @@ final class DoctorCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     List<Finding> findings = new ArrayList<>();
     new Doctor(configuration(), System.getenv())
-        .look(
+        .run(
             finding -> {
               findings.add(finding);
               if (!json) {

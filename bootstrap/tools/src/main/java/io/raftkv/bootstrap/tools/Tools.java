@@ -106,12 +106,12 @@ public final class Tools {
     line.setExecutionExceptionHandler(
         (thrown, command, _) -> {
           String name = command.getCommandSpec().qualifiedName();
-          if (thrown instanceof ToolException fault) {
-            context.say(name, fault.text());
-            return fault.exitCode();
+          if (thrown instanceof ToolException error) {
+            context.say(name, error.text());
+            return error.exitCode();
           }
-          if (thrown instanceof IOException fault) {
-            context.say(name, IoErrors.describe(fault));
+          if (thrown instanceof IOException error) {
+            context.say(name, IoErrors.describe(error));
             return ToolException.FAILED;
           }
           throw thrown;
@@ -135,11 +135,11 @@ public final class Tools {
   private int runLast(CommandLine.ParseResult parsed) {
     try {
       return new CommandLine.RunLast().execute(parsed);
-    } catch (OutOfMemoryError fault) {
+    } catch (OutOfMemoryError error) {
       CommandLine.ParseResult last = parsed.subcommand();
       context.say(
           (last == null ? parsed : last).commandSpec().qualifiedName(),
-          ToolException.ofMemory(fault).text());
+          ToolException.ofMemory(error).text());
       return ToolException.FAILED;
     }
   }

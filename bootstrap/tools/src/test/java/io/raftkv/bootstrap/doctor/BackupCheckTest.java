@@ -15,10 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class BackupCheckTest {
   @TempDir Path folder;
 
-  private static List<Finding> check(Path place) {
+  private static List<Finding> check(Path location) {
     return new BackupCheck(
-            Checked.configuration("--backup.to=" + place), BackupLocation.parse(place.toString()))
-        .look();
+            Checked.configuration("--backup.to=" + location),
+            BackupLocation.parse(location.toString()))
+        .check();
   }
 
   @Test

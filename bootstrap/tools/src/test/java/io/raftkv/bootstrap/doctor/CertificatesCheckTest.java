@@ -21,11 +21,11 @@ final class CertificatesCheckTest {
   @TempDir Path folder;
   private Instant now = Instant.now();
 
-  private List<Finding> look(CertificateSpec wish, String permissions, String raftHost)
+  private List<Finding> check(CertificateSpec spec, String permissions, String raftHost)
       throws IOException {
     Path certificate = folder.resolve("cert.pem");
     Path key = folder.resolve("key.pem");
-    AUTHORITY.issue(wish).write(certificate, key);
+    AUTHORITY.issue(spec).write(certificate, key);
     Files.writeString(folder.resolve("ca.pem"), AUTHORITY.text());
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString(permissions));
     return new CertificatesCheck(
@@ -37,25 +37,25 @@ final class CertificatesCheckTest {
                 "--raft.enabled",
                 "--raft.raft-addr=" + raftHost + ":7000"),
             () -> now)
-        .look();
+        .check();
   }
 
   @Test
   void validFilesPassTheCheck() throws IOException {
-    List<Finding> findings = look(CertificateSpec.node("n1"), "rw-r-----", "localhost");
+    List<Finding> findings = check(CertificateSpec.node("n1"), "rw-r-----", "localhost");
     assertEquals(
         "OK tls.cert_file, OK tls.cert_file, OK tls.key_file",
         Checked.brief(findings),
         findings::toString);
     assertEquals(
         "OK tls.cert_file, OK tls.cert_file, OK tls.key_file",
-        Checked.brief(look(CertificateSpec.node("n1"), "rw-------", "127.0.0.1")));
+        Checked.brief(check(CertificateSpec.node("n1"), "rw-------", "127.0.0.1")));
   }
 
   @Test
   void aReadableKeyAMissingHostAndANearExpiryAreFound() throws IOException {
     now = now.plus(Duration.ofDays(350));
-    List<Finding> findings = look(CertificateSpec.node("n1"), "rw-r--r--", "db.example");
+    List<Finding> findings = check(CertificateSpec.node("n1"), "rw-r--r--", "db.example");
     assertEquals(
         "WARN tls.cert_file, FAIL tls.cert_file, WARN tls.key_file",
         Checked.brief(findings),
@@ -66,7 +66,7 @@ final class CertificatesCheckTest {
   @Test
   void aKeyThatManyClientsRefuseIsFound() throws IOException {
     List<Finding> findings =
-        look(CertificateSpec.node("n1").withKey("secp521r1"), "rw-------", "localhost");
+        check(CertificateSpec.node("n1").withKey("secp521r1"), "rw-------", "localhost");
     assertEquals(
         "OK tls.cert_file, WARN tls.cert_file, OK tls.cert_file, OK tls.key_file",
         Checked.brief(findings),
@@ -76,7 +76,7 @@ final class CertificatesCheckTest {
 
   @Test
   void filesThatPreventAStartAreReportedWithTheSameMessage() throws IOException {
-    List<Finding> findings = look(CertificateSpec.client("c"), "rw-------", "localhost");
+    List<Finding> findings = check(CertificateSpec.client("c"), "rw-------", "localhost");
     assertEquals("FAIL certificates", Checked.brief(findings));
     assertTrue(findings.getFirst().text().startsWith("tls.cert_file "), findings::toString);
   }

@@ -54,7 +54,7 @@ final class DiskCheckTest {
 
   @Test
   void theDiskOfAFutureFolderIsMeasuredAndNoFileIsLeft() throws IOException {
-    List<Finding> findings = check(folder.resolve("not/there")).look();
+    List<Finding> findings = check(folder.resolve("not/there")).check();
     assertEquals(3, findings.size(), findings::toString);
     assertTrue(findings.getLast().text().matches("\\d+ syncs of 4 KiB took .*"), "" + findings);
     try (Stream<Path> left = Files.list(folder)) {
@@ -65,7 +65,7 @@ final class DiskCheckTest {
   @Test
   void anUnwritableFolderIsAFailure() throws IOException {
     Path file = Files.writeString(folder.resolve("file"), "in the way");
-    Finding last = check(file).look().getLast();
+    Finding last = check(file).check().getLast();
     assertEquals(Level.FAIL, last.level(), last::toString);
     assertTrue(last.text().startsWith("nothing can be written in " + file), last::toString);
   }

@@ -23,7 +23,7 @@ final class EncryptionCheckTest {
     String[] all =
         Stream.concat(Stream.of("--storage.data-dir=" + data), Stream.of(flags))
             .toArray(String[]::new);
-    return new EncryptionCheck(Checked.configuration(all), KEYS).look();
+    return new EncryptionCheck(Checked.configuration(all), KEYS).check();
   }
 
   private void assertFinding(String level, String text, String... flags) {

@@ -10,24 +10,24 @@ import org.junit.jupiter.api.Test;
 final class MachineCheckTest {
   private static final long GIB = 1L << 30;
 
-  private static String look(long memory, long heap, long files, String... flags) {
+  private static String check(long memory, long heap, long files, String... flags) {
     return Checked.brief(
         new MachineCheck(
                 Checked.configuration(flags),
                 new Machine(memory, files),
                 () -> new ServerJvm(heap, 0))
-            .look());
+            .check());
   }
 
   @Test
   void memoryAndOpenFilesAreChecked() {
-    assertEquals("OK memory, OK open files", look(4 * GIB, GIB, Long.MAX_VALUE));
-    assertEquals("WARN memory, OK open files", look(4 * GIB, 4 * GIB, 65_536));
-    assertEquals("WARN memory, OK open files", look(GIB / 4, GIB / 16, 20_000));
-    assertEquals("OK memory, WARN open files", look(4 * GIB, GIB, 10_499));
+    assertEquals("OK memory, OK open files", check(4 * GIB, GIB, Long.MAX_VALUE));
+    assertEquals("WARN memory, OK open files", check(4 * GIB, 4 * GIB, 65_536));
+    assertEquals("WARN memory, OK open files", check(GIB / 4, GIB / 16, 20_000));
+    assertEquals("OK memory, WARN open files", check(4 * GIB, GIB, 10_499));
     assertEquals(
         "WARN memory, OK open files",
-        look(4 * GIB, GIB, 65_536, "--storage.quota-bytes=" + (GIB / 4 * 3)));
+        check(4 * GIB, GIB, 65_536, "--storage.quota-bytes=" + (GIB / 4 * 3)));
   }
 
   @Test
@@ -50,7 +50,7 @@ final class MachineCheckTest {
   void invalidJvmFlagsAreAFailure() {
     Finding memory =
         new MachineCheck(Checked.configuration(), new Machine(GIB, 65_536), () -> jvm("", "-Xmx1x"))
-            .look()
+            .check()
             .getFirst();
     assertEquals(Finding.Level.FAIL, memory.level());
     assertTrue(memory.text().contains("-Xmx1x"), memory::toString);

@@ -19,7 +19,7 @@ final class NetworkChecksTest {
   private static final ListeningProcesses.Owner OTHER = new ListeningProcesses.Owner(42, "other");
 
   /** Running nodes with fixed responses. */
-  private record FixedNeighbours(boolean runs, List<Node> others) implements RunningNodes {
+  private record FixedRunningNodes(boolean runs, List<Node> others) implements RunningNodes {
     @Override
     public Optional<Node> here() {
       return runs ? Optional.of(new Node("here", Duration.ZERO)) : Optional.empty();
@@ -43,22 +43,22 @@ final class NetworkChecksTest {
       boolean runs,
       IntFunction<Optional<ListeningProcesses.Owner>> listening) {
     return new PortsCheck(
-        configuration, new FixedNeighbours(runs, List.of()), InetAddress::getByName, listening);
+        configuration, new FixedRunningNodes(runs, List.of()), InetAddress::getByName, listening);
   }
 
   @Test
   void aUsedPortIsAFailureUnlessOurServerUsesIt() throws IOException {
     try (ServerSocket taken = listen()) {
       Configuration configuration = withPort(taken.getLocalPort());
-      List<Finding> findings = ports(configuration, false, _ -> Optional.of(OTHER)).look();
+      List<Finding> findings = ports(configuration, false, _ -> Optional.of(OTHER)).check();
       assertEquals("FAIL server.http_addr", Checked.brief(findings));
       assertTrue(findings.getFirst().text().endsWith("is taken by other (process 42)"));
       assertEquals(
           "FAIL server.http_addr",
-          Checked.brief(ports(configuration, false, _ -> Optional.empty()).look()));
+          Checked.brief(ports(configuration, false, _ -> Optional.empty()).check()));
       assertEquals(
           "OK server.http_addr",
-          Checked.brief(ports(configuration, true, _ -> Optional.of(OTHER)).look()));
+          Checked.brief(ports(configuration, true, _ -> Optional.of(OTHER)).check()));
     }
   }
 
@@ -66,8 +66,8 @@ final class NetworkChecksTest {
   void theCheckLeavesAFreePortFree() throws IOException {
     int port = LoopbackPort.next();
     PortsCheck check = ports(withPort(port), false, ListeningProcesses::at);
-    assertEquals("OK server.http_addr", Checked.brief(check.look()));
-    assertEquals("OK server.http_addr", Checked.brief(check.look()));
+    assertEquals("OK server.http_addr", Checked.brief(check.check()));
+    assertEquals("OK server.http_addr", Checked.brief(check.check()));
   }
 
   @Test
@@ -77,10 +77,10 @@ final class NetworkChecksTest {
     List<Finding> findings =
         new PortsCheck(
                 named,
-                new FixedNeighbours(false, List.of()),
+                new FixedRunningNodes(false, List.of()),
                 _ -> InetAddress.getLoopbackAddress(),
                 _ -> Optional.empty())
-            .look();
+            .check();
     assertEquals(
         "OK server.http_addr, WARN server.http_addr, OK server.grpc_addr",
         Checked.brief(findings),
@@ -108,7 +108,7 @@ final class NetworkChecksTest {
                   + ",n3=127.0.0.1:"
                   + LoopbackPort.next());
       List<Finding> findings =
-          new PeersCheck(configuration, new FixedNeighbours(false, List.of())).look();
+          new PeersCheck(configuration, new FixedRunningNodes(false, List.of())).check();
       assertEquals("OK peer n2, WARN peer n3", Checked.brief(findings), findings::toString);
     }
   }
@@ -120,7 +120,8 @@ final class NetworkChecksTest {
             new RunningNodes.Node("a:1", Duration.ofMillis(-1_900)),
             new RunningNodes.Node("b:1", Duration.ofSeconds(70)),
             new RunningNodes.Node("c:1", Duration.ofSeconds(-3)));
-    List<Finding> findings = new ClockCheck(withPort(0), new FixedNeighbours(false, others)).look();
+    List<Finding> findings =
+        new ClockCheck(withPort(0), new FixedRunningNodes(false, others)).check();
     assertEquals("OK clock, WARN clock, WARN clock", Checked.brief(findings));
     assertTrue(findings.get(1).text().startsWith("70 s behind that of b:1"));
     assertTrue(findings.get(2).text().startsWith("3 s ahead of that of c:1"));
@@ -128,23 +129,24 @@ final class NetworkChecksTest {
 
   @Test
   void alarmsOfRunningNodesAreWarnings() {
-    String answer =
+    String reply =
         "{\"service\":\"RaftKV\",\"alarms\":[\"store_full\",\"later\"],\"endpoints\":{}}";
     List<RunningNodes.Node> others =
         List.of(
-            new RunningNodes.Node("b:1", Duration.ZERO, HttpRunningNodes.alarms(answer)),
+            new RunningNodes.Node("b:1", Duration.ZERO, HttpRunningNodes.alarms(reply)),
             new RunningNodes.Node("c:1", Duration.ZERO, HttpRunningNodes.alarms("{}")),
             new RunningNodes.Node("here", Duration.ZERO));
-    List<Finding> findings = new AlarmsCheck(new FixedNeighbours(true, others)).look();
+    List<Finding> findings = new AlarmsCheck(new FixedRunningNodes(true, others)).check();
     assertEquals("OK alarms, WARN alarms, OK alarms", Checked.brief(findings));
     assertEquals("b:1 says: the store is full; later", findings.get(1).text());
     assertEquals(
-        "OK alarms", Checked.brief(new AlarmsCheck(new FixedNeighbours(false, List.of())).look()));
+        "OK alarms",
+        Checked.brief(new AlarmsCheck(new FixedRunningNodes(false, List.of())).check()));
   }
 
   @Test
   void anUnsynchronisedClockIsAWarningOnlyInACluster() {
-    FixedNeighbours nobody = new FixedNeighbours(false, List.of());
+    FixedRunningNodes nobody = new FixedRunningNodes(false, List.of());
     assertEquals(Finding.Level.OK, new ClockCheck(withPort(0), nobody).alone(false).level());
     ClockCheck inCluster = new ClockCheck(withPort(0, "--raft.enabled"), nobody);
     assertEquals(Finding.Level.WARN, inCluster.alone(false).level());

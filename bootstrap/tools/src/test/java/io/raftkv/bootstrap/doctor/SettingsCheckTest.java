@@ -12,13 +12,13 @@ final class SettingsCheckTest {
   private static final String LOCAL_GRPC = "--server.grpc-addr=127.0.0.1:9090";
   private static final String SECRET = "0123456789012345678901234567890123456789";
 
-  private static String look(String... flags) {
+  private static String check(String... flags) {
     List<String> all = new ArrayList<>(List.of(flags));
     if (all.contains(LOCAL)) {
       all.add(LOCAL_GRPC);
     }
     List<Finding> findings =
-        new SettingsCheck(Checked.configuration(all.toArray(String[]::new))).look();
+        new SettingsCheck(Checked.configuration(all.toArray(String[]::new))).check();
     for (Finding finding : findings) {
       assertEquals(finding.level() == Finding.Level.OK, finding.advice().isEmpty(), "" + finding);
       assertFalse((finding.text() + finding.advice()).contains("tell-nobody"), "" + finding);
@@ -28,54 +28,54 @@ final class SettingsCheckTest {
 
   @Test
   void aServerOnLoopbackNeedsNoProtection() {
-    assertEquals("OK settings", look(LOCAL));
-    assertEquals("OK settings", look("--server.http-addr=localhost:8080", LOCAL_GRPC));
+    assertEquals("OK settings", check(LOCAL));
+    assertEquals("OK settings", check("--server.http-addr=localhost:8080", LOCAL_GRPC));
     assertEquals(
-        "OK settings", look("--server.http-addr=[::1]:8080", "--server.enable-grpc=false"));
+        "OK settings", check("--server.http-addr=[::1]:8080", "--server.enable-grpc=false"));
   }
 
   @Test
   void aServerOnTheNetworkNeedsAccessControlAndTls() {
-    assertEquals("WARN auth.enabled", look());
+    assertEquals("WARN auth.enabled", check());
     assertEquals(
         "WARN auth.enabled",
-        look("--server.http-addr=127.0.0.1:8081"),
+        check("--server.http-addr=127.0.0.1:8081"),
         "gRPC is open to the network");
-    assertEquals("WARN auth.enabled", look(LOCAL_GRPC), "HTTP is open to the network");
-    assertEquals("WARN tls.enabled", look("--auth", "--auth-jwt-secret", SECRET));
-    assertEquals("OK settings", look("--auth", "--auth-jwt-secret", SECRET, "--tls"));
-    assertEquals("WARN auth.jwt_secret", look(LOCAL, "--auth", "--auth-jwt-secret=tell-nobody"));
+    assertEquals("WARN auth.enabled", check(LOCAL_GRPC), "HTTP is open to the network");
+    assertEquals("WARN tls.enabled", check("--auth", "--auth-jwt-secret", SECRET));
+    assertEquals("OK settings", check("--auth", "--auth-jwt-secret", SECRET, "--tls"));
+    assertEquals("WARN auth.jwt_secret", check(LOCAL, "--auth", "--auth-jwt-secret=tell-nobody"));
   }
 
   @Test
   void anUnfinishedSwitchIsAWarning() {
-    assertEquals("WARN tls.allow_plain", look(LOCAL, "--tls", "--tls.allow-plain"));
+    assertEquals("WARN tls.allow_plain", check(LOCAL, "--tls", "--tls.allow-plain"));
     assertEquals(
         "WARN auth.allow_anonymous",
-        look(LOCAL, "--auth", "--auth-jwt-secret", SECRET, "--auth.allow-anonymous"));
+        check(LOCAL, "--auth", "--auth-jwt-secret", SECRET, "--auth.allow-anonymous"));
   }
 
   @Test
   void unsyncedWritesAreAWarningOnlyOnAStandaloneServer() {
-    assertEquals("WARN storage.sync_on_write", look(LOCAL, "--storage.sync-on-write=false"));
-    assertEquals("OK settings", look(LOCAL, "--raft.enabled", "--storage.sync-on-write=false"));
+    assertEquals("WARN storage.sync_on_write", check(LOCAL, "--storage.sync-on-write=false"));
+    assertEquals("OK settings", check(LOCAL, "--raft.enabled", "--storage.sync-on-write=false"));
   }
 
   @Test
   void theSizeOfAClusterIsChecked() {
     String two = "--raft.initial-cluster=node1=localhost:7000,n2=localhost:7001";
-    assertEquals("WARN raft.initial_cluster", look(LOCAL, "--raft.enabled", two));
-    assertEquals("OK settings", look(LOCAL, "--raft.enabled", two + ",n3=localhost:7002"));
+    assertEquals("WARN raft.initial_cluster", check(LOCAL, "--raft.enabled", two));
+    assertEquals("OK settings", check(LOCAL, "--raft.enabled", two + ",n3=localhost:7002"));
     assertEquals(
         "WARN raft.initial_cluster",
-        look(LOCAL, "--raft.enabled", two + ",n3=localhost:7002,n4=localhost:7003"));
+        check(LOCAL, "--raft.enabled", two + ",n3=localhost:7002,n4=localhost:7003"));
   }
 
   @Test
   void peersOnOtherMachinesNeedAnAddressAndTls() {
     String three = "--raft.initial-cluster=node1=a:7000,n2=b:7000,n3=c:7000";
-    assertEquals("FAIL raft.raft_addr", look(LOCAL, "--raft.enabled", three));
+    assertEquals("FAIL raft.raft_addr", check(LOCAL, "--raft.enabled", three));
     assertEquals(
-        "WARN tls.enabled", look(LOCAL, "--raft.enabled", three, "--raft.raft-addr=a:7000"));
+        "WARN tls.enabled", check(LOCAL, "--raft.enabled", three, "--raft.raft-addr=a:7000"));
   }
 }

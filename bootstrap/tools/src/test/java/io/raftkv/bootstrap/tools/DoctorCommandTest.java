@@ -34,9 +34,9 @@ final class DoctorCommandTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Ended ended = doctor(taken.getLocalPort());
       assertEquals(1, ended.code(), ended.out());
-      String place = "127.0.0.1:" + taken.getLocalPort();
+      String address = "127.0.0.1:" + taken.getLocalPort();
       assertTrue(ended.out().contains("\nfail  server.http_addr: "), ended.out());
-      assertTrue(ended.out().contains(place), ended.out());
+      assertTrue(ended.out().contains(address), ended.out());
       assertTrue(ended.out().contains("\n      -> "), ended.out());
       assertTrue(ended.out().endsWith(", 1 failure\n"), ended.out());
     }

@@ -114,7 +114,7 @@ public record ClusterSpec(
       String authorityValidity,
       List<String> extraHosts) {
     /** Returns whether the operator issues the certificate. */
-    public boolean usesOwnAuthority() {
+    public boolean usesOwnCa() {
       return enabled && existingSecret.isEmpty();
     }
 
@@ -139,7 +139,7 @@ public record ClusterSpec(
   public record Backup(
       String to, String schedule, String existingSecret, String existingClaim, String trigger) {
     /** Returns the folder or bucket; empty if the cluster takes no backups. */
-    public String place() {
+    public String target() {
       return to.isEmpty() && !existingClaim.isEmpty() ? BACKUP_FOLDER : to;
     }
   }

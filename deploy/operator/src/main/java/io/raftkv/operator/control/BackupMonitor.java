@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackupMonitor {
   private static final String PATH = "/admin/backups";
-  private static final Duration QUESTION = Duration.ofSeconds(4);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration LONGEST = Duration.ofHours(2);
   private static final Duration CALM = Duration.ofMinutes(1);
   private static final Duration RETRY = Duration.ofSeconds(10);
 
-  private final ReconcileContext scope;
-  private final ReconcileCache memory;
+  private final ReconcileContext context;
+  private final ReconcileCache cache;
   private ClusterStatus.@Nullable LastBackup last;
   private @Nullable String failure;
 
@@ -32,118 +32,121 @@ final class BackupMonitor {
    * A request for a backup. A restarted operator sends the request again, so a trigger may get two
    * backups.
    */
-  record Attempt(List<Object> purpose, Instant began, CompletableFuture<Reply> answer) {}
+  record Attempt(List<Object> purpose, Instant began, CompletableFuture<Reply> response) {}
 
   /** The leader's response about its backups, and the time until which it is cached. */
-  record Result(String circumstances, Instant until, Reply state) {}
+  record Result(String cacheKey, Instant until, Reply backups) {}
 
-  BackupMonitor(ReconcileContext scope, ReconcileCache memory) {
-    this.scope = scope;
-    this.memory = memory;
+  BackupMonitor(ReconcileContext context, ReconcileCache cache) {
+    this.context = context;
+    this.cache = cache;
   }
 
   /** Returns the operator's state, with the trigger if its backup has been stored. */
-  OperatorState look(OperatorState ledger, Observation serving) {
-    ClusterStatus before = scope.cluster().getStatus();
-    int timeline = ledger.serving() == null ? 0 : ledger.serving().number();
+  OperatorState poll(OperatorState state, Observation serving) {
+    ClusterStatus before = context.cluster().getStatus();
+    int timeline = state.serving() == null ? 0 : state.serving().number();
     last =
         before != null && Objects.equals(before.timeline(), timeline) ? before.lastBackup() : null;
     StoreClient.Endpoint leader = serving.leader();
-    if (leader == null || scope.spec().backup().place().isEmpty()) {
-      return ledger;
+    if (leader == null || context.spec().backup().target().isEmpty()) {
+      return state;
     }
-    Reply state =
-        state(
-            leader, serving.nodes().leader() + " " + scope.cluster().getMetadata().getGeneration());
-    note(state);
-    if (!state.text("failure").isEmpty()) {
-      failure = "the backup to " + state.text("place") + " failed: " + state.text("failure");
+    Reply backupState =
+        backupState(
+            leader,
+            serving.nodes().leader() + " " + context.cluster().getMetadata().getGeneration());
+    note(backupState);
+    if (!backupState.text("failure").isEmpty()) {
+      failure =
+          "the backup to " + backupState.text("place") + " failed: " + backupState.text("failure");
     }
-    String trigger = scope.spec().backup().trigger();
-    List<Object> purpose = List.of(trigger, timeline, scope.spec().backup().place());
-    Attempt attempt = memory.backup;
+    String trigger = context.spec().backup().trigger();
+    List<Object> purpose = List.of(trigger, timeline, context.spec().backup().target());
+    Attempt attempt = cache.backup;
     if (attempt != null && !attempt.purpose().equals(purpose)) {
       attempt = null;
-      memory.backup = null;
-      memory.backupFailure = null;
+      cache.backup = null;
+      cache.backupFailure = null;
     }
-    if (!isDue(ledger)) {
-      return ledger;
+    if (!isDue(state)) {
+      return state;
     }
-    Reply answer = attempt == null ? null : attempt.answer().getNow(null);
-    if (answer != null && answer.ok()) {
-      note(answer);
+    Reply reply = attempt == null ? null : attempt.response().getNow(null);
+    if (reply != null && reply.ok()) {
+      note(reply);
       failure = null;
-      memory.backupState = null;
-      memory.backupFailure = null;
-      scope
+      cache.backupState = null;
+      cache.backupFailure = null;
+      context
           .kube()
-          .tell(
-              scope.cluster(),
+          .recordEvent(
+              context.cluster(),
               false,
               "BackedUp",
-              "the backup " + answer.text("newest") + " is stored in " + answer.text("place"));
-      return ledger.withBackupTrigger(trigger);
+              "the backup " + reply.text("newest") + " is stored in " + reply.text("place"));
+      return state.withBackupTrigger(trigger);
     }
-    if (answer != null) {
-      memory.backupFailure = answer.error();
+    if (reply != null) {
+      cache.backupFailure = reply.error();
     }
     // Nodes that do not have the current backup target yet would store the backup in the old one.
-    boolean hasPlace =
-        ledger.proven() == null
-            || ledger.proven().spec().backup().place().equals(scope.spec().backup().place());
-    if (hasPlace
+    boolean hasTarget =
+        state.proven() == null
+            || state.proven().spec().backup().target().equals(context.spec().backup().target());
+    if (hasTarget
         && (attempt == null
-            || (answer != null && scope.now().isAfter(attempt.began().plus(RETRY))))) {
-      memory.backup = new Attempt(purpose, scope.now(), leader.call("POST", PATH, null, LONGEST));
+            || (reply != null && context.now().isAfter(attempt.began().plus(RETRY))))) {
+      cache.backup = new Attempt(purpose, context.now(), leader.call("POST", PATH, null, LONGEST));
     }
-    failure = memory.backupFailure != null ? memory.backupFailure : failure;
-    return ledger;
+    failure = cache.backupFailure != null ? cache.backupFailure : failure;
+    return state;
   }
 
   /**
    * Returns the leader's cached response, or sends a new request. Each request adds a line in the
    * node's audit log.
    */
-  private Reply state(StoreClient.Endpoint leader, String circumstances) {
-    Result known = memory.backupState;
+  private Reply backupState(StoreClient.Endpoint leader, String cacheKey) {
+    Result known = cache.backupState;
     if (known != null
-        && known.circumstances().equals(circumstances)
-        && scope.now().isBefore(known.until())) {
-      return known.state();
+        && known.cacheKey().equals(cacheKey)
+        && context.now().isBefore(known.until())) {
+      return known.backups();
     }
-    Reply state = leader.call("GET", PATH, null, QUESTION).join();
+    Reply reply = leader.call("GET", PATH, null, REQUEST_TIMEOUT).join();
     boolean calm =
-        state.status() == 404
-            || (!state.text("newest").isEmpty() && state.text("failure").isEmpty());
-    memory.backupState = new Result(circumstances, scope.now().plus(calm ? CALM : QUESTION), state);
-    return state;
+        reply.status() == 404
+            || (!reply.text("newest").isEmpty() && reply.text("failure").isEmpty());
+    cache.backupState =
+        new Result(cacheKey, context.now().plus(calm ? CALM : REQUEST_TIMEOUT), reply);
+    return reply;
   }
 
-  private void note(Reply state) {
-    String name = state.text("newest");
-    String takenAt = state.text("taken_at");
+  private void note(Reply reply) {
+    String name = reply.text("newest");
+    String takenAt = reply.text("taken_at");
     if (!name.isEmpty() && (last == null || takenAt.compareTo(last.takenAt()) >= 0)) {
       last =
           new ClusterStatus.LastBackup(
-              name, state.text("place").replaceFirst("/*$", "/") + name, takenAt, null);
+              name, reply.text("place").replaceFirst("/*$", "/") + name, takenAt, null);
     }
   }
 
   /** Returns whether the trigger still waits for its backup. */
-  boolean isDue(OperatorState ledger) {
-    String trigger = scope.spec().backup().trigger();
-    return !trigger.isEmpty() && !trigger.equals(ledger.backupTrigger());
+  boolean isDue(OperatorState state) {
+    String trigger = context.spec().backup().trigger();
+    return !trigger.isEmpty() && !trigger.equals(state.backupTrigger());
   }
 
-  ClusterStatus.@Nullable LastBackup last(OperatorState ledger) {
+  ClusterStatus.@Nullable LastBackup last(OperatorState state) {
     return last == null
         ? null
         : new ClusterStatus.LastBackup(
             last.name(),
             last.location(),
             last.takenAt(),
-            ledger.backupTrigger().isEmpty() ? null : ledger.backupTrigger());
+            state.backupTrigger().isEmpty() ? null : state.backupTrigger());
   }
 
   @Nullable Problem problem() {

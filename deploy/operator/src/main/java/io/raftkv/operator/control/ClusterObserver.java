@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Observes the pods, volume claims and servers of a cluster. Changes nothing. */
 final class ClusterObserver {
-  private static final Duration QUESTION = Duration.ofSeconds(4);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(4);
   private static final Pattern SOUND = Pattern.compile("(.+) is sound: .*");
 
   /** The time after which a volume that has not grown under its pod gets a new pod. */
@@ -39,7 +39,7 @@ final class ClusterObserver {
   /** The alarms that repeat what the operator sees for itself. */
   private static final Set<String> KNOWN_ALARMS = Set.of("member_silent", "no_leader");
 
-  private final ReconcileContext scope;
+  private final ReconcileContext context;
   private final Inventory inventory;
   private final StoreClient client;
   private final Diagnosis diagnosis;
@@ -47,16 +47,16 @@ final class ClusterObserver {
   /**
    * The leader's view of its cluster.
    *
-   * @param fault why the view is missing; null if it is there
+   * @param error why the view is missing; null if it is there
    */
   private record View(
       @Nullable String leader,
       Map<String, JsonNode> members,
       List<Shard> shards,
       boolean loginRefused,
-      @Nullable String fault) {
-    static View missing(String fault, boolean loginRefused) {
-      return new View(null, Map.of(), List.of(), loginRefused, fault);
+      @Nullable String error) {
+    static View missing(String error, boolean loginRefused) {
+      return new View(null, Map.of(), List.of(), loginRefused, error);
     }
 
     boolean hasAlarm(String code) {
@@ -66,37 +66,37 @@ final class ClusterObserver {
     }
   }
 
-  ClusterObserver(ReconcileContext scope, Inventory inventory, StoreClient client) {
-    this.scope = scope;
+  ClusterObserver(ReconcileContext context, Inventory inventory, StoreClient client) {
+    this.context = context;
     this.inventory = inventory;
     this.client = client;
-    diagnosis = new Diagnosis(scope.kube()::warning, scope.now());
+    diagnosis = new Diagnosis(context.kube()::warning, context.now());
   }
 
   /**
    * Observes one timeline.
    *
-   * @param asks whether the servers are queried, too; retired ones are not
+   * @param queriesServers whether the servers are queried, too; retired ones are not
    * @param formed whether the nodes have had data
    */
-  Observation look(int timeline, int size, boolean asks, boolean formed) {
+  Observation observe(int timeline, int size, boolean queriesServers, boolean formed) {
     List<String> names =
         IntStream.range(0, size)
-            .mapToObj(ordinal -> scope.names().node(timeline, ordinal))
+            .mapToObj(ordinal -> context.names().node(timeline, ordinal))
             .toList();
     Map<String, StoreClient.Endpoint> endpoints = new TreeMap<>();
     for (String name : names) {
       Pod pod = inventory.pods().get(name);
       StoreClient.Endpoint endpoint =
-          pod == null || !asks ? null : StoreClients.endpoint(client, pod);
+          pod == null || !queriesServers ? null : StoreClients.endpoint(client, pod);
       if (endpoint != null) {
         endpoints.put(name, endpoint);
       }
     }
-    Map<String, CompletableFuture<Reply>> questions = new TreeMap<>();
-    endpoints.forEach((name, endpoint) -> questions.put(name, endpoint.ready()));
+    Map<String, CompletableFuture<Reply>> requests = new TreeMap<>();
+    endpoints.forEach((name, endpoint) -> requests.put(name, endpoint.ready()));
     Map<String, Reply> ready = new TreeMap<>();
-    questions.forEach((name, answer) -> ready.put(name, answer.join()));
+    requests.forEach((name, response) -> ready.put(name, response.join()));
     View view = view(endpoints, ready);
     List<Node> nodes =
         IntStream.range(0, size)
@@ -104,7 +104,7 @@ final class ClusterObserver {
                 ordinal ->
                     node(ordinal, names.get(ordinal), ready.get(names.get(ordinal)), view, formed))
             .toList();
-    List<String> strangers =
+    List<String> unknownMembers =
         view.members().keySet().stream().filter(name -> !names.contains(name)).toList();
     boolean serves =
         names.stream()
@@ -116,7 +116,7 @@ final class ClusterObserver {
         new NodeSet(
             nodes,
             view.leader(),
-            strangers,
+            unknownMembers,
             view.shards(),
             view.loginRefused(),
             view.hasAlarm("master_key_unusable")),
@@ -137,9 +137,11 @@ final class ClusterObserver {
     }
     String leader = leaders.getFirst();
     StoreClient.Endpoint endpoint = Objects.requireNonNull(endpoints.get(leader));
-    Reply members = endpoint.call("GET", "/cluster/nodes", null, QUESTION).join();
+    Reply members = endpoint.call("GET", "/cluster/nodes", null, REQUEST_TIMEOUT).join();
     Reply shards =
-        members.ok() ? endpoint.call("GET", "/cluster/shards", null, QUESTION).join() : members;
+        members.ok()
+            ? endpoint.call("GET", "/cluster/shards", null, REQUEST_TIMEOUT).join()
+            : members;
     if (!shards.ok()) {
       return View.missing(
           "the leader does not list the members: " + shards.error(), shards.status() == 401);
@@ -188,8 +190,7 @@ final class ClusterObserver {
               for (JsonNode alarm : member.path("alarms")) {
                 String code = alarm.path("code").asText();
                 if (!KNOWN_ALARMS.contains(code)
-                    && !(code.equals("certificate_expiring")
-                        && scope.spec().tls().usesOwnAuthority())) {
+                    && !(code.equals("certificate_expiring") && context.spec().tls().usesOwnCa())) {
                   alarms.add(
                       Problem.Kind.ALARM.because(
                           name + ": " + alarm.path("message").asText() + " (" + code + ")"));
@@ -205,11 +206,11 @@ final class ClusterObserver {
     JsonNode member = view.members().get(name);
     Problem problem =
         diagnosis.ofNode(pod, claim, member != null || (formed && view.leader() == null));
-    boolean answers = ready != null && ready.status() != 0;
+    boolean responds = ready != null && ready.status() != 0;
     if (pod != null
         && ready != null
         && (problem == null || (problem.kind() == Problem.Kind.CRASH && ready.ok()))) {
-      problem = diagnosis.ofServer(pod, ready, member, view.fault());
+      problem = diagnosis.ofServer(pod, ready, member, view.error());
     } else if (problem == null) {
       problem = Problem.Kind.STARTING.because("its pod has no address yet");
     }
@@ -221,9 +222,9 @@ final class ClusterObserver {
                     pod.getMetadata().getLabels().getOrDefault(ObjectNames.REVISION, ""),
                     pod.getMetadata().getAnnotations().getOrDefault(ObjectNames.MODE, "")),
                 diagnosis.phase(pod),
-                answers,
+                responds,
                 diagnosis.since(pod, problem == null),
-                wish(pod, claim));
+                requestedAction(pod, claim));
     return new Node(ordinal, name, state(claim), seen, member != null, problem);
   }
 
@@ -241,13 +242,13 @@ final class ClusterObserver {
     };
   }
 
-  private Node.RequestedAction wish(Pod pod, @Nullable PersistentVolumeClaim claim) {
+  private Node.RequestedAction requestedAction(Pod pod, @Nullable PersistentVolumeClaim claim) {
     // An annotation from the spec would be on each new pod again, and the restarts would never end.
-    Predicate<String> asked =
+    Predicate<String> isRequested =
         key ->
             "true".equals(pod.getMetadata().getAnnotations().get(key))
-                && !scope.spec().podAnnotations().containsKey(key);
-    if (asked.test(ObjectNames.REPLACE)) {
+                && !context.spec().podAnnotations().containsKey(key);
+    if (isRequested.test(ObjectNames.REPLACE)) {
       return Node.RequestedAction.REPLACE;
     }
     String created = pod.getMetadata().getCreationTimestamp();
@@ -259,14 +260,14 @@ final class ClusterObserver {
                         "FileSystemResizePending".equals(condition.getType())
                             && diagnosis.isOlder(condition.getLastTransitionTime(), ONLINE_GROWTH)
                             && created.compareTo(condition.getLastTransitionTime()) <= 0);
-    return asked.test(ObjectNames.RESTART) || growsOffline
+    return isRequested.test(ObjectNames.RESTART) || growsOffline
         ? Node.RequestedAction.RESTART
         : Node.RequestedAction.NONE;
   }
 
   /** Observes the pod that verifies a backup; returns null if there is none. */
   PlannerInput.@Nullable Check check(Supplier<String> revision) {
-    Pod pod = inventory.pods().get(scope.names().check());
+    Pod pod = inventory.pods().get(context.names().check());
     if (pod == null) {
       return null;
     }

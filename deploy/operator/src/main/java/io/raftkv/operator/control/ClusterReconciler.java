@@ -37,7 +37,7 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
   private static final Duration BLOCKED = Duration.ofSeconds(5);
 
   private final StoreClients clients;
-  private final Cache<String, ReconcileCache> memories =
+  private final Cache<String, ReconcileCache> caches =
       Caffeine.newBuilder().expireAfterAccess(Duration.ofMinutes(10)).build();
 
   public ClusterReconciler(StoreClients clients) {
@@ -79,46 +79,46 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
       }
       return UpdateControl.<RaftKVCluster>noUpdate()
           .rescheduleAfter(reconcile(new ReconcileContext(cluster, kube, Instant.now())));
-    } catch (KubernetesClientException fault) {
+    } catch (KubernetesClientException error) {
       LOG.log(
-          fault.getCode() == 409 ? Level.DEBUG : Level.WARN,
+          error.getCode() == 409 ? Level.DEBUG : Level.WARN,
           "{}/{}: {}; trying again",
           kube.namespace(),
           cached.getMetadata().getName(),
-          Kube.describe(fault));
-      return UpdateControl.<RaftKVCluster>noUpdate().rescheduleAfter(Kube.pauseAfter(fault));
+          Kube.describe(error));
+      return UpdateControl.<RaftKVCluster>noUpdate().rescheduleAfter(Kube.pauseAfter(error));
     }
   }
 
-  private Duration reconcile(ReconcileContext scope) {
-    RaftKVCluster cluster = scope.cluster();
+  private Duration reconcile(ReconcileContext context) {
+    RaftKVCluster cluster = context.cluster();
     ClusterStatus before = cluster.getStatus();
     Conditions conditions =
         new Conditions(
             before == null ? List.of() : before.conditions(),
             cluster.getMetadata().getGeneration(),
-            scope.now());
+            context.now());
     Reconciliation.Result result;
     try {
       result =
           new Reconciliation(
-                  scope,
-                  memories.get(cluster.getMetadata().getUid(), _ -> new ReconcileCache()),
+                  context,
+                  caches.get(cluster.getMetadata().getUid(), _ -> new ReconcileCache()),
                   clients)
               .run(conditions);
-    } catch (Blocked blocked) {
+    } catch (BlockedException blocked) {
       result = blocked(before, conditions, blocked.problem());
-    } catch (KubernetesClientException fault) {
-      if (fault.getCode() != 403 && fault.getCode() != 422) {
-        throw fault;
+    } catch (KubernetesClientException error) {
+      if (error.getCode() != 403 && error.getCode() != 422) {
+        throw error;
       }
-      result = blocked(before, conditions, Problem.Kind.STEP.because(Kube.describe(fault)));
+      result = blocked(before, conditions, Problem.Kind.STEP.because(Kube.describe(error)));
     }
     if (!result.status().equals(before)) {
       RaftKVCluster patch = new RaftKVCluster();
       patch.setStatus(result.status());
-      scope.kube().writeStatus(cluster, patch);
-      announce(scope, conditions.before(), result.status().conditions());
+      context.kube().writeStatus(cluster, patch);
+      announce(context, conditions.before(), result.status().conditions());
     }
     return result.pause();
   }
@@ -164,14 +164,16 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
   }
 
   private static void announce(
-      ReconcileContext scope, List<Condition> before, List<Condition> after) {
+      ReconcileContext context, List<Condition> before, List<Condition> after) {
     for (Condition condition : after) {
       Condition earlier = Conditions.find(before, condition.getType());
       boolean changed = earlier == null || !earlier.getReason().equals(condition.getReason());
       boolean bad = condition.getType().equals("Degraded") && Conditions.holds(condition);
       boolean done = condition.getType().equals("Progressing") && !Conditions.holds(condition);
       if (changed && (bad || done)) {
-        scope.kube().tell(scope.cluster(), bad, condition.getReason(), condition.getMessage());
+        context
+            .kube()
+            .recordEvent(context.cluster(), bad, condition.getReason(), condition.getMessage());
       }
     }
   }

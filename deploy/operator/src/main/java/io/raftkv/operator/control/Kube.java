@@ -134,7 +134,7 @@ record Kube(KubernetesClient client, String namespace) {
    * Logs what happened to a resource, and records it as an event. A lost event is no reason to
    * stop.
    */
-  void tell(HasMetadata about, boolean warning, String reason, String message) {
+  void recordEvent(HasMetadata about, boolean warning, String reason, String message) {
     ObjectMeta metadata = about.getMetadata();
     LOG.log(
         warning ? Level.WARN : Level.INFO,
@@ -213,16 +213,16 @@ record Kube(KubernetesClient client, String namespace) {
   }
 
   /** Returns the time until the next try. The rights in a deleted namespace may never return. */
-  static Duration pauseAfter(KubernetesClientException fault) {
-    return Duration.ofSeconds(fault.getCode() == 403 ? 30 : 1);
+  static Duration pauseAfter(KubernetesClientException error) {
+    return Duration.ofSeconds(error.getCode() == 403 ? 30 : 1);
   }
 
   /** Returns the API server's own words for a refusal, or the cause of a failed connection. */
-  static String describe(KubernetesClientException fault) {
-    if (fault.getStatus() != null && fault.getStatus().getMessage() != null) {
-      return fault.getStatus().getMessage();
+  static String describe(KubernetesClientException error) {
+    if (error.getStatus() != null && error.getStatus().getMessage() != null) {
+      return error.getStatus().getMessage();
     }
-    Throwable cause = fault;
+    Throwable cause = error;
     while (cause.getCause() != null) {
       cause = cause.getCause();
     }

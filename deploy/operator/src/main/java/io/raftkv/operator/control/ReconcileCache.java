@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReconcileCache {
   /** The state for which Services and policies were last written. */
-  String surrounded = "";
+  String syncedVersion = "";
 
-  Instant surroundedAt = Instant.EPOCH;
+  Instant syncedAt = Instant.EPOCH;
 
   /** The time since which all steps have failed; null if the last one succeeded. */
   @Nullable Instant failingSince;
@@ -21,7 +21,7 @@ final class ReconcileCache {
   long usersCheckedFor = -1;
 
   /** The last event about a step. */
-  String told = "";
+  String lastEvent = "";
 
   /** The backup that was requested, until its response has been used. */
   BackupMonitor.@Nullable Attempt backup;

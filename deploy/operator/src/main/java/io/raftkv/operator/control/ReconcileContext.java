@@ -51,7 +51,7 @@ record ReconcileContext(RaftKVCluster cluster, Kube kube, Instant now) {
   /** Fails unless the object is missing or is the cluster's own. */
   void requireOwn(@Nullable HasMetadata object) {
     if (object != null && !Kube.belongs(object, names())) {
-      throw new Blocked(
+      throw new BlockedException(
           Problem.Kind.NAME_TAKEN.because(
               "the "
                   + object.getKind()

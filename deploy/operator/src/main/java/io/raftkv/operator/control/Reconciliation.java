@@ -34,85 +34,88 @@ final class Reconciliation {
   private static final Logger LOG = LogManager.getLogger(Reconciliation.class);
   private static final Duration AFTER_STEP = Duration.ofMillis(50);
   private static final Duration WAITING = Duration.ofSeconds(1);
-  private static final Duration RESTING = Duration.ofSeconds(10);
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
 
   /** The time for which steps may fail before that is reported. Most failures are lost races. */
   private static final Duration FAILING = Duration.ofSeconds(10);
 
-  private final ReconcileContext scope;
-  private final ReconcileCache memory;
+  private final ReconcileContext context;
+  private final ReconcileCache cache;
   private final StoreClients clients;
   private final Secrets secrets;
-  private final ResourceSync upkeep;
+  private final ResourceSync resourceSync;
   private final BackupMonitor backups;
   private final List<Problem> problems = new ArrayList<>();
 
   /** The status to write, and the time until the next reconciliation. */
   record Result(ClusterStatus status, Duration pause) {}
 
-  Reconciliation(ReconcileContext scope, ReconcileCache memory, StoreClients clients) {
-    this.scope = scope;
-    this.memory = memory;
+  Reconciliation(ReconcileContext context, ReconcileCache cache, StoreClients clients) {
+    this.context = context;
+    this.cache = cache;
     this.clients = clients;
-    secrets = new Secrets(scope);
-    upkeep = new ResourceSync(scope);
-    backups = new BackupMonitor(scope, memory);
+    secrets = new Secrets(context);
+    resourceSync = new ResourceSync(context);
+    backups = new BackupMonitor(context, cache);
   }
 
   Result run(Conditions conditions) {
-    StateConfigMap file = new StateConfigMap(scope);
-    Inventory inventory = Inventory.read(scope.kube(), scope.names());
-    OperatorState read = file.read(inventory);
-    upkeep.surround(read, memory);
+    StateConfigMap stateConfigMap = new StateConfigMap(context);
+    Inventory inventory = Inventory.read(context.kube(), context.names());
+    OperatorState read = stateConfigMap.read(inventory);
+    resourceSync.syncServices(read, cache);
     secrets.provide(read);
     ClusterObserver observer =
         new ClusterObserver(
-            scope, inventory, secrets.client(clients, read, inventory.pods().values()));
-    Map<Integer, Observation> sightings = observe(observer, inventory, read);
+            context, inventory, secrets.client(clients, read, inventory.pods().values()));
+    Map<Integer, Observation> observations = observe(observer, inventory, read);
     Observation serving =
-        sightings.getOrDefault(
+        observations.getOrDefault(
             read.serving() == null ? 0 : read.serving().number(), Observation.NONE);
-    OperatorState ledger = backups.look(read, serving);
-    if (!ledger.equals(read)) {
-      file.write(ledger);
+    OperatorState state = backups.poll(read, serving);
+    if (!state.equals(read)) {
+      stateConfigMap.write(state);
     }
     Map<Integer, NodeSet> timelines = new HashMap<>();
-    sightings.forEach((number, sighting) -> timelines.put(number, sighting.nodes()));
-    ClusterSpec next = TlsSwitch.nextSpec(scope.spec(), ledger, timelines);
-    Pods pods = new Pods(scope.names(), next);
-    PodFingerprint shape = pods.shape(secrets.fingerprint());
-    Supplier<String> checkRevision = () -> pods.checkRevision(shape, secrets.restoreFingerprint());
+    observations.forEach((number, observation) -> timelines.put(number, observation.nodes()));
+    ClusterSpec next = TlsSwitch.nextSpec(context.spec(), state, timelines);
+    Pods pods = new Pods(context.names(), next);
+    PodFingerprint fingerprint = pods.podFingerprint(secrets.fingerprint());
+    Supplier<String> checkRevision =
+        () -> pods.checkRevision(fingerprint, secrets.restoreFingerprint());
     boolean restores =
-        ledger.serving() == null
-            || !ledger.serving().request().equals(scope.spec().restore().request());
-    PlannerInput situation =
+        state.serving() == null
+            || !state.serving().request().equals(context.spec().restore().request());
+    PlannerInput input =
         new PlannerInput(
             next,
-            shape,
-            secrets.obstacle(restores && !scope.spec().restore().from().isEmpty()),
-            ledger,
+            fingerprint,
+            secrets.blocker(restores && !context.spec().restore().from().isEmpty()),
+            state,
             timelines,
             observer.check(checkRevision),
-            scope.now());
-    Step step = Planner.next(situation);
+            context.now());
+    Step step = Planner.next(input);
     boolean acted =
         attempt(
-            step, new StepExecutor(scope, situation, inventory, sightings, file, checkRevision));
+            step,
+            new StepExecutor(
+                context, input, inventory, observations, stateConfigMap, checkRevision));
     if (!acted) {
-      upkeep.tendClaims(inventory, ledger);
+      resourceSync.reconcileClaims(inventory, state);
     }
-    tendUsers(inventory, serving, file);
-    Step shown = step.action() instanceof Step.Idle ? unfinished(step, ledger) : step;
-    problems.addAll(upkeep.problems());
+    reconcileUsers(inventory, serving, stateConfigMap);
+    Step shown = step.action() instanceof Step.Idle ? unfinished(step, state) : step;
+    problems.addAll(resourceSync.problems());
     Stream.ofNullable(backups.problem()).forEach(problems::add);
     problems.addAll(serving.alarms());
     ClusterStatus status =
-        new StatusBuilder(situation, shown, serving.serves(), problems)
+        new StatusBuilder(input, shown, serving.serves(), problems)
             .status(
-                scope.names(),
+                context.names(),
                 conditions,
                 name -> version(inventory, name),
-                backups.last(ledger),
+                backups.last(state),
                 secrets.certificateEnd());
     // The leader needs a moment until it reports the moves that a drain has begun.
     return new Result(
@@ -120,12 +123,14 @@ final class Reconciliation {
         acted && !(step.action() instanceof Step.Drain) ? AFTER_STEP : pause(status, conditions));
   }
 
-  private void tendUsers(Inventory inventory, Observation serving, StateConfigMap file) {
-    upkeep.listUsers();
+  private void reconcileUsers(
+      Inventory inventory, Observation serving, StateConfigMap stateConfigMap) {
+    resourceSync.syncUsers();
     String leader = serving.nodes().leader();
     Pod pod = leader == null ? null : inventory.pods().get(leader);
     if (pod != null && Pods.hasAuth(pod)) {
-      upkeep.deleteWithdrawnUsers(serving.requireLeader(), file.clusterUids(), memory);
+      resourceSync.deleteWithdrawnUsers(
+          serving.requireLeader(), stateConfigMap.clusterUids(), cache);
     }
   }
 
@@ -135,66 +140,70 @@ final class Reconciliation {
   }
 
   private static Map<Integer, Observation> observe(
-      ClusterObserver observer, Inventory inventory, OperatorState ledger) {
-    Map<Integer, Observation> sightings = new HashMap<>();
-    for (OperatorState.Retired retired : ledger.retired()) {
-      sightings.put(
+      ClusterObserver observer, Inventory inventory, OperatorState state) {
+    Map<Integer, Observation> observations = new HashMap<>();
+    for (OperatorState.Retired retired : state.retired()) {
+      observations.put(
           retired.number(),
-          observer.look(
+          observer.observe(
               retired.number(), inventory.sizes().getOrDefault(retired.number(), 0), false, true));
     }
-    OperatorState.Timeline next = ledger.next();
+    OperatorState.Timeline next = state.next();
     if (next != null) {
-      sightings.put(
+      observations.put(
           next.number(),
-          observer.look(
+          observer.observe(
               next.number(), next.size(), next.stage() != OperatorState.Stage.ABANDONED, false));
     }
-    OperatorState.Timeline serving = ledger.serving();
+    OperatorState.Timeline serving = state.serving();
     if (serving != null) {
-      sightings.put(serving.number(), observer.look(serving.number(), serving.size(), true, true));
+      observations.put(
+          serving.number(), observer.observe(serving.number(), serving.size(), true, true));
     }
-    return sightings;
+    return observations;
   }
 
   /** Carries out the step, and returns whether that changed something. */
-  private boolean attempt(Step step, StepExecutor execution) {
+  private boolean attempt(Step step, StepExecutor executor) {
     try {
-      execution.run(step.action());
-    } catch (KubernetesClientException fault) {
-      return failed(step, Kube.describe(fault));
-    } catch (StoreException fault) {
-      return failed(step, String.valueOf(fault.getMessage()));
+      executor.run(step.action());
+    } catch (KubernetesClientException error) {
+      return failed(step, Kube.describe(error));
+    } catch (StoreException error) {
+      return failed(step, String.valueOf(error.getMessage()));
     }
-    memory.failingSince = null;
-    if (step.acts() && !step.message().equals(memory.told)) {
-      memory.told = step.message();
-      scope.kube().tell(scope.cluster(), false, step.reason(), step.message());
+    cache.failingSince = null;
+    if (step.acts() && !step.message().equals(cache.lastEvent)) {
+      cache.lastEvent = step.message();
+      context.kube().recordEvent(context.cluster(), false, step.reason(), step.message());
     }
     return step.acts();
   }
 
   private boolean failed(Step step, String why) {
     String message = step.message() + " failed: " + why;
-    if (memory.failingSince == null) {
-      memory.failingSince = scope.now();
+    if (cache.failingSince == null) {
+      cache.failingSince = context.now();
       LOG.info(
-          "{}/{}: {}; trying again", scope.names().namespace(), scope.names().cluster(), message);
-    } else if (memory.failingSince.plus(FAILING).isBefore(scope.now())) {
+          "{}/{}: {}; trying again",
+          context.names().namespace(),
+          context.names().cluster(),
+          message);
+    } else if (cache.failingSince.plus(FAILING).isBefore(context.now())) {
       problems.add(Problem.Kind.STEP.because(message));
     }
     return false;
   }
 
-  private Step unfinished(Step rest, OperatorState ledger) {
-    Step pending = upkeep.pending();
+  private Step unfinished(Step idle, OperatorState state) {
+    Step pending = resourceSync.pending();
     if (pending != null) {
       return pending;
     }
-    return backups.isDue(ledger)
+    return backups.isDue(state)
         ? new Step(
-            new Step.Wait(), "BackingUp", "taking a backup to " + scope.spec().backup().place())
-        : rest;
+            new Step.Wait(), "BackingUp", "taking a backup to " + context.spec().backup().target())
+        : idle;
   }
 
   /**
@@ -212,9 +221,9 @@ final class Reconciliation {
     if (Conditions.holds(Conditions.find(status.conditions(), "Progressing")) && !stuck) {
       return WAITING;
     }
-    ClusterSpec.Tls tls = scope.spec().tls();
-    Duration renewal = tls.usesOwnAuthority() ? Renewal.of(tls, List.of()).period() : RESTING;
+    ClusterSpec.Tls tls = context.spec().tls();
+    Duration renewal = tls.usesOwnCa() ? Renewal.of(tls, List.of()).period() : IDLE_INTERVAL;
     return Duration.ofMillis(
-        Math.clamp(renewal.toMillis(), WAITING.toMillis(), RESTING.toMillis()));
+        Math.clamp(renewal.toMillis(), WAITING.toMillis(), IDLE_INTERVAL.toMillis()));
   }
 }

@@ -40,16 +40,16 @@ final class ResourceSync {
    */
   private static final Duration REFRESH = Duration.ofSeconds(20);
 
-  private final ReconcileContext scope;
+  private final ReconcileContext context;
   private final KubernetesClient client;
-  private final SupportingResources surroundings;
+  private final SupportingResources supportingResources;
   private final List<Problem> problems = new ArrayList<>();
   private @Nullable Step pending;
 
-  ResourceSync(ReconcileContext scope) {
-    this.scope = scope;
-    client = scope.kube().client();
-    surroundings = new SupportingResources(scope.names(), scope.spec());
+  ResourceSync(ReconcileContext context) {
+    this.context = context;
+    client = context.kube().client();
+    supportingResources = new SupportingResources(context.names(), context.spec());
   }
 
   /** Returns the problems that the calls have met. */
@@ -71,18 +71,18 @@ final class ResourceSync {
   /**
    * Writes the Services and policies. If this returns, the Service selects the serving timeline.
    */
-  void surround(OperatorState ledger, ReconcileCache memory) {
-    OperatorState.Timeline serving = ledger.serving();
+  void syncServices(OperatorState state, ReconcileCache cache) {
+    OperatorState.Timeline serving = state.serving();
     int timeline = serving == null ? 0 : serving.number();
     int size = serving == null ? 0 : serving.size();
-    String state = scope.cluster().getMetadata().getGeneration() + " " + timeline + " " + size;
-    if (state.equals(memory.surrounded)
-        && scope.now().isBefore(memory.surroundedAt.plus(REFRESH))) {
+    String version = context.cluster().getMetadata().getGeneration() + " " + timeline + " " + size;
+    if (version.equals(cache.syncedVersion)
+        && context.now().isBefore(cache.syncedAt.plus(REFRESH))) {
       return;
     }
-    Service service = surroundings.clientService(timeline);
+    Service service = supportingResources.clientService(timeline);
     try {
-      surround(service, timeline, size);
+      syncServices(service, timeline, size);
     } catch (KubernetesClientException refusal) {
       // A wrong annotation must not keep the operator from repairing nodes.
       Service present =
@@ -98,48 +98,48 @@ final class ResourceSync {
       await("Updating", "updating the Services and policies");
       return;
     }
-    memory.surrounded = state;
-    memory.surroundedAt = scope.now();
+    cache.syncedVersion = version;
+    cache.syncedAt = context.now();
   }
 
-  private void surround(Service service, int timeline, int size) {
-    apply(surroundings.peerService());
+  private void syncServices(Service service, int timeline, int size) {
+    apply(supportingResources.peerService());
     apply(service);
-    apply(surroundings.budget(timeline, size));
-    NetworkPolicy policy = surroundings.networkPolicy();
-    if (scope.spec().networkPolicy().enabled()) {
+    apply(supportingResources.budget(timeline, size));
+    NetworkPolicy policy = supportingResources.networkPolicy();
+    if (context.spec().networkPolicy().enabled()) {
       apply(policy);
     } else {
       NetworkPolicy present = client.resource(policy).get();
-      if (present != null && Kube.belongs(present, scope.names())) {
+      if (present != null && Kube.belongs(present, context.names())) {
         client.resource(present).delete();
       }
     }
   }
 
   private void apply(HasMetadata object) {
-    scope.requireOwn(client.resource(object).get());
-    object.getMetadata().setOwnerReferences(scope.owners());
+    context.requireOwn(client.resource(object).get());
+    object.getMetadata().setOwnerReferences(context.owners());
     client.resource(object).fieldManager(ObjectNames.OPERATOR).forceConflicts().serverSideApply();
   }
 
   /** Makes a RaftKVUser for each user of the spec, and deletes those that have left it. */
-  void listUsers() {
+  void syncUsers() {
     Map<String, RaftKVUser> present = new TreeMap<>();
-    for (RaftKVUser user : scope.kube().users(scope.names().cluster())) {
-      if (Kube.belongs(user, scope.names())) {
+    for (RaftKVUser user : context.kube().users(context.names().cluster())) {
+      if (Kube.belongs(user, context.names())) {
         present.put(user.getMetadata().getName(), user);
       }
     }
-    for (ClusterSpec.User listed : scope.spec().users()) {
-      RaftKVUser wanted = surroundings.user(listed);
+    for (ClusterSpec.User listed : context.spec().users()) {
+      RaftKVUser wanted = supportingResources.user(listed);
       RaftKVUser user = present.remove(wanted.getMetadata().getName());
       boolean differs = user == null || !user.getSpec().equals(wanted.getSpec());
       try {
         if (differs) {
           apply(wanted);
         }
-      } catch (Blocked taken) {
+      } catch (BlockedException taken) {
         problems.add(taken.problem());
       }
       UserStatus status = user == null || differs ? null : user.getStatus();
@@ -170,46 +170,46 @@ final class ResourceSync {
    * store had no access control, or its own resource was deleted and its data were kept.
    */
   void deleteWithdrawnUsers(
-      StoreClient.Endpoint node, Set<String> clusterUids, ReconcileCache memory) {
-    long generation = scope.cluster().getMetadata().getGeneration();
-    if (memory.usersCheckedFor == generation) {
+      StoreClient.Endpoint node, Set<String> clusterUids, ReconcileCache cache) {
+    long generation = context.cluster().getMetadata().getGeneration();
+    if (cache.usersCheckedFor == generation) {
       return;
     }
     try {
       for (String uid : clusterUids) {
         new Accounts(node, ReconcileContext.mark(uid)).deleteAllBut(this::usernames);
       }
-      memory.usersCheckedFor = generation;
-    } catch (StoreException fault) {
-      await("UpdatingUsers", "deleting withdrawn users: " + fault.getMessage());
+      cache.usersCheckedFor = generation;
+    } catch (StoreException error) {
+      await("UpdatingUsers", "deleting withdrawn users: " + error.getMessage());
     }
   }
 
   private Set<String> usernames() {
-    return scope.kube().users(scope.names().cluster()).stream()
+    return context.kube().users(context.names().cluster()).stream()
         .map(RaftKVUser::username)
         .collect(Collectors.toSet());
   }
 
   /** Gives each claim its owners, and lets the claims of the serving nodes grow. */
-  void tendClaims(Inventory inventory, OperatorState ledger) {
-    Quantity size = new Quantity(scope.spec().storage().size());
-    String serving = ledger.serving() == null ? "" : Integer.toString(ledger.serving().number());
+  void reconcileClaims(Inventory inventory, OperatorState state) {
+    Quantity size = new Quantity(context.spec().storage().size());
+    String serving = state.serving() == null ? "" : Integer.toString(state.serving().number());
     for (PersistentVolumeClaim claim : new TreeMap<>(inventory.claims()).values()) {
       if (claim.getMetadata().getDeletionTimestamp() != null) {
         continue;
       }
-      if (!claim.getMetadata().getOwnerReferences().equals(scope.ownersOfData())) {
+      if (!claim.getMetadata().getOwnerReferences().equals(context.ownersOfData())) {
         client
             .resource(
                 new PersistentVolumeClaimBuilder(claim)
                     .editMetadata()
-                    .withOwnerReferences(scope.ownersOfData())
+                    .withOwnerReferences(context.ownersOfData())
                     .endMetadata()
                     .build())
             .update();
         await("Updating", "applying storage.whenDeleted");
-      } else if (!scope.spec().paused()
+      } else if (!context.spec().paused()
           && serving.equals(claim.getMetadata().getLabels().get(ObjectNames.TIMELINE))
           && "Bound".equals(claim.getStatus().getPhase())) {
         grow(claim, size);
@@ -236,10 +236,10 @@ final class ResourceSync {
                     .endSpec()
                     .build())
             .update();
-        scope
+        context
             .kube()
-            .tell(
-                scope.cluster(),
+            .recordEvent(
+                context.cluster(),
                 false,
                 "GrowingVolumes",
                 "asking for " + size + " for the claim " + name);
@@ -251,7 +251,7 @@ final class ResourceSync {
       }
       return;
     }
-    Event warning = scope.kube().warning(claim);
+    Event warning = context.kube().warning(claim);
     if (warning != null && String.valueOf(warning.getReason()).endsWith("ResizeFailed")) {
       problems.add(Problem.Kind.GROWTH.because(cannot + warning.getMessage()));
     }

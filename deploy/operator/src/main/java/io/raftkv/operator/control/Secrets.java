@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Secrets {
   static final String ADMIN_PASSWORD = "admin_password";
-  static final String AUTHORITIES = "ca.crt";
+  static final String CA_FILE = "ca.crt";
 
   private static final List<String> AUTH = List.of(ADMIN_PASSWORD, "jwt_secret", "cluster_token");
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final ReconcileContext scope;
+  private final ReconcileContext context;
   private final Kube kube;
   private final ObjectNames names;
   private final ClusterSpec spec;
@@ -41,11 +41,11 @@ final class Secrets {
 
   private @Nullable Problem taken;
 
-  Secrets(ReconcileContext scope) {
-    this.scope = scope;
-    kube = scope.kube();
-    names = scope.names();
-    spec = scope.spec();
+  Secrets(ReconcileContext context) {
+    this.context = context;
+    kube = context.kube();
+    names = context.names();
+    spec = context.spec();
   }
 
   /** Returns 32 random bytes as text. */
@@ -56,37 +56,37 @@ final class Secrets {
   }
 
   /** Creates and renews the operator's own Secrets. */
-  void provide(OperatorState ledger) {
+  void provide(OperatorState state) {
     if (spec.auth().existingSecret().isEmpty()) {
       String name = names.authSecret(spec);
       Secret present = kube.secret(name);
       Map<String, String> entries = Kube.entries(present);
       if (present == null || Kube.belongs(present, names)) {
         AUTH.forEach(key -> entries.putIfAbsent(key, random()));
-        kube.write(present, scope.metadata(name, scope.ownersOfData()), entries);
+        kube.write(present, context.metadata(name, context.ownersOfData()), entries);
       }
       known.put(name, entries);
     }
     // Running nodes need their certificate until the last of them has another spec.
-    specs(ledger)
+    specs(state)
         .filter(
             inUse ->
-                inUse.tls().usesOwnAuthority()
+                inUse.tls().usesOwnCa()
                     && !names.tlsSecret(inUse).equals(spec.tls().existingSecret()))
         .findFirst()
         .ifPresent(this::renew);
   }
 
-  private Stream<ClusterSpec> specs(OperatorState ledger) {
-    return ledger.proven() == null ? Stream.of(spec) : Stream.of(spec, ledger.proven().spec());
+  private Stream<ClusterSpec> specs(OperatorState state) {
+    return state.proven() == null ? Stream.of(spec) : Stream.of(spec, state.proven().spec());
   }
 
   private void renew(ClusterSpec rules) {
     Renewal renewal = Renewal.of(rules.tls(), names.certificateHosts(rules));
     String name = names.tlsSecret(rules);
-    Secret authority = kube.secret(names.authoritySecret());
+    Secret ca = kube.secret(names.caSecret());
     Secret nodes = kube.secret(name);
-    for (Secret present : Stream.of(authority, nodes).filter(Objects::nonNull).toList()) {
+    for (Secret present : Stream.of(ca, nodes).filter(Objects::nonNull).toList()) {
       if (!Kube.belongs(present, names)) {
         taken =
             Problem.Kind.NAME_TAKEN.because(
@@ -96,24 +96,23 @@ final class Secrets {
         return;
       }
     }
-    Map<String, String> authorities = renewal.authorities(Kube.entries(authority), scope.now());
-    kube.write(
-        authority, scope.metadata(names.authoritySecret(), scope.ownersOfData()), authorities);
+    Map<String, String> cas = renewal.cas(Kube.entries(ca), context.now());
+    kube.write(ca, context.metadata(names.caSecret(), context.ownersOfData()), cas);
     Map<String, String> before = Kube.entries(nodes);
-    Map<String, String> after = renewal.nodes(before, authorities, scope.now());
-    kube.write(nodes, scope.metadata(name, scope.owners()), after);
+    Map<String, String> after = renewal.nodes(before, cas, context.now());
+    kube.write(nodes, context.metadata(name, context.owners()), after);
     known.put(name, after);
     if (!Objects.equals(before.get("tls.crt"), after.get("tls.crt"))) {
-      kube.tell(
-          scope.cluster(),
+      kube.recordEvent(
+          context.cluster(),
           false,
           "CertificateIssued",
           "the nodes' new certificate is valid until " + end(after));
     }
-    if (Pem.certificates(after.get(AUTHORITIES)).size()
-        > Math.max(1, Pem.certificates(before.get(AUTHORITIES)).size())) {
-      kube.tell(
-          scope.cluster(),
+    if (Pem.certificates(after.get(CA_FILE)).size()
+        > Math.max(1, Pem.certificates(before.get(CA_FILE)).size())) {
+      kube.recordEvent(
+          context.cluster(),
           false,
           "AuthorityAdded",
           "ca.crt has a further authority, which will sign later certificates; give the file to all clients");
@@ -127,25 +126,25 @@ final class Secrets {
   }
 
   /** Returns why no pod can be made from the spec; null if nothing prevents it. */
-  @Nullable Problem obstacle(boolean restores) {
-    String objection = Environment.objection(spec);
-    if (objection != null) {
-      return Problem.Kind.SPEC.because(objection);
+  @Nullable Problem blocker(boolean restores) {
+    String rejectionReason = Environment.rejectionReason(spec);
+    if (rejectionReason != null) {
+      return Problem.Kind.SPEC.because(rejectionReason);
     }
     ClusterSpec.Encryption encryption = spec.encryption();
     return Stream.of(
-            spec.tls().usesOwnAuthority() ? taken : null,
-            lack(
+            spec.tls().usesOwnCa() ? taken : null,
+            missingEntries(
                 "auth",
                 names.authSecret(spec),
                 spec.auth().enabled() ? AUTH : List.of("cluster_token")),
-            lack(
+            missingEntries(
                 "tls",
                 spec.tls().enabled() ? names.tlsSecret(spec) : "",
-                List.of("tls.crt", "tls.key", AUTHORITIES)),
-            lack("backup", spec.backup().existingSecret(), List.of()),
-            lack("restore", restores ? spec.restore().existingSecret() : "", List.of()),
-            lack(
+                List.of("tls.crt", "tls.key", CA_FILE)),
+            missingEntries("backup", spec.backup().existingSecret(), List.of()),
+            missingEntries("restore", restores ? spec.restore().existingSecret() : "", List.of()),
+            missingEntries(
                 "encryption",
                 encryption.existingSecret(),
                 encryption.key().isEmpty() ? List.of("keys") : List.of()))
@@ -154,7 +153,7 @@ final class Secrets {
         .orElse(null);
   }
 
-  private @Nullable Problem lack(String section, String name, List<String> keys) {
+  private @Nullable Problem missingEntries(String section, String name, List<String> keys) {
     Map<String, String> entries = entries(name);
     List<String> missing = keys.stream().filter(key -> !entries.containsKey(key)).toList();
     if (name.isEmpty() || (!entries.isEmpty() && missing.isEmpty())) {
@@ -184,33 +183,33 @@ final class Secrets {
   }
 
   /** Returns the client for the nodes of the present spec, of the proven one, and of the pods. */
-  StoreClient client(StoreClients clients, OperatorState ledger, Collection<Pod> pods) {
-    String authorities = authorities(specs(ledger), pods);
+  StoreClient client(StoreClients clients, OperatorState state, Collection<Pod> pods) {
+    String cas = cas(specs(state), pods);
     String password =
         Stream.concat(
-                new Pods(names, spec).passwordSecrets(pods), specs(ledger).map(names::authSecret))
+                new Pods(names, spec).passwordSecrets(pods), specs(state).map(names::authSecret))
             .map(name -> entries(name).get(ADMIN_PASSWORD))
             .filter(Objects::nonNull)
             .findFirst()
             .orElse("");
-    return clients.of(names, authorities, password);
+    return clients.of(names, cas, password);
   }
 
   /** Returns the CAs that clients of these pods must trust; null without TLS. */
-  @Nullable String authorities(Collection<Pod> pods) {
-    String authorities = authorities(Stream.of(spec), pods);
-    return authorities.isEmpty() ? null : authorities;
+  @Nullable String cas(Collection<Pod> pods) {
+    String cas = cas(Stream.of(spec), pods);
+    return cas.isEmpty() ? null : cas;
   }
 
   /**
    * Returns the CAs of the specs and the pods. A pod may have its certificate from a spec that was
    * changed before all nodes had it.
    */
-  private String authorities(Stream<ClusterSpec> specs, Collection<Pod> pods) {
+  private String cas(Stream<ClusterSpec> specs, Collection<Pod> pods) {
     return Stream.concat(
             specs.filter(inUse -> inUse.tls().enabled()).map(names::tlsSecret),
             Pods.tlsSecrets(pods).sorted())
-        .map(name -> entries(name).get(AUTHORITIES))
+        .map(name -> entries(name).get(CA_FILE))
         .filter(Objects::nonNull)
         .distinct()
         .collect(Collectors.joining("\n"));

@@ -25,25 +25,25 @@ import org.jspecify.annotations.Nullable;
  * written since the read.
  */
 final class StateConfigMap {
-  private static final String LEDGER = "ledger.json";
+  private static final String STATE_KEY = "ledger.json";
   private static final String CLUSTER = "cluster-uid";
   private static final String CLUSTERS = "all-cluster-uids";
   private static final Pattern UID = Pattern.compile("\\S{8,}");
 
-  private final ReconcileContext scope;
+  private final ReconcileContext context;
   private @Nullable ConfigMap stored;
 
-  StateConfigMap(ReconcileContext scope) {
-    this.scope = scope;
+  StateConfigMap(ReconcileContext context) {
+    this.context = context;
     stored =
-        scope
+        context
             .kube()
             .client()
             .configMaps()
-            .inNamespace(scope.kube().namespace())
-            .withName(scope.names().ledger())
+            .inNamespace(context.kube().namespace())
+            .withName(context.names().stateConfigMap())
             .get();
-    scope.requireOwn(stored);
+    context.requireOwn(stored);
   }
 
   /**
@@ -53,24 +53,26 @@ final class StateConfigMap {
   OperatorState read(Inventory inventory) {
     ConfigMap map = stored;
     boolean own =
-        map != null && scope.cluster().getMetadata().getUid().equals(map.getData().get(CLUSTER));
+        map != null && context.cluster().getMetadata().getUid().equals(map.getData().get(CLUSTER));
     boolean usable =
-        map != null && map.getData().containsKey(LEDGER) && (own || !inventory.claims().isEmpty());
-    OperatorState ledger =
+        map != null
+            && map.getData().containsKey(STATE_KEY)
+            && (own || !inventory.claims().isEmpty());
+    OperatorState state =
         map != null && usable
-            ? scope
+            ? context
                 .kube()
                 .client()
                 .getKubernetesSerialization()
-                .unmarshal(map.getData().get(LEDGER), OperatorState.class)
+                .unmarshal(map.getData().get(STATE_KEY), OperatorState.class)
             : adopt(inventory);
     if (map == null
         || !own
         || !usable
-        || !map.getMetadata().getOwnerReferences().equals(scope.ownersOfData())) {
-      write(ledger);
+        || !map.getMetadata().getOwnerReferences().equals(context.ownersOfData())) {
+      write(state);
     }
-    return ledger;
+    return state;
   }
 
   private OperatorState adopt(Inventory inventory) {
@@ -78,15 +80,15 @@ final class StateConfigMap {
     if (inventory.claims().isEmpty() || sizes.isEmpty()) {
       return OperatorState.EMPTY;
     }
-    ClusterStatus status = scope.cluster().getStatus();
+    ClusterStatus status = context.cluster().getStatus();
     Integer number =
         sizes.size() == 1 ? sizes.firstKey() : status == null ? null : status.timeline();
     Integer size = number == null ? null : sizes.get(number);
     if (number == null || size == null || sizes.lastKey() > number) {
-      throw new Blocked(
+      throw new BlockedException(
           Problem.Kind.STATE.because(
               "the ConfigMap "
-                  + scope.names().ledger()
+                  + context.names().stateConfigMap()
                   + " is lost, and there are claims of the timelines "
                   + sizes.keySet()
                   + "; delete the pods and claims that must not serve, by the label "
@@ -94,34 +96,36 @@ final class StateConfigMap {
     }
     List<OperatorState.Retired> retired =
         sizes.headMap(number).keySet().stream()
-            .map(old -> new OperatorState.Retired(old, scope.now().toEpochMilli()))
+            .map(old -> new OperatorState.Retired(old, context.now().toEpochMilli()))
             .toList();
     // The spec's restore counts as done: a lost ConfigMap must not replace the data.
     OperatorState.Timeline serving =
         new OperatorState.Timeline(
-            number, size, scope.spec().restore().request(), "", OperatorState.Stage.NORMAL);
-    return new OperatorState(serving, null, retired, null, null, scope.spec().backup().trigger());
+            number, size, context.spec().restore().request(), "", OperatorState.Stage.NORMAL);
+    return new OperatorState(serving, null, retired, null, null, context.spec().backup().trigger());
   }
 
   /** Returns the uids of this resource, and of the deleted ones whose data it continues with. */
   Set<String> clusterUids() {
     Map<String, String> data = stored == null ? Map.of() : stored.getData();
-    return Stream.of(data.get(CLUSTERS), data.get(CLUSTER), scope.cluster().getMetadata().getUid())
+    return Stream.of(
+            data.get(CLUSTERS), data.get(CLUSTER), context.cluster().getMetadata().getUid())
         .filter(Objects::nonNull)
         .flatMap(uids -> UID.matcher(uids).results().map(MatchResult::group))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  void write(OperatorState ledger) {
-    KubernetesClient client = scope.kube().client();
-    ObjectMeta metadata = scope.metadata(scope.names().ledger(), scope.ownersOfData());
+  void write(OperatorState state) {
+    KubernetesClient client = context.kube().client();
+    ObjectMeta metadata =
+        context.metadata(context.names().stateConfigMap(), context.ownersOfData());
     metadata.setResourceVersion(stored == null ? null : stored.getMetadata().getResourceVersion());
     ConfigMap map =
         new ConfigMapBuilder()
             .withMetadata(metadata)
-            .addToData(CLUSTER, scope.cluster().getMetadata().getUid())
+            .addToData(CLUSTER, context.cluster().getMetadata().getUid())
             .addToData(CLUSTERS, String.join(" ", clusterUids()))
-            .addToData(LEDGER, client.getKubernetesSerialization().asJson(ledger))
+            .addToData(STATE_KEY, client.getKubernetesSerialization().asJson(state))
             .build();
     stored = stored == null ? client.resource(map).create() : client.resource(map).update();
   }

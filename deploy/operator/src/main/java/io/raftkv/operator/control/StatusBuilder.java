@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param step the step that was chosen, or the wait for a change that the planner does not make
  * @param others the problems that do not belong to a node
  */
-record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Problem> others) {
+record StatusBuilder(PlannerInput input, Step step, boolean serves, List<Problem> others) {
   /** The time for which a node may be away before the cluster counts as degraded. */
   private static final Duration SLOW = Duration.ofMinutes(2);
 
@@ -47,15 +47,15 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
           Problem.Kind.DISK_FAILED);
 
   private NodeSet serving() {
-    OperatorState.Timeline serving = situation.ledger().serving();
-    return serving == null ? NodeSet.EMPTY : situation.nodes(serving.number());
+    OperatorState.Timeline serving = input.state().serving();
+    return serving == null ? NodeSet.EMPTY : input.nodes(serving.number());
   }
 
   private NodeSet forming() {
-    OperatorState.Timeline next = situation.ledger().next();
+    OperatorState.Timeline next = input.state().next();
     return next == null || next.stage() == OperatorState.Stage.ABANDONED
         ? NodeSet.EMPTY
-        : situation.nodes(next.number());
+        : input.nodes(next.number());
   }
 
   List<Condition> conditions(Conditions conditions) {
@@ -63,7 +63,7 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
     Condition progressing =
         conditions.of(
             "Progressing",
-            !(step.action() instanceof Step.Idle) && !situation.spec().paused(),
+            !(step.action() instanceof Step.Idle) && !input.spec().paused(),
             step.reason(),
             step.message());
     List<Problem> problems = problems(ready, progressing);
@@ -83,7 +83,7 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
 
   private Condition ready(Conditions conditions) {
     NodeSet nodes = serving();
-    if (situation.ledger().serving() == null) {
+    if (input.state().serving() == null) {
       return conditions.of("Ready", false, "NotFormed", step.message());
     }
     if (serves) {
@@ -100,7 +100,7 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
                   + nodes.leader()
                   + " leads");
     }
-    List<Node> silent = nodes.where(node -> node.pod() == null || !node.pod().answers());
+    List<Node> silent = nodes.where(node -> node.pod() == null || !node.pod().responds());
     return conditions.of(
         "Ready",
         false,
@@ -116,7 +116,7 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
 
   private List<Problem> problems(Condition ready, Condition progressing) {
     List<Problem> problems = new ArrayList<>();
-    if (situation.ledger().serving() != null
+    if (input.state().serving() != null
         && !serves
         && hasLasted(ready, restarts() ? SLOW : ELECTION)) {
       boolean dataLost =
@@ -130,7 +130,7 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
                       : "")));
     }
     if (serves
-        && serving().first(node -> node.pod() != null && node.pod().answers()) == null
+        && serving().first(node -> node.pod() != null && node.pod().responds()) == null
         && Conditions.holds(progressing)
         && hasLasted(progressing, ELECTION)) {
       problems.add(
@@ -138,15 +138,15 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
               "the pods are ready, but none answers the operator; "
                   + serving().nodes().getFirst().describe()));
     }
-    if (situation.obstacle() != null) {
-      problems.add(situation.obstacle());
+    if (input.blocker() != null) {
+      problems.add(input.blocker());
     }
     if (serving().loginRefused()) {
       problems.add(
           Problem.Kind.LOGIN.because(
               "the store refuses the password of admin; put the present one into the Secret as admin_password"));
     }
-    PlannerInput.Check check = situation.check();
+    PlannerInput.Check check = input.check();
     if (check != null && check.current() && check.problem() != null && check.problem().lasts()) {
       problems.add(Problem.Kind.RESTORE.because(check.problem().message()));
     }
@@ -157,14 +157,14 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
                     && (node.problem().lasts()
                         || node.isUnchangedFor(
                             node.problem().kind() == Problem.Kind.UNREACHABLE ? ELECTION : SLOW,
-                            situation.now())))
+                            input.now())))
         .sorted(Comparator.comparing(node -> !Objects.requireNonNull(node.problem()).lasts()))
         .forEach(
             node ->
                 problems.add(
                     Objects.requireNonNull(node.problem()).kind().because(describe(node))));
     serving()
-        .strangers()
+        .unknownMembers()
         .forEach(
             name ->
                 problems.add(
@@ -183,7 +183,7 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
     boolean undecided =
         serves
             && !step.acts()
-            && situation.ledger().departure() == null
+            && input.state().departure() == null
             && node.member()
             && node.pod() != null
             && serving().nodes().contains(node)
@@ -198,7 +198,7 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
   }
 
   private String ignoredDefault(Node node) {
-    return situation.spec().hasStoredDefault()
+    return input.spec().hasStoredDefault()
             && Objects.requireNonNull(node.problem()).kind() == Problem.Kind.UNREACHABLE
         ? "; spec.replaceAfter is ignored, since 10m was once its default: set it to 600s to give up"
             + " the volumes of silent machines after that time"
@@ -207,10 +207,10 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
 
   /** Returns whether the node was sound, and has been removed on purpose. */
   private boolean isDismissed(Node node) {
-    OperatorState.Decommission departure = situation.ledger().departure();
-    return departure != null
-        && departure.ordinal() == node.ordinal()
-        && departure.cause() != OperatorState.Cause.LOST
+    OperatorState.Decommission decommission = input.state().departure();
+    return decommission != null
+        && decommission.ordinal() == node.ordinal()
+        && decommission.cause() != OperatorState.Cause.LOST
         && !node.member();
   }
 
@@ -226,7 +226,7 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
   }
 
   private boolean hasLasted(Condition condition, Duration time) {
-    return Instant.parse(condition.getLastTransitionTime()).plus(time).isBefore(situation.now());
+    return Instant.parse(condition.getLastTransitionTime()).plus(time).isBefore(input.now());
   }
 
   /** Returns the serving nodes, followed by those that are being formed. */
@@ -259,8 +259,8 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
       Function<String, @Nullable String> versions,
       ClusterStatus.@Nullable LastBackup backup,
       @Nullable String certificateEnd) {
-    OperatorState ledger = situation.ledger();
-    OperatorState.Timeline timeline = ledger.serving();
+    OperatorState state = input.state();
+    OperatorState.Timeline timeline = state.serving();
     String selector =
         (timeline == null ? names.owned() : names.labels(timeline.number()))
             .entrySet().stream()
@@ -272,7 +272,7 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
         serving().where(Node::healthy).size(),
         selector,
         serving().leader(),
-        ledger.proven() == null ? null : ledger.proven().spec().version(),
+        state.proven() == null ? null : state.proven().spec().version(),
         timeline == null ? null : timeline.number(),
         members(versions),
         backup,

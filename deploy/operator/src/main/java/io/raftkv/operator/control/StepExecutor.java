@@ -28,62 +28,64 @@ import org.jspecify.annotations.Nullable;
  * @param checkRevision the revision for a pod that verifies a backup
  */
 record StepExecutor(
-    ReconcileContext scope,
-    PlannerInput situation,
+    ReconcileContext context,
+    PlannerInput input,
     Inventory inventory,
-    Map<Integer, Observation> sightings,
-    StateConfigMap file,
+    Map<Integer, Observation> observations,
+    StateConfigMap stateConfigMap,
     Supplier<String> checkRevision) {
   void run(Step.Action action) {
     switch (action) {
       case Step.Idle _, Step.Wait _ -> {}
-      case Step.Save(OperatorState ledger) -> file.write(ledger);
-      case Step.Promote(int timeline, OperatorState ledger) -> {
+      case Step.Save(OperatorState state) -> stateConfigMap.write(state);
+      case Step.Promote(int timeline, OperatorState state) -> {
         carryUsers(timeline);
-        file.write(ledger);
+        stateConfigMap.write(state);
       }
       case Step.CreateClaim(int timeline, int ordinal) ->
           create(
-              new SupportingResources(scope.names(), scope.spec()).claim(timeline, ordinal),
-              scope.ownersOfData());
-      case Step.CreatePod pod -> create(pod(pod), scope.owners());
+              new SupportingResources(context.names(), context.spec()).claim(timeline, ordinal),
+              context.ownersOfData());
+      case Step.CreatePod pod -> create(pod(pod), context.owners());
       case Step.DeletePods(List<String> nodes, boolean force) ->
           nodes.forEach(node -> delete(inventory.pods().get(node), force));
       case Step.DeleteClaims(List<String> nodes) ->
           nodes.forEach(node -> delete(inventory.claims().get(ObjectNames.claim(node)), false));
-      case Step.RemoveMember(String node) -> ask("/cluster/remove", "node_id", node);
+      case Step.RemoveMember(String node) -> post("/cluster/remove", "node_id", node);
       case Step.Transfer(String node) ->
-          ask("/cluster/leadership/transfer", "target_node_id", node);
-      case Step.Drain(String node) -> ask("/cluster/shards/balance", "drain", node);
+          post("/cluster/leadership/transfer", "target_node_id", node);
+      case Step.Drain(String node) -> post("/cluster/shards/balance", "drain", node);
       case Step.CreateCheck _ ->
-          create(new Pods(scope.names(), scope.spec()).check(checkRevision.get()), scope.owners());
-      case Step.DeleteCheck _ -> delete(inventory.pods().get(scope.names().check()), false);
+          create(
+              new Pods(context.names(), context.spec()).check(checkRevision.get()),
+              context.owners());
+      case Step.DeleteCheck _ -> delete(inventory.pods().get(context.names().check()), false);
     }
   }
 
   private Pod pod(Step.CreatePod step) {
-    OperatorState ledger = situation.ledger();
-    Pods pods = new Pods(scope.names(), situation.spec());
-    if (ledger.next() != null && ledger.next().number() == step.timeline()) {
-      return pods.founder(ledger.next(), step.ordinal(), situation.shape());
+    OperatorState state = input.state();
+    Pods pods = new Pods(context.names(), input.spec());
+    if (state.next() != null && state.next().number() == step.timeline()) {
+      return pods.initialMember(state.next(), step.ordinal(), input.fingerprint());
     }
-    OperatorState.Timeline serving = Objects.requireNonNull(ledger.serving());
-    OperatorState.Proven proven = ledger.proven();
+    OperatorState.Timeline serving = Objects.requireNonNull(state.serving());
+    OperatorState.Proven proven = state.proven();
     return step.proven() && proven != null
-        ? new Pods(scope.names(), proven.spec()).member(serving, step.ordinal(), proven.shape())
-        : pods.member(serving, step.ordinal(), situation.shape());
+        ? new Pods(context.names(), proven.spec()).member(serving, step.ordinal(), proven.shape())
+        : pods.member(serving, step.ordinal(), input.fingerprint());
   }
 
   private void create(HasMetadata object, List<OwnerReference> owners) {
     object.getMetadata().setOwnerReferences(owners);
-    scope.kube().client().resource(object).create();
+    context.kube().client().resource(object).create();
   }
 
   private void delete(@Nullable HasMetadata object, boolean force) {
     if (object == null) {
       return;
     }
-    var resource = scope.kube().client().resource(object);
+    var resource = context.kube().client().resource(object);
     var _ =
         force
             ? resource.withGracePeriod(0).delete()
@@ -91,11 +93,11 @@ record StepExecutor(
   }
 
   private StoreClient.Endpoint leader(int timeline) {
-    return sightings.getOrDefault(timeline, Observation.NONE).requireLeader();
+    return observations.getOrDefault(timeline, Observation.NONE).requireLeader();
   }
 
-  private void ask(String path, String field, String node) {
-    leader(Objects.requireNonNull(situation.ledger().serving()).number())
+  private void post(String path, String field, String node) {
+    leader(Objects.requireNonNull(input.state().serving()).number())
         .call("POST", path, Map.of(field, node))
         .orThrow();
   }
@@ -105,20 +107,20 @@ record StepExecutor(
    * withdrawn.
    */
   private void carryUsers(int timeline) {
-    if (!scope.spec().auth().enabled()) {
+    if (!context.spec().auth().enabled()) {
       return;
     }
-    Accounts accounts = new Accounts(leader(timeline), ReconcileContext.mark(scope.cluster()));
+    Accounts accounts = new Accounts(leader(timeline), ReconcileContext.mark(context.cluster()));
     Set<String> usernames = new HashSet<>();
-    for (RaftKVUser user : scope.kube().users(scope.names().cluster())) {
+    for (RaftKVUser user : context.kube().users(context.names().cluster())) {
       if (user.getMetadata().getDeletionTimestamp() == null && usernames.add(user.username())) {
-        Secret secret = scope.kube().secret(user.secretName());
+        Secret secret = context.kube().secret(user.secretName());
         if (secret != null && UserSecret.belongs(secret, user)) {
           accounts.ensure(UserSecret.stored(secret).account(user));
         }
       }
     }
-    for (String uid : file.clusterUids()) {
+    for (String uid : stateConfigMap.clusterUids()) {
       new Accounts(leader(timeline), ReconcileContext.mark(uid)).deleteAllBut(() -> usernames);
     }
   }

@@ -19,14 +19,14 @@ public final class StoreClients {
   private final Cache<Key, StoreClient> clients =
       Caffeine.newBuilder().expireAfterAccess(Duration.ofMinutes(5)).build();
 
-  private record Key(String host, String authorities, String password) {}
+  private record Key(String host, String cas, String password) {}
 
   public StoreClients() {}
 
-  StoreClient of(ObjectNames names, String authorities, String password) {
+  StoreClient of(ObjectNames names, String cas, String password) {
     return clients.get(
-        new Key(names.serviceHost(), authorities, password),
-        key -> new StoreClient(key.authorities(), key.host(), key.password()));
+        new Key(names.serviceHost(), cas, password),
+        key -> new StoreClient(key.cas(), key.host(), key.password()));
   }
 
   /** Returns the API of the pod's server; null while the pod has no address. */
@@ -38,8 +38,7 @@ public final class StoreClients {
     String host = address.contains(":") ? "[" + address + "]" : address;
     // A user who takes TLS back halfway may have deleted the Secret of the certificate already.
     Transport transport = Pods.transport(pod);
-    boolean tls =
-        transport == Transport.TLS || (transport == Transport.BOTH && client.hasAuthorities());
+    boolean tls = transport == Transport.TLS || (transport == Transport.BOTH && client.hasCas());
     return client.at(
         URI.create((tls ? "https://" : "http://") + host + ":" + ObjectNames.HTTP_PORT),
         pod.getMetadata().getUid(),

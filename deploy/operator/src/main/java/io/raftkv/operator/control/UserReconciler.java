@@ -40,7 +40,7 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
 
   private static final Logger LOG = LogManager.getLogger(UserReconciler.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final Duration RESTING = Duration.ofSeconds(10);
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
 
   private final StoreClients clients;
 
@@ -68,16 +68,16 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
         report(kube, user, outcome);
         pause =
             outcome.ready()
-                ? RESTING
-                : outcome.reason().equals(WAITING) ? RETRY : RESTING.dividedBy(2);
+                ? IDLE_INTERVAL
+                : outcome.reason().equals(WAITING) ? RETRY : IDLE_INTERVAL.dividedBy(2);
       }
-    } catch (KubernetesClientException fault) {
+    } catch (KubernetesClientException error) {
       LOG.warn(
           "{}/{}: {}; trying again",
           kube.namespace(),
           cached.getMetadata().getName(),
-          Kube.describe(fault));
-      pause = Kube.pauseAfter(fault);
+          Kube.describe(error));
+      pause = Kube.pauseAfter(error);
     }
     return UpdateControl.<RaftKVUser>noUpdate().rescheduleAfter(pause);
   }
@@ -95,10 +95,10 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
           "the cluster " + name + " has no users, because its spec.auth.enabled is false");
     }
     Secret secret = kube.secret(user.secretName());
-    ReconcileContext scope = new ReconcileContext(cluster, kube, Instant.now());
-    Secrets secrets = new Secrets(scope);
+    ReconcileContext context = new ReconcileContext(cluster, kube, Instant.now());
+    Secrets secrets = new Secrets(context);
     if (secret != null && !UserSecret.belongs(secret, user)) {
-      restrict(scope, secrets, user);
+      restrict(context, secrets, user);
       return new Outcome(
           false,
           "SecretTaken",
@@ -106,7 +106,7 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
               + user.secretName()
               + " exists, and the operator did not make it for this user; delete it, or set another secretName");
     }
-    UserSecret credentials = UserSecret.due(secret, user.getSpec(), scope.now());
+    UserSecret credentials = UserSecret.due(secret, user.getSpec(), context.now());
     Account account = credentials.account(user);
     List<Object> state = List.of(account, ReconcileContext.mark(cluster), timeline(cluster));
     if (!state.equals(ensured.getIfPresent(user.getMetadata().getUid()))) {
@@ -122,18 +122,18 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
       }
       // A change that fails halfway leaves neither the old state nor the new one.
       ensured.invalidate(user.getMetadata().getUid());
-      Outcome failure = change(scope, secrets, accounts -> accounts.ensure(account));
+      Outcome failure = change(context, secrets, accounts -> accounts.ensure(account));
       if (failure != null) {
         return failure;
       }
       ensured.put(user.getMetadata().getUid(), state);
     }
-    List<Pod> pods = servingPods(scope);
-    String url = scope.names().url(new Pods(scope.names(), scope.spec()).needTls(pods));
+    List<Pod> pods = servingPods(context);
+    String url = context.names().url(new Pods(context.names(), context.spec()).needTls(pods));
     kube.write(
         secret,
         credentials.metadata(user),
-        credentials.entries(user.username(), url, secrets.authorities(pods)));
+        credentials.entries(user.username(), url, secrets.cas(pods)));
     return new Outcome(
         true,
         "CredentialsValid",
@@ -144,32 +144,35 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
    * Takes rights from a user who keeps its earlier credentials. The next reconciliation tries
    * again.
    */
-  private void restrict(ReconcileContext scope, Secrets secrets, RaftKVUser user) {
+  private void restrict(ReconcileContext context, Secrets secrets, RaftKVUser user) {
     if (user.getStatus() != null && user.getStatus().secretName() != null) {
       ensured.invalidate(user.getMetadata().getUid());
       Account account = UserSecret.stored(null).account(user);
-      Outcome failure = change(scope, secrets, accounts -> accounts.restrict(account));
+      Outcome failure = change(context, secrets, accounts -> accounts.restrict(account));
       if (failure != null) {
         LOG.warn(
-            "{}/{}: {}", scope.kube().namespace(), user.getMetadata().getName(), failure.message());
+            "{}/{}: {}",
+            context.kube().namespace(),
+            user.getMetadata().getName(),
+            failure.message());
       }
     }
   }
 
   /** Changes the users of the store. Returns why that has failed, or null. */
   private @Nullable Outcome change(
-      ReconcileContext scope, Secrets secrets, Consumer<Accounts> change) {
-    Accounts accounts = accounts(scope, secrets);
+      ReconcileContext context, Secrets secrets, Consumer<Accounts> change) {
+    Accounts accounts = accounts(context, secrets);
     if (accounts == null) {
       return new Outcome(
-          false, WAITING, "waiting until the cluster " + scope.names().cluster() + " serves");
+          false, WAITING, "waiting until the cluster " + context.names().cluster() + " serves");
     }
     try {
       change.accept(accounts);
       return null;
-    } catch (StoreException fault) {
+    } catch (StoreException error) {
       return new Outcome(
-          false, fault.passes() ? WAITING : "Refused", String.valueOf(fault.getMessage()));
+          false, error.isTransient() ? WAITING : "Refused", String.valueOf(error.getMessage()));
     }
   }
 
@@ -194,20 +197,20 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
         .filter(other -> !other.isMarkedForDeletion() && other.username().equals(user.username()));
   }
 
-  private static List<Pod> servingPods(ReconcileContext scope) {
-    return scope.kube().pods(scope.names().labels(timeline(scope.cluster())));
+  private static List<Pod> servingPods(ReconcileContext context) {
+    return context.kube().pods(context.names().labels(timeline(context.cluster())));
   }
 
   /** Returns the accounts at a node that serves; null if there is none. */
-  private @Nullable Accounts accounts(ReconcileContext scope, Secrets secrets) {
-    List<Pod> pods = servingPods(scope);
+  private @Nullable Accounts accounts(ReconcileContext context, Secrets secrets) {
+    List<Pod> pods = servingPods(context);
     StoreClient client = secrets.client(clients, OperatorState.EMPTY, pods);
     return pods.stream()
         .filter(pod -> Diagnosis.isReady(pod) && Pods.hasAuth(pod))
         .map(pod -> StoreClients.endpoint(client, pod))
         .filter(Objects::nonNull)
         .findFirst()
-        .map(node -> new Accounts(node, ReconcileContext.mark(scope.cluster())))
+        .map(node -> new Accounts(node, ReconcileContext.mark(context.cluster())))
         .orElse(null);
   }
 
@@ -233,7 +236,7 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
       patch.setStatus(status);
       kube.writeStatus(user, patch);
       if (!outcome.reason().equals(WAITING)) {
-        kube.tell(user, !outcome.ready(), outcome.reason(), outcome.message());
+        kube.recordEvent(user, !outcome.ready(), outcome.reason(), outcome.message());
       }
     }
   }
@@ -242,22 +245,24 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
   public DeleteControl cleanup(RaftKVUser user, Context<RaftKVUser> context) {
     Kube kube = new Kube(context.getClient(), user.getMetadata().getNamespace());
     try {
-      String obstacle = delete(kube, user);
-      if (obstacle == null) {
+      String unavailableReason = delete(kube, user);
+      if (unavailableReason == null) {
         return DeleteControl.defaultDelete();
       }
       report(
           kube,
           user,
           new Outcome(
-              false, WAITING, "the user cannot be deleted from the store yet: " + obstacle));
-    } catch (KubernetesClientException fault) {
+              false,
+              WAITING,
+              "the user cannot be deleted from the store yet: " + unavailableReason));
+    } catch (KubernetesClientException error) {
       LOG.warn(
           "{}/{}: {}; trying again",
           kube.namespace(),
           user.getMetadata().getName(),
-          Kube.describe(fault));
-      return DeleteControl.noFinalizerRemoval().rescheduleAfter(Kube.pauseAfter(fault));
+          Kube.describe(error));
+      return DeleteControl.noFinalizerRemoval().rescheduleAfter(Kube.pauseAfter(error));
     }
     return DeleteControl.noFinalizerRemoval().rescheduleAfter(RETRY);
   }
@@ -271,16 +276,16 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
         || holders(kube, user).findAny().isPresent()) {
       return null;
     }
-    ReconcileContext scope = new ReconcileContext(cluster, kube, Instant.now());
-    Accounts accounts = accounts(scope, new Secrets(scope));
+    ReconcileContext context = new ReconcileContext(cluster, kube, Instant.now());
+    Accounts accounts = accounts(context, new Secrets(context));
     if (accounts == null) {
       return "the cluster does not serve";
     }
     try {
       accounts.delete(user.username());
       return null;
-    } catch (StoreException fault) {
-      return fault.getMessage();
+    } catch (StoreException error) {
+      return error.getMessage();
     }
   }
 }

@@ -31,13 +31,14 @@ record UserSecret(
   /** Returns the credentials in a Secret. Missing ones are generated. */
   static UserSecret stored(@Nullable Secret secret) {
     Map<String, String> entries = Kube.entries(secret);
-    Map<String, String> notes = secret == null ? Map.of() : secret.getMetadata().getAnnotations();
+    Map<String, String> annotations =
+        secret == null ? Map.of() : secret.getMetadata().getAnnotations();
     return new UserSecret(
         entries.getOrDefault("password", Secrets.random()),
         entries.getOrDefault("api_key", newKey()),
-        notes.getOrDefault(ROTATION, ""),
+        annotations.getOrDefault(ROTATION, ""),
         entries.getOrDefault(PREVIOUS_KEY, ""),
-        Instant.parse(notes.getOrDefault(ROTATED_AT, Instant.EPOCH.toString())));
+        Instant.parse(annotations.getOrDefault(ROTATED_AT, Instant.EPOCH.toString())));
   }
 
   /** Returns the credentials that the user should have now. */
@@ -90,12 +91,12 @@ record UserSecret(
         .build();
   }
 
-  Map<String, String> entries(String username, String url, @Nullable String authorities) {
+  Map<String, String> entries(String username, String url, @Nullable String cas) {
     Map<String, String> entries =
         new TreeMap<>(
             Map.of("username", username, "password", password, "api_key", apiKey, "url", url));
-    if (authorities != null) {
-      entries.put(Secrets.AUTHORITIES, authorities);
+    if (cas != null) {
+      entries.put(Secrets.CA_FILE, cas);
     }
     if (!previousKey.isEmpty()) {
       entries.put(PREVIOUS_KEY, previousKey);

@@ -9,22 +9,22 @@ import org.jspecify.annotations.Nullable;
  * reaches its nodes before the last step, so they may be restarted together, or thrown away.
  */
 final class BootstrapPlan {
-  private final PlannerInput situation;
-  private final OperatorState ledger;
+  private final PlannerInput input;
+  private final OperatorState state;
   private final String request;
   private final String reason;
 
-  BootstrapPlan(PlannerInput situation) {
-    this.situation = situation;
-    ledger = situation.ledger();
-    request = situation.spec().restore().request();
-    reason = request.isEmpty() && ledger.serving() == null ? "Forming" : "Restoring";
+  BootstrapPlan(PlannerInput input) {
+    this.input = input;
+    state = input.state();
+    request = input.spec().restore().request();
+    reason = request.isEmpty() && state.serving() == null ? "Forming" : "Restoring";
   }
 
   /** Returns the next step; null if no timeline is to be formed. */
   @Nullable Step step() {
-    OperatorState.Timeline next = ledger.next();
-    PlannerInput.Check check = situation.check();
+    OperatorState.Timeline next = state.next();
+    PlannerInput.Check check = input.check();
     boolean verifies =
         next != null
             && next.stage() == OperatorState.Stage.NORMAL
@@ -34,28 +34,28 @@ final class BootstrapPlan {
       return new Step(new Step.DeleteCheck(), reason, "deleting the pod that verified a backup");
     }
     if (next == null) {
-      return situation.wantsNewTimeline() && situation.obstacle() == null ? begin() : null;
+      return input.wantsNewTimeline() && input.blocker() == null ? begin() : null;
     }
-    NodeSet nodes = situation.nodes(next.number());
+    NodeSet nodes = input.nodes(next.number());
     if (next.stage() == OperatorState.Stage.ABANDONED) {
       String what = "the unfinished timeline " + next.number();
       Step clear = CleanupPlan.clear(nodes, what);
       return clear != null
           ? clear
-          : Step.saving(ledger.withNext(null), reason, "nothing is left of " + what);
+          : Step.saving(state.withNext(null), reason, "nothing is left of " + what);
     }
-    if (!next.request().equals(request) || next.size() != situation.spec().replicas()) {
+    if (!next.request().equals(request) || next.size() != input.spec().replicas()) {
       return abandon(next, "the spec has changed");
     }
-    if (situation.obstacle() != null) {
+    if (input.blocker() != null) {
       return null;
     }
     return verifies ? verify(next, check) : form(next, nodes);
   }
 
   private Step begin() {
-    OperatorState.Timeline serving = ledger.serving();
-    int size = situation.spec().replicas();
+    OperatorState.Timeline serving = state.serving();
+    int size = input.spec().replicas();
     OperatorState.Timeline next =
         new OperatorState.Timeline(
             serving == null ? 1 : serving.number() + 1,
@@ -63,35 +63,36 @@ final class BootstrapPlan {
             request,
             "",
             OperatorState.Stage.NORMAL);
-    String source = request.isEmpty() ? "" : " from " + situation.spec().restore().from();
+    String source = request.isEmpty() ? "" : " from " + input.spec().restore().from();
     return Step.saving(
-        ledger.withNext(next),
+        state.withNext(next),
         reason,
         "forming a cluster of " + size + (size == 1 ? " node" : " nodes") + source);
   }
 
   private Step abandon(OperatorState.Timeline next, String why) {
     return Step.saving(
-        ledger.withNext(next.withStage(OperatorState.Stage.ABANDONED)),
+        state.withNext(next.withStage(OperatorState.Stage.ABANDONED)),
         reason,
         "giving up the unfinished timeline " + next.number() + ", because " + why);
   }
 
   /** Pins one backup for all nodes. The backup store may get a newer one while they restore. */
   private Step verify(OperatorState.Timeline next, PlannerInput.@Nullable Check check) {
-    String verifying = "verifying the backup in " + situation.spec().restore().from();
+    String verifying = "verifying the backup in " + input.spec().restore().from();
     if (check == null) {
       return new Step(new Step.CreateCheck(), reason, verifying);
     }
     String backup = check.backup();
     return backup == null || check.stopping()
         ? Step.waiting(reason, verifying)
-        : Step.saving(ledger.withNext(next.withBackup(backup)), reason, backup + " is sound");
+        : Step.saving(state.withNext(next.withBackup(backup)), reason, backup + " is sound");
   }
 
   private Step form(OperatorState.Timeline next, NodeSet nodes) {
     boolean resets = next.stage() == OperatorState.Stage.RESETTING_ADMIN;
-    PodFingerprint shape = resets ? situation.shape().resettingAdmin() : situation.shape();
+    PodFingerprint fingerprint =
+        resets ? input.fingerprint().resettingAdmin() : input.fingerprint();
     Node lost =
         nodes.first(
             node ->
@@ -104,7 +105,8 @@ final class BootstrapPlan {
     List<Node> outdated =
         nodes.where(
             node ->
-                node.isIn(Node.Phase.ENDED) || (node.isIn(Node.Phase.ACTIVE) && !node.runs(shape)));
+                node.isIn(Node.Phase.ENDED)
+                    || (node.isIn(Node.Phase.ACTIVE) && !node.runs(fingerprint)));
     if (!outdated.isEmpty()) {
       return Step.stopping(
           outdated, reason, "restarting " + String.join(", ", Step.names(outdated)));
@@ -122,15 +124,15 @@ final class BootstrapPlan {
               "starting " + absent.name());
     }
     boolean current = nodes.first(node -> !node.isIn(Node.Phase.ACTIVE)) == null;
-    if (current && !resets && nodes.loginRefused() && situation.spec().auth().enabled()) {
+    if (current && !resets && nodes.loginRefused() && input.spec().auth().enabled()) {
       return Step.saving(
-          ledger.withNext(next.withStage(OperatorState.Stage.RESETTING_ADMIN)),
+          state.withNext(next.withStage(OperatorState.Stage.RESETTING_ADMIN)),
           reason,
           "the backup has another password for admin; setting the one of the Secret");
     }
     if (current && resets && nodes.leader() != null) {
       return Step.saving(
-          ledger.withNext(next.withStage(OperatorState.Stage.NORMAL)),
+          state.withNext(next.withStage(OperatorState.Stage.NORMAL)),
           reason,
           "admin has the password of the Secret");
     }
@@ -139,10 +141,10 @@ final class BootstrapPlan {
   }
 
   private Step promote(OperatorState.Timeline next) {
-    List<OperatorState.Retired> retired = new ArrayList<>(ledger.retired());
-    OperatorState.Timeline before = ledger.serving();
+    List<OperatorState.Retired> retired = new ArrayList<>(state.retired());
+    OperatorState.Timeline before = state.serving();
     if (before != null) {
-      retired.add(new OperatorState.Retired(before.number(), situation.now().toEpochMilli()));
+      retired.add(new OperatorState.Retired(before.number(), input.now().toEpochMilli()));
     }
     OperatorState promoted =
         new OperatorState(
@@ -150,8 +152,8 @@ final class BootstrapPlan {
             null,
             retired,
             null,
-            new OperatorState.Proven(situation.shape(), situation.spec()),
-            ledger.backupTrigger());
+            new OperatorState.Proven(input.fingerprint(), input.spec()),
+            state.backupTrigger());
     return new Step(
         new Step.Promote(next.number(), promoted),
         reason,

@@ -12,12 +12,12 @@ final class CleanupPlan {
   private CleanupPlan() {}
 
   /** Returns the next step for the retired timelines; null if they need none. */
-  static @Nullable Step step(PlannerInput situation) {
-    OperatorState ledger = situation.ledger();
-    Duration keep = Durations.parse(situation.spec().restore().keepOldClaims());
-    for (OperatorState.Retired retired : ledger.retired()) {
-      NodeSet nodes = situation.nodes(retired.number());
-      boolean expired = situation.now().toEpochMilli() - retired.sinceMillis() >= keep.toMillis();
+  static @Nullable Step step(PlannerInput input) {
+    OperatorState state = input.state();
+    Duration keep = Durations.parse(input.spec().restore().keepOldClaims());
+    for (OperatorState.Retired retired : state.retired()) {
+      NodeSet nodes = input.nodes(retired.number());
+      boolean expired = input.now().toEpochMilli() - retired.sinceMillis() >= keep.toMillis();
       String what = "the replaced timeline " + retired.number();
       Step step = expired ? clear(nodes, what) : stop(nodes, what);
       if (step != null) {
@@ -25,8 +25,8 @@ final class CleanupPlan {
       }
       if (expired) {
         List<OperatorState.Retired> rest =
-            ledger.retired().stream().filter(other -> !other.equals(retired)).toList();
-        return Step.saving(ledger.withRetired(rest), REASON, "nothing is left of " + what);
+            state.retired().stream().filter(other -> !other.equals(retired)).toList();
+        return Step.saving(state.withRetired(rest), REASON, "nothing is left of " + what);
       }
     }
     return null;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * needs it.
  */
 final class DecommissionPlan {
-  private final PlannerInput situation;
-  private final OperatorState ledger;
+  private final PlannerInput input;
+  private final OperatorState state;
   private final OperatorState.Timeline serving;
   private final OperatorState.Cause cause;
   private final NodeSet nodes;
@@ -18,15 +18,13 @@ final class DecommissionPlan {
   private final String reason;
 
   DecommissionPlan(
-      PlannerInput situation,
-      OperatorState.Timeline serving,
-      OperatorState.Decommission departure) {
-    this.situation = situation;
+      PlannerInput input, OperatorState.Timeline serving, OperatorState.Decommission decommission) {
+    this.input = input;
     this.serving = serving;
-    ledger = situation.ledger();
-    cause = departure.cause();
-    nodes = situation.nodes(serving.number());
-    node = nodes.nodes().get(departure.ordinal());
+    state = input.state();
+    cause = decommission.cause();
+    nodes = input.nodes(serving.number());
+    node = nodes.nodes().get(decommission.ordinal());
     reason = reason(cause);
   }
 
@@ -34,9 +32,9 @@ final class DecommissionPlan {
     return cause == OperatorState.Cause.SURPLUS ? "ScalingDown" : "Replacing";
   }
 
-  static Step begin(OperatorState ledger, Node node, OperatorState.Cause cause, String why) {
+  static Step begin(OperatorState state, Node node, OperatorState.Cause cause, String why) {
     return Step.saving(
-        ledger.withDeparture(new OperatorState.Decommission(node.ordinal(), cause)),
+        state.withDeparture(new OperatorState.Decommission(node.ordinal(), cause)),
         reason(cause),
         (cause == OperatorState.Cause.SURPLUS ? "removing " : "replacing ")
             + node.name()
@@ -45,15 +43,15 @@ final class DecommissionPlan {
   }
 
   Step step() {
-    String objection = objection();
-    if (objection != null) {
+    String rejectionReason = rejectionReason();
+    if (rejectionReason != null) {
       return Step.saving(
-          ledger.withDeparture(null),
+          state.withDeparture(null),
           reason,
-          "keeping " + node.name() + " for now, because " + objection);
+          "keeping " + node.name() + " for now, because " + rejectionReason);
     }
     if (nodes.leads(node)) {
-      return RolloutPlan.handOver(nodes, situation.shape(), reason);
+      return RolloutPlan.handOver(nodes, input.fingerprint(), reason);
     }
     // A removed node refuses requests on its open connections, so it stops first. One of two must
     // vote.
@@ -94,14 +92,14 @@ final class DecommissionPlan {
         "removing " + node.name() + " from the members");
   }
 
-  private @Nullable String objection() {
+  private @Nullable String rejectionReason() {
     if (nodes.leader() == null) {
       return "no leader answers";
     }
     if (!node.member()) {
       return null;
     }
-    if (cause == OperatorState.Cause.SURPLUS && node.ordinal() < situation.spec().replicas()) {
+    if (cause == OperatorState.Cause.SURPLUS && node.ordinal() < input.spec().replicas()) {
       return "spec.replicas has grown again";
     }
     if (cause == OperatorState.Cause.LOST && node.healthy()) {
@@ -118,7 +116,7 @@ final class DecommissionPlan {
   }
 
   private Step finish() {
-    OperatorState after = ledger.withDeparture(null);
+    OperatorState after = state.withDeparture(null);
     return cause == OperatorState.Cause.SURPLUS
         ? Step.saving(
             after.withServing(serving.withSize(serving.size() - 1)),

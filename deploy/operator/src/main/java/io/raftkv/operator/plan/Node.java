@@ -50,12 +50,16 @@ public record Node(
   /**
    * A node's pod.
    *
-   * @param answers whether the server responds over HTTP, even if it is not ready
+   * @param responds whether the server responds over HTTP, even if it is not ready
    * @param since when the node became healthy, or ceased to be so; for a stuck pod, when it should
    *     have stopped
    */
   public record Pod(
-      PodFingerprint shape, Phase phase, boolean answers, Instant since, RequestedAction wish) {}
+      PodFingerprint fingerprint,
+      Phase phase,
+      boolean responds,
+      Instant since,
+      RequestedAction requestedAction) {}
 
   /** Returns whether the node serves, votes and has caught up. */
   public boolean healthy() {
@@ -66,16 +70,16 @@ public record Node(
     return pod != null && pod.phase() == phase;
   }
 
-  boolean runs(PodFingerprint shape) {
-    return pod != null && pod.shape().equals(shape);
+  boolean runs(PodFingerprint fingerprint) {
+    return pod != null && pod.fingerprint().equals(fingerprint);
   }
 
-  boolean answers() {
-    return pod != null && pod.answers();
+  boolean responds() {
+    return pod != null && pod.responds();
   }
 
-  boolean wishes(RequestedAction wish) {
-    return pod != null && pod.wish() == wish;
+  boolean requests(RequestedAction requestedAction) {
+    return pod != null && pod.requestedAction() == requestedAction;
   }
 
   /** Returns whether the node has been in its present health for at least the duration. */

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodes the nodes, by their ordinals
  * @param leader the node that leads and has listed the members; null if none did
- * @param strangers the members that are not among the nodes
+ * @param unknownMembers the members that are not among the nodes
  * @param loginRefused whether the leader refuses the admin's password
  * @param keyUnusable whether a running member cannot use the master key, which a new node needs
  */
 public record NodeSet(
     List<Node> nodes,
     @Nullable String leader,
-    List<String> strangers,
+    List<String> unknownMembers,
     List<Shard> shards,
     boolean loginRefused,
     boolean keyUnusable) {
@@ -40,7 +40,7 @@ public record NodeSet(
   }
 
   int members() {
-    return where(Node::member).size() + strangers.size();
+    return where(Node::member).size() + unknownMembers.size();
   }
 
   /**
@@ -54,7 +54,7 @@ public record NodeSet(
         || (problem != null
             && problem.kind() == Problem.Kind.MASTER_KEY
             && node.claim() == Node.Claim.BOUND
-            && !node.wishes(Node.RequestedAction.REPLACE));
+            && !node.requests(Node.RequestedAction.REPLACE));
   }
 
   boolean areHealthyBesides(Node node) {

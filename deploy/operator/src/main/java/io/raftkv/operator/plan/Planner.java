@@ -13,33 +13,31 @@ public final class Planner {
   private Planner() {}
 
   /** Returns the most urgent step that is safe now. */
-  public static Step next(PlannerInput situation) {
-    if (situation.spec().paused()) {
+  public static Step next(PlannerInput input) {
+    if (input.spec().paused()) {
       return Step.waiting(
           "Paused", "spec.paused is true, so the operator changes no pod and no volume");
     }
-    OperatorState.Timeline serving = situation.ledger().serving();
+    OperatorState.Timeline serving = input.state().serving();
     List<Step> steps =
         Stream.of(
-                CleanupPlan.step(situation),
-                serving == null ? null : new RepairPlan(situation, serving).step(),
-                new BootstrapPlan(situation).step())
+                CleanupPlan.step(input),
+                serving == null ? null : new RepairPlan(input, serving).step(),
+                new BootstrapPlan(input).step())
             .filter(Objects::nonNull)
             .toList();
     Optional<Step> urgent = steps.stream().filter(Step::acts).findFirst();
     if (urgent.isPresent()) {
       return urgent.get();
     }
-    Problem obstacle = situation.obstacle();
-    if (obstacle != null) {
-      return Step.waiting("Blocked", obstacle.message());
+    Problem blocker = input.blocker();
+    if (blocker != null) {
+      return Step.waiting("Blocked", blocker.message());
     }
-    if (serving == null
-        || situation.ledger().next() != null
-        || situation.ledger().departure() != null) {
+    if (serving == null || input.state().next() != null || input.state().departure() != null) {
       return steps.getLast();
     }
-    Step change = new RolloutPlan(situation, serving).step();
+    Step change = new RolloutPlan(input, serving).step();
     return change.acts() || steps.isEmpty() ? change : steps.getLast();
   }
 }

@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  * observed nodes.
  *
  * @param spec the user's spec, or {@linkplain TlsSwitch a stage} on the way to it
- * @param shape the fingerprint of the pods that the spec asks for
- * @param obstacle why no pod can be made from the spec; null if nothing prevents it
+ * @param fingerprint the fingerprint of the pods that the spec asks for
+ * @param blocker why no pod can be made from the spec; null if nothing prevents it
  * @param timelines the nodes of each timeline, by its number
  * @param check the pod that verifies a backup; null if there is none
  */
 public record PlannerInput(
     ClusterSpec spec,
-    PodFingerprint shape,
-    @Nullable Problem obstacle,
-    OperatorState ledger,
+    PodFingerprint fingerprint,
+    @Nullable Problem blocker,
+    OperatorState state,
     Map<Integer, NodeSet> timelines,
     @Nullable Check check,
     Instant now) {
@@ -38,6 +38,6 @@ public record PlannerInput(
 
   /** Returns whether the spec asks for other data than those that are served. */
   boolean wantsNewTimeline() {
-    return ledger.lacksDataOf(spec);
+    return state.lacksDataOf(spec);
   }
 }

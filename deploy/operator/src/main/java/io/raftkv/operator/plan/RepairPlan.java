@@ -16,25 +16,25 @@ final class RepairPlan {
   /**
    * The time after which a node with old settings is restarted, although it might still get ready.
    */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(2);
 
-  private final PlannerInput situation;
-  private final OperatorState ledger;
+  private final PlannerInput input;
+  private final OperatorState state;
   private final OperatorState.Timeline serving;
   private final NodeSet nodes;
   private final PodFingerprint proven;
   private final PodFingerprint wanted;
   private final boolean frozen;
 
-  RepairPlan(PlannerInput situation, OperatorState.Timeline serving) {
-    this.situation = situation;
+  RepairPlan(PlannerInput input, OperatorState.Timeline serving) {
+    this.input = input;
     this.serving = serving;
-    ledger = situation.ledger();
-    nodes = situation.nodes(serving.number());
-    proven = ledger.proven() == null ? situation.shape() : ledger.proven().shape();
+    state = input.state();
+    nodes = input.nodes(serving.number());
+    proven = state.proven() == null ? input.fingerprint() : state.proven().shape();
     // A spec that asks for a restore is meant for the new nodes. It may name an older version.
-    frozen = situation.obstacle() != null || situation.wantsNewTimeline();
-    wanted = frozen ? proven : situation.shape();
+    frozen = input.blocker() != null || input.wantsNewTimeline();
+    wanted = frozen ? proven : input.fingerprint();
   }
 
   /** Returns the next step; null if there is nothing to repair, or nothing can be done. */
@@ -42,37 +42,37 @@ final class RepairPlan {
     // Without any pod, no node needs the earlier mode, and none shall serve with less protection.
     if (!wanted.mode().equals(proven.mode()) && nodes.first(node -> node.pod() != null) == null) {
       return Step.saving(
-          ledger.withProven(null),
+          state.withProven(null),
           "Updating",
           "no node runs, so all start with the present settings of TLS and access control");
     }
     if (!wanted.mode().equals(proven.mode()) && nodes.first(this::shutsOutProven) != null) {
       return Step.saving(
-          ledger.withProven(null), "Updating", "the nodes have switched TLS all at once");
+          state.withProven(null), "Updating", "the nodes have switched TLS all at once");
     }
     List<Node> ended = nodes.where(node -> node.isIn(Node.Phase.ENDED));
     if (!ended.isEmpty()) {
       return Step.stopping(
           ended, REASON, "deleting the ended pod of " + String.join(", ", Step.names(ended)));
     }
-    OperatorState.Decommission departure = ledger.departure();
+    OperatorState.Decommission decommission = state.departure();
     Node last = nodes.nodes().getLast();
-    if (departure == null && isSurplus(last) && nodes.leader() != null && !last.member()) {
-      return DecommissionPlan.begin(ledger, last, OperatorState.Cause.SURPLUS, "it is no member");
+    if (decommission == null && isSurplus(last) && nodes.leader() != null && !last.member()) {
+      return DecommissionPlan.begin(state, last, OperatorState.Cause.SURPLUS, "it is no member");
     }
-    Step creation = create(departure == null ? -1 : departure.ordinal());
+    Step creation = create(decommission == null ? -1 : decommission.ordinal());
     if (creation != null) {
       return creation;
     }
     // A restart would end the pod that shows the loss, or has the user's annotation.
-    Step replacement = departure == null ? replaceLost() : null;
+    Step replacement = decommission == null ? replaceLost() : null;
     if (replacement != null) {
       return replacement;
     }
     Step restart = restartOutdated();
-    return restart != null || departure == null
+    return restart != null || decommission == null
         ? restart
-        : new DecommissionPlan(situation, serving, departure).step();
+        : new DecommissionPlan(input, serving, decommission).step();
   }
 
   /**
@@ -81,11 +81,12 @@ final class RepairPlan {
    */
   private boolean shutsOutProven(Node node) {
     Node.Pod pod = node.pod();
-    return pod != null && !Transport.of(pod.shape().mode()).connectsTo(Transport.of(proven.mode()));
+    return pod != null
+        && !Transport.of(pod.fingerprint().mode()).connectsTo(Transport.of(proven.mode()));
   }
 
   private boolean isSurplus(Node node) {
-    return !frozen && node.ordinal() >= situation.spec().replicas();
+    return !frozen && node.ordinal() >= input.spec().replicas();
   }
 
   private @Nullable Step create(int departing) {
@@ -98,7 +99,7 @@ final class RepairPlan {
             reason,
             "creating the claim of " + node.name());
       }
-      boolean hasSpec = situation.obstacle() == null || ledger.proven() != null;
+      boolean hasSpec = input.blocker() == null || state.proven() != null;
       if (hasSpec && (node.claim() == Node.Claim.BOUND || node.claim() == Node.Claim.PENDING)) {
         return new Step(
             new Step.CreatePod(serving.number(), node.ordinal(), keepsProven(node)),
@@ -114,20 +115,20 @@ final class RepairPlan {
    * not work.
    */
   private boolean keepsProven(Node node) {
-    if (ledger.proven() == null || wanted.equals(proven)) {
-      return ledger.proven() != null && frozen;
+    if (state.proven() == null || wanted.equals(proven)) {
+      return state.proven() != null && frozen;
     }
     // A node without a pod may be the one on trial, since Kubernetes may have refused its pod.
     Predicate<Node> onTrial =
         other ->
             other.pod() == null
                 ? other.claim() == Node.Claim.BOUND && other.ordinal() > node.ordinal()
-                : !other.runs(proven) && !other.answers();
+                : !other.runs(proven) && !other.responds();
     return !works(wanted) && nodes.first(onTrial) != null;
   }
 
-  private boolean works(PodFingerprint shape) {
-    return nodes.first(node -> node.runs(shape) && node.answers()) != null;
+  private boolean works(PodFingerprint fingerprint) {
+    return nodes.first(node -> node.runs(fingerprint) && node.responds()) != null;
   }
 
   /**
@@ -137,7 +138,7 @@ final class RepairPlan {
   private @Nullable Step restartOutdated() {
     boolean onTrial =
         !wanted.equals(proven) && !works(wanted) && nodes.first(node -> node.runs(wanted)) != null;
-    if (onTrial || (frozen && ledger.proven() == null)) {
+    if (onTrial || (frozen && state.proven() == null)) {
       return null;
     }
     return nodes
@@ -158,11 +159,11 @@ final class RepairPlan {
     if (problem == null) {
       return false;
     }
-    if (problem.kind().effect() == Problem.Effect.STOPS && !node.answers()) {
+    if (problem.kind().effect() == Problem.Effect.STOPS && !node.responds()) {
       return true;
     }
     return nodes.hasQuorumWithout(node)
-        && (!node.runs(proven) || node.isUnchangedFor(PATIENCE, situation.now()));
+        && (!node.runs(proven) || node.isUnchangedFor(RESTART_TIMEOUT, input.now()));
   }
 
   private @Nullable Step replaceLost() {
@@ -178,11 +179,11 @@ final class RepairPlan {
           && node.ordinal() == serving.size() - 1
           && problem.lasts()
           && nodes.areHealthyBesides(node)) {
-        return DecommissionPlan.begin(ledger, node, OperatorState.Cause.SURPLUS, problem.message());
+        return DecommissionPlan.begin(state, node, OperatorState.Cause.SURPLUS, problem.message());
       }
       if (isLost(node, problem) && !nodes.lacksMasterKey(node)) {
         return DecommissionPlan.begin(
-            ledger,
+            state,
             node,
             OperatorState.Cause.LOST,
             node.claim() == Node.Claim.DELETING ? "its claim was deleted" : problem.message());
@@ -202,7 +203,7 @@ final class RepairPlan {
    * not run proves nothing about its volume, however long that lasts.
    */
   private boolean isLost(Node node, Problem problem) {
-    if (node.wishes(Node.RequestedAction.REPLACE)) {
+    if (node.requests(Node.RequestedAction.REPLACE)) {
       return true;
     }
     if (node.claim() != Node.Claim.BOUND) {
@@ -221,20 +222,19 @@ final class RepairPlan {
   private boolean runsWorkingSpec(Node node) {
     Node.Pod pod = node.pod();
     return pod != null
-        && ((ledger.proven() != null && node.runs(proven))
-            || nodes.first(other -> other.healthy() && other.runs(pod.shape())) != null);
+        && ((state.proven() != null && node.runs(proven))
+            || nodes.first(other -> other.healthy() && other.runs(pod.fingerprint())) != null);
   }
 
   /** Returns whether the node has not responded for the time that the user has set. */
   private boolean isSilentForTooLong(Node node, Problem problem) {
-    Duration wait = situation.spec().silenceLimit();
+    Duration wait = input.spec().silenceLimit();
     // The wait begins anew after an outage of the whole cluster, since machines return at different
     // times.
     return !wait.isZero()
         && problem.kind() == Problem.Kind.UNREACHABLE
-        && !node.answers()
-        && node.isUnchangedFor(wait, situation.now())
-        && nodes.first(other -> other.healthy() && other.isUnchangedFor(wait, situation.now()))
-            != null;
+        && !node.responds()
+        && node.isUnchangedFor(wait, input.now())
+        && nodes.first(other -> other.healthy() && other.isUnchangedFor(wait, input.now())) != null;
   }
 }

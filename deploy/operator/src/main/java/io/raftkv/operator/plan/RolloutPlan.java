@@ -9,20 +9,20 @@ import org.jspecify.annotations.Nullable;
  * Plans the steps that update or scale a healthy cluster: one node at a time, and the leader last.
  */
 final class RolloutPlan {
-  private final PlannerInput situation;
-  private final OperatorState ledger;
+  private final PlannerInput input;
+  private final OperatorState state;
   private final OperatorState.Timeline serving;
   private final NodeSet nodes;
   private final PodFingerprint wanted;
   private final int replicas;
 
-  RolloutPlan(PlannerInput situation, OperatorState.Timeline serving) {
-    this.situation = situation;
+  RolloutPlan(PlannerInput input, OperatorState.Timeline serving) {
+    this.input = input;
     this.serving = serving;
-    ledger = situation.ledger();
-    nodes = situation.nodes(serving.number());
-    wanted = situation.shape();
-    replicas = situation.spec().replicas();
+    state = input.state();
+    nodes = input.nodes(serving.number());
+    wanted = input.fingerprint();
+    replicas = input.spec().replicas();
   }
 
   Step step() {
@@ -30,12 +30,12 @@ final class RolloutPlan {
         nodes.where(
             node ->
                 node.pod() != null
-                    && (!node.runs(wanted) || node.wishes(Node.RequestedAction.RESTART)));
+                    && (!node.runs(wanted) || node.requests(Node.RequestedAction.RESTART)));
     Node unwanted =
         nodes.first(
             node ->
-                node.wishes(Node.RequestedAction.REPLACE) || node.claim() == Node.Claim.DELETING);
-    boolean isProven = ledger.proven() != null && ledger.proven().shape().equals(wanted);
+                node.requests(Node.RequestedAction.REPLACE) || node.claim() == Node.Claim.DELETING);
+    boolean isProven = state.proven() != null && state.proven().shape().equals(wanted);
     String reason = reason(!outdated.isEmpty() || !isProven, unwanted != null);
     Step wait = untilHealthy(nodes, reason);
     if (wait != null) {
@@ -43,7 +43,7 @@ final class RolloutPlan {
     }
     if (serving.size() < replicas) {
       return Step.saving(
-          ledger.withServing(serving.withSize(serving.size() + 1)),
+          state.withServing(serving.withSize(serving.size() + 1)),
           reason,
           "adding node " + (serving.size() + 1) + " of " + replicas);
     }
@@ -69,9 +69,9 @@ final class RolloutPlan {
     }
     return outdated.isEmpty()
         ? Step.saving(
-            ledger.withProven(new OperatorState.Proven(wanted, situation.spec())),
+            state.withProven(new OperatorState.Proven(wanted, input.spec())),
             reason,
-            "all nodes run version " + situation.spec().version() + " with the present settings")
+            "all nodes run version " + input.spec().version() + " with the present settings")
         : restart(outdated, reason);
   }
 
@@ -87,7 +87,7 @@ final class RolloutPlan {
 
   private static @Nullable Step untilHealthy(NodeSet nodes, String reason) {
     return nodes.where(node -> !node.healthy()).stream()
-        .min(Comparator.comparing(Node::answers))
+        .min(Comparator.comparing(Node::responds))
         .map(node -> Step.waiting(reason, "waiting for " + node.describe()))
         .orElse(null);
   }
@@ -98,10 +98,10 @@ final class RolloutPlan {
     if (wait != null) {
       return wait;
     }
-    if (!nodes.strangers().isEmpty()) {
+    if (!nodes.unknownMembers().isEmpty()) {
       return Step.waiting(
           reason,
-          "waiting until the unknown member " + nodes.strangers().getFirst() + " is removed");
+          "waiting until the unknown member " + nodes.unknownMembers().getFirst() + " is removed");
     }
     return nodes.shards().stream()
         .filter(shard -> !shard.isComplete())
@@ -114,8 +114,8 @@ final class RolloutPlan {
   }
 
   private @Nullable Step untilSteady(String reason) {
-    Duration least = Duration.ofSeconds(situation.spec().minReadySeconds());
-    Node fresh = nodes.first(node -> !node.isUnchangedFor(least, situation.now()));
+    Duration least = Duration.ofSeconds(input.spec().minReadySeconds());
+    Node fresh = nodes.first(node -> !node.isUnchangedFor(least, input.now()));
     return fresh == null
         ? untilComplete(nodes, reason)
         : Step.waiting(
@@ -153,7 +153,7 @@ final class RolloutPlan {
     return nodes.leads(node)
         ? handOver(nodes, wanted, reason)
         : DecommissionPlan.begin(
-            ledger,
+            state,
             node,
             cause,
             cause == OperatorState.Cause.SURPLUS
@@ -171,9 +171,9 @@ final class RolloutPlan {
             "restarting "
                 + node.name()
                 + " with version "
-                + situation.spec().version()
+                + input.spec().version()
                 + " and the present settings"
-                + (Transport.of(situation.spec()) == Transport.BOTH
+                + (Transport.of(input.spec()) == Transport.BOTH
                     ? ", accepting both TLS and plain connections"
                     : ""));
   }
@@ -183,15 +183,15 @@ final class RolloutPlan {
    * stopped next.
    */
   static Step handOver(NodeSet nodes, PodFingerprint wanted, String reason) {
-    Node heir =
+    Node transferTarget =
         nodes.where(node -> node.healthy() && !nodes.leads(node)).stream()
             .min(
-                Comparator.comparing((Node node) -> !node.wishes(Node.RequestedAction.NONE))
+                Comparator.comparing((Node node) -> !node.requests(Node.RequestedAction.NONE))
                     .thenComparing(node -> !node.runs(wanted)))
             .orElseThrow();
     return new Step(
-        new Step.Transfer(heir.name()),
+        new Step.Transfer(transferTarget.name()),
         reason,
-        "handing the leadership from " + nodes.leader() + " to " + heir.name());
+        "handing the leadership from " + nodes.leader() + " to " + transferTarget.name());
   }
 }

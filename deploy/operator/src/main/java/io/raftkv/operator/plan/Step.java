@@ -21,13 +21,13 @@ public record Step(Action action, String reason, String message) {
   public record Wait() implements Action {}
 
   /** Writes the operator's state. */
-  public record Save(OperatorState ledger) implements Action {}
+  public record Save(OperatorState state) implements Action {}
 
   /**
    * Gives the new timeline the users' present credentials, and then writes the operator's state
    * that lets the timeline serve.
    */
-  public record Promote(int timeline, OperatorState ledger) implements Action {}
+  public record Promote(int timeline, OperatorState state) implements Action {}
 
   public record CreateClaim(int timeline, int ordinal) implements Action {}
 
@@ -59,8 +59,8 @@ public record Step(Action action, String reason, String message) {
     return new Step(new Wait(), reason, message);
   }
 
-  static Step saving(OperatorState ledger, String reason, String message) {
-    return new Step(new Save(ledger), reason, message);
+  static Step saving(OperatorState state, String reason, String message) {
+    return new Step(new Save(state), reason, message);
   }
 
   static Step stopping(List<Node> nodes, String reason, String message) {

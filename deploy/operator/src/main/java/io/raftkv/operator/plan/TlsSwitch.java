@@ -19,21 +19,22 @@ public final class TlsSwitch {
    * @param timelines the nodes of each timeline, by its number
    */
   public static ClusterSpec nextSpec(
-      ClusterSpec spec, OperatorState ledger, Map<Integer, NodeSet> timelines) {
-    OperatorState.Timeline serving = ledger.serving();
-    if (serving == null || ledger.lacksDataOf(spec)) {
+      ClusterSpec spec, OperatorState state, Map<Integer, NodeSet> timelines) {
+    OperatorState.Timeline serving = state.serving();
+    if (serving == null || state.lacksDataOf(spec)) {
       return spec; // new nodes never connect to the serving ones
     }
     // The proven spec counts like a pod, because an evicted pod may come back with it.
-    OperatorState.Proven proven = ledger.proven();
+    OperatorState.Proven proven = state.proven();
     boolean connects =
         Stream.concat(
                 Stream.ofNullable(proven).map(OperatorState.Proven::shape),
                 timelines.getOrDefault(serving.number(), NodeSet.EMPTY).nodes().stream()
                     .map(Node::pod)
                     .filter(Objects::nonNull)
-                    .map(Node.Pod::shape))
-            .allMatch(shape -> Transport.of(shape.mode()).connectsTo(Transport.of(spec)));
+                    .map(Node.Pod::fingerprint))
+            .allMatch(
+                fingerprint -> Transport.of(fingerprint.mode()).connectsTo(Transport.of(spec)));
     if (connects) {
       return spec;
     }

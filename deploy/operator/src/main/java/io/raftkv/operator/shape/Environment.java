@@ -32,7 +32,7 @@ public final class Environment {
   private Environment() {}
 
   /** Returns what is wrong with the settings of the spec; null if nothing is. */
-  public static @Nullable String objection(ClusterSpec spec) {
+  public static @Nullable String rejectionReason(ClusterSpec spec) {
     for (Map.Entry<String, Object> setting : new TreeMap<>(spec.config()).entrySet()) {
       String path = setting.getKey();
       if (!path.matches("[a-z0-9_]+\\.[a-z0-9_]+") || setting.getValue() instanceof Map) {
@@ -101,8 +101,8 @@ public final class Environment {
         variables.add(setting("tls.allow_plain", "true"));
       }
     }
-    if (!spec.backup().place().isEmpty()) {
-      variables.add(setting("backup.to", spec.backup().place()));
+    if (!spec.backup().target().isEmpty()) {
+      variables.add(setting("backup.to", spec.backup().target()));
       variables.add(setting("backup.every", spec.backup().schedule()));
     }
     return variables;

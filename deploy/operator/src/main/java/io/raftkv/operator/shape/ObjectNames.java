@@ -75,7 +75,7 @@ public record ObjectNames(String namespace, String cluster) {
   }
 
   /** Returns the name of the ConfigMap with the operator's state. */
-  public String ledger() {
+  public String stateConfigMap() {
     return cluster + "-state";
   }
 
@@ -92,7 +92,7 @@ public record ObjectNames(String namespace, String cluster) {
   }
 
   /** Returns the name of the Secret with the keys of the operator's CAs. */
-  public String authoritySecret() {
+  public String caSecret() {
     return cluster + "-ca";
   }
 

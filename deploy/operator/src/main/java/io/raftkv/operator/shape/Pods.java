@@ -63,7 +63,7 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
    *
    * @param secrets a text that changes with the Secrets that a server reads only at its start
    */
-  public PodFingerprint shape(String secrets) {
+  public PodFingerprint podFingerprint(String secrets) {
     return new PodFingerprint(
         Digests.of(SERIALIZATION.asJson(template(0)) + secrets), PodFingerprint.mode(spec));
   }
@@ -115,16 +115,16 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
    * Returns the pod of a node that has data or joins. Such a node can never create a second
    * cluster.
    */
-  public Pod member(OperatorState.Timeline timeline, int ordinal, PodFingerprint shape) {
+  public Pod member(OperatorState.Timeline timeline, int ordinal, PodFingerprint fingerprint) {
     String node = names.node(timeline.number(), ordinal);
     Pod pod = template(timeline.number());
     ObjectMeta own = names.metadata(node, timeline.number(), ordinal);
     own.getLabels().put(ObjectNames.APPLICATION, ObjectNames.NODE_APPLICATION);
-    own.getLabels().put(ObjectNames.REVISION, shape.revision());
+    own.getLabels().put(ObjectNames.REVISION, fingerprint.revision());
     pod.getMetadata().getLabels().forEach(own.getLabels()::putIfAbsent);
     own.getAnnotations().putAll(pod.getMetadata().getAnnotations());
     own.getAnnotations()
-        .putAll(Map.of(ObjectNames.MODE, shape.mode(), ObjectNames.VERSION, spec.version()));
+        .putAll(Map.of(ObjectNames.MODE, fingerprint.mode(), ObjectNames.VERSION, spec.version()));
     pod.setMetadata(own);
     pod.getSpec().setHostname(node);
     pod.getSpec().setSubdomain(names.peers());
@@ -145,14 +145,15 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
    * Returns the pod of a node that creates its timeline with the others, after it has restored the
    * timeline's backup.
    */
-  public Pod founder(OperatorState.Timeline timeline, int ordinal, PodFingerprint shape) {
+  public Pod initialMember(
+      OperatorState.Timeline timeline, int ordinal, PodFingerprint fingerprint) {
     boolean resets = timeline.stage() == OperatorState.Stage.RESETTING_ADMIN;
-    Pod pod = member(timeline, ordinal, resets ? shape.resettingAdmin() : shape);
-    String founders =
+    Pod pod = member(timeline, ordinal, resets ? fingerprint.resettingAdmin() : fingerprint);
+    String initialMembers =
         nodes(timeline)
             .map(node -> node + "=" + raftAddress(node))
             .collect(Collectors.joining(","));
-    container(pod).getEnv().add(Environment.setting("raft.initial_cluster", founders));
+    container(pod).getEnv().add(Environment.setting("raft.initial_cluster", initialMembers));
     if (resets) {
       container(pod).getEnv().add(Environment.setting("auth.reset_admin", "true"));
     }
@@ -164,7 +165,7 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
               List.of(
                   "--from=" + timeline.backup(),
                   "--node-id=" + pod.getMetadata().getName(),
-                  "--initial-cluster=" + founders));
+                  "--initial-cluster=" + initialMembers));
       pod.getSpec().setInitContainers(List.of(restore));
       VaultAgent.runFirst(pod);
     }
@@ -175,9 +176,9 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
    * Returns the label {@link ObjectNames#REVISION} of the pod that verifies the backup of this
    * spec.
    */
-  public String checkRevision(PodFingerprint shape, String restoreSecret) {
+  public String checkRevision(PodFingerprint fingerprint, String restoreSecret) {
     return Digests.of(
-        shape.revision()
+        fingerprint.revision()
             + spec.restore().request()
             + spec.restore().existingSecret()
             + restoreSecret);

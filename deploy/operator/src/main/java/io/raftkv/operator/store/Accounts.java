@@ -76,12 +76,12 @@ public record Accounts(StoreClient.Endpoint node, String owner) {
       for (String role : Reply.texts(user.path("named_roles"))) {
         node.call("POST", path + "/revoke", Map.of("role", role)).orThrow();
       }
-    } catch (StoreException fault) {
-      if (!fault.refusesContent() || !exceeds(node.call("GET", path, null).orThrow(), account)) {
-        throw fault;
+    } catch (StoreException error) {
+      if (!error.refusesContent() || !exceeds(node.call("GET", path, null).orThrow(), account)) {
+        throw error;
       }
       node.call("POST", path + "/disable", null).orThrow();
-      throw fault.followedBy("the user is disabled until it can have the rights of its spec");
+      throw error.followedBy("the user is disabled until it can have the rights of its spec");
     }
   }
 

@@ -41,7 +41,7 @@ public final class StoreClient {
 
   private final HttpClient http;
   private final String password;
-  private final boolean hasAuthorities;
+  private final boolean hasCas;
   private final Cache<String, String> tokens =
       Caffeine.newBuilder().expireAfterWrite(Duration.ofHours(1)).build();
   private final Cache<String, Reply> refusals =
@@ -50,14 +50,14 @@ public final class StoreClient {
   /**
    * Creates the client.
    *
-   * @param authorities the trusted certificates as PEM
+   * @param cas the trusted certificates as PEM
    * @param host the name for which the nodes' certificate must be valid, since they are called by
    *     address
    * @param password the password of the user admin
    */
-  public StoreClient(String authorities, String host, String password) {
+  public StoreClient(String cas, String host, String password) {
     this.password = password;
-    hasAuthorities = !authorities.isBlank();
+    hasCas = !cas.isBlank();
     SSLParameters parameters = new SSLParameters();
     parameters.setServerNames(List.of(new SNIHostName(host)));
     http =
@@ -65,17 +65,17 @@ public final class StoreClient {
             .version(HttpClient.Version.HTTP_1_1)
             .proxy(HttpClient.Builder.NO_PROXY)
             .connectTimeout(PROBE)
-            .sslContext(trusting(authorities))
+            .sslContext(trusting(cas))
             .sslParameters(parameters)
             .build();
   }
 
-  private static SSLContext trusting(String authorities) {
+  private static SSLContext trusting(String cas) {
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
-      for (X509Certificate authority : Pem.certificates(authorities)) {
-        store.setCertificateEntry(Integer.toString(store.size()), authority);
+      for (X509Certificate ca : Pem.certificates(cas)) {
+        store.setCertificateEntry(Integer.toString(store.size()), ca);
       }
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
       trust.init(store);
@@ -88,8 +88,8 @@ public final class StoreClient {
   }
 
   /** Returns whether the client can verify any certificate. */
-  public boolean hasAuthorities() {
-    return hasAuthorities;
+  public boolean hasCas() {
+    return hasCas;
   }
 
   /**
@@ -180,21 +180,21 @@ public final class StoreClient {
       return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
           .thenApply(response -> new Reply(response.statusCode(), parse(response.body())))
           .completeOnTimeout(
-              silence("it took too long"),
+              noResponse("it took too long"),
               timeout.toMillis() + PROBE.toMillis(),
               TimeUnit.MILLISECONDS)
           .exceptionally(
-              fault -> silence(describe(fault.getCause() == null ? fault : fault.getCause())));
+              error -> noResponse(describe(error.getCause() == null ? error : error.getCause())));
     }
 
-    private Reply silence(String why) {
+    private Reply noResponse(String why) {
       return new Reply(
           0, JSON.createObjectNode().put("error", "no answer from " + base + ": " + why));
     }
   }
 
-  private static String describe(Throwable fault) {
-    return fault.getMessage() == null ? "the connection failed" : fault.getMessage();
+  private static String describe(Throwable error) {
+    return error.getMessage() == null ? "the connection failed" : error.getMessage();
   }
 
   private static JsonNode parse(String text) {

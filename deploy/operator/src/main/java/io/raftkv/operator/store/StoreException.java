@@ -20,7 +20,7 @@ public final class StoreException extends RuntimeException {
   }
 
   /** Returns whether the same request may soon succeed. */
-  public boolean passes() {
+  public boolean isTransient() {
     return status == 0 || status == 429 || status == 503;
   }
 

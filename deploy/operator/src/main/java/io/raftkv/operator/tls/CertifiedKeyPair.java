@@ -54,7 +54,7 @@ record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
   }
 
   /** Returns a new CA. Its name is unique, since clients look up an issuer by its name. */
-  static CertifiedKeyPair authority(Instant now, Instant end) {
+  static CertifiedKeyPair newCa(Instant now, Instant end) {
     try {
       KeyPair pair = pair();
       X500Name name = name("RaftKV authority " + HexFormat.of().toHexDigits(RANDOM.nextInt()));

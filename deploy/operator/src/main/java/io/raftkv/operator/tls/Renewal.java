@@ -50,17 +50,17 @@ public record Renewal(
   /**
    * Returns the contents of the CAs' Secret: without expired ones, and with a new one if it is due.
    */
-  public Map<String, String> authorities(Map<String, String> stored, Instant now) {
+  public Map<String, String> cas(Map<String, String> stored, Instant now) {
     List<CertifiedKeyPair> valid = new ArrayList<>(valid(stored, now));
     if (valid.isEmpty()
         || !now.isBefore(partWay(valid.getLast().made(), valid.getLast().end(), 2, 3))) {
-      valid.add(CertifiedKeyPair.authority(now, now.plus(authorityValidity)));
+      valid.add(CertifiedKeyPair.newCa(now, now.plus(authorityValidity)));
     }
     Map<String, String> contents = new TreeMap<>();
-    for (CertifiedKeyPair authority : valid) {
-      String name = authority.certificate().getSerialNumber().toString(16);
-      contents.put(name + CERTIFICATE, Pem.text(authority.certificate()));
-      contents.put(name + KEY, stored.getOrDefault(name + KEY, Pem.text(authority.key())));
+    for (CertifiedKeyPair ca : valid) {
+      String name = ca.certificate().getSerialNumber().toString(16);
+      contents.put(name + CERTIFICATE, Pem.text(ca.certificate()));
+      contents.put(name + KEY, stored.getOrDefault(name + KEY, Pem.text(ca.key())));
     }
     return contents;
   }
@@ -68,17 +68,17 @@ public record Renewal(
   /**
    * Returns the contents of the nodes' Secret.
    *
-   * @param authorities a result of {@link #authorities} for the same time
+   * @param cas a result of {@link #cas} for the same time
    */
   public Map<String, String> nodes(
-      Map<String, String> stored, Map<String, String> authorities, Instant now) {
-    List<CertifiedKeyPair> valid = valid(authorities, now);
+      Map<String, String> stored, Map<String, String> cas, Instant now) {
+    List<CertifiedKeyPair> valid = valid(cas, now);
     // A CA whose key was lost stays trusted, so that the nodes keep talking to each other.
     List<X509Certificate> trusted =
         Stream.concat(
                 Pem.certificates(stored.get("ca.crt")).stream(),
                 valid.stream().map(CertifiedKeyPair::certificate))
-            .filter(authority -> authority.getNotAfter().toInstant().isAfter(now))
+            .filter(ca -> ca.getNotAfter().toInstant().isAfter(now))
             .distinct()
             .toList();
     Map<String, String> contents = new TreeMap<>(stored);
@@ -102,9 +102,8 @@ public record Renewal(
     return !present.names(hosts)
         || trusted.stream()
             .noneMatch(
-                authority ->
-                    authority
-                        .getSubjectX500Principal()
+                ca ->
+                    ca.getSubjectX500Principal()
                         .equals(present.certificate().getIssuerX500Principal()))
         || Duration.between(present.made(), present.end()).compareTo(validity.plusSeconds(1)) > 0
         || (!now.isBefore(present.end().minus(renewBefore)) && possibleEnd.isAfter(present.end()));
@@ -132,7 +131,7 @@ public record Renewal(
             name ->
                 CertifiedKeyPair.read(stored.get(name), stored.get(name.replace(CERTIFICATE, KEY))))
         .filter(Objects::nonNull)
-        .filter(authority -> authority.end().isAfter(now))
+        .filter(ca -> ca.end().isAfter(now))
         .sorted(Comparator.comparing(CertifiedKeyPair::made))
         .toList();
   }

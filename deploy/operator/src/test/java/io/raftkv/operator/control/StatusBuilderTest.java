@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
 
 final class StatusBuilderTest {
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
-  private static final PodFingerprint SHAPE = new PodFingerprint("a", "http");
+  private static final PodFingerprint FINGERPRINT = new PodFingerprint("a", "http");
 
   private List<Condition> conditions = List.of();
-  private OperatorState.@Nullable Decommission departure;
+  private OperatorState.@Nullable Decommission decommission;
   private String spec = "";
   private boolean isMember;
 
@@ -36,29 +36,29 @@ final class StatusBuilderTest {
             0,
             "store-0",
             Node.Claim.BOUND,
-            new Node.Pod(SHAPE, Node.Phase.ACTIVE, true, NOW, Node.RequestedAction.NONE),
+            new Node.Pod(FINGERPRINT, Node.Phase.ACTIVE, true, NOW, Node.RequestedAction.NONE),
             isMember,
             kind.because("the cause"));
-    OperatorState ledger =
+    OperatorState state =
         new OperatorState(
             new OperatorState.Timeline(1, 1, "", "", OperatorState.Stage.NORMAL),
             null,
             List.of(),
-            departure,
+            decommission,
             null,
             "");
-    PlannerInput situation =
+    PlannerInput input =
         new PlannerInput(
             Specs.cluster(spec),
-            SHAPE,
+            FINGERPRINT,
             null,
-            ledger,
+            state,
             Map.of(1, new NodeSet(List.of(node), null, List.of(), List.of(), false, false)),
             null,
             now);
     conditions =
         new StatusBuilder(
-                situation, new Step(new Step.Wait(), "Updating", "waiting"), serves, List.of())
+                input, new Step(new Step.Wait(), "Updating", "waiting"), serves, List.of())
             .conditions(new Conditions(conditions, 1, now));
     return conditions.getLast().getReason() + ": " + conditions.getLast().getMessage();
   }
@@ -82,7 +82,7 @@ final class StatusBuilderTest {
 
   @Test
   void aNodeThatWasRemovedOnPurposeIsNotDamaged() {
-    departure = new OperatorState.Decommission(0, OperatorState.Cause.SURPLUS);
+    decommission = new OperatorState.Decommission(0, OperatorState.Cause.SURPLUS);
     assertEquals("Healthy: nothing is wrong", degraded(0, true, Problem.Kind.DAMAGED));
   }
 

@@ -10,26 +10,30 @@ import java.util.Objects;
 final class NewPodRules {
   private NewPodRules() {}
 
-  static void check(World world, World.Server created, PlannerInput situation) {
+  static void check(World world, World.Server created, PlannerInput input) {
     List<PodFingerprint> active =
         world.servers.values().stream()
             .filter(server -> server.timeline == created.timeline)
             .filter(server -> server.phase == Node.Phase.ACTIVE)
-            .map(server -> server.shape)
+            .map(server -> server.fingerprint)
             .filter(Objects::nonNull)
             .toList();
     // A change of the mode while no pod exists leaves no proven spec to fall back on.
-    boolean hasProven = world.ledger.proven() != null;
+    boolean hasProven = world.state.proven() != null;
     assertTrue(
         !hasProven
-            || active.stream().filter(shape -> shape.revision().equals(World.BAD)).count() <= 1,
+            || active.stream()
+                    .filter(fingerprint -> fingerprint.revision().equals(World.BAD))
+                    .count()
+                <= 1,
         "a bad version must stop at one node");
-    if (hasProven || !situation.wantsNewTimeline()) {
-      Transport own = Transport.of(Objects.requireNonNull(created.shape).mode());
+    if (hasProven || !input.wantsNewTimeline()) {
+      Transport own = Transport.of(Objects.requireNonNull(created.fingerprint).mode());
       Transport opposite = own == Transport.TLS ? Transport.PLAIN : Transport.TLS;
       assertFalse(
           own != Transport.BOTH
-              && active.stream().anyMatch(shape -> Transport.of(shape.mode()) == opposite),
+              && active.stream()
+                  .anyMatch(fingerprint -> Transport.of(fingerprint.mode()) == opposite),
           "the new pod cannot connect to another one");
     }
   }

@@ -89,7 +89,7 @@ final class PlannerTest {
 
   private static PlannerInput with(World world, String fields) {
     world.spec = Specs.cluster(fields);
-    return world.situation();
+    return world.input();
   }
 
   @Test
@@ -107,8 +107,8 @@ final class PlannerTest {
   @Test
   void aPodThatKubernetesRefusesKeepsNoOtherPodAway() {
     World world = formed(3);
-    world.server("t1-1").shape = null;
-    world.server("t1-2").shape = null;
+    world.server("t1-1").fingerprint = null;
+    world.server("t1-2").fingerprint = null;
     assertEquals(new Step.CreatePod(1, 1, true), Planner.next(with(world, "version: v2")).action());
   }
 
@@ -215,7 +215,7 @@ final class PlannerTest {
     world.edit("{version: bad, replaceAfter: 1m}");
     assertActions(world, "");
     // A state that was rebuilt from the claims has no proven spec.
-    world.ledger = new OperatorState(world.ledger.serving(), null, List.of(), null, null, "");
+    world.state = new OperatorState(world.state.serving(), null, List.of(), null, null, "");
     world.edit("{version: bad, replaceAfter: 1m}");
     assertActions(world, "");
   }
@@ -224,7 +224,7 @@ final class PlannerTest {
   void replacesARemovedMemberWhateverSpecItRuns() {
     World world = formed(3);
     world.serving().members.remove("t1-2");
-    world.server("t1-2").shape = new PodFingerprint("v2", "http");
+    world.server("t1-2").fingerprint = new PodFingerprint("v2", "http");
     assertRests(world.edit("version: v2"));
     assertEquals(List.of("discard t1-2"), losses(world));
   }
@@ -234,7 +234,7 @@ final class PlannerTest {
     World world = formed(3);
     world.server("t1-1").hindrance = Problem.Kind.UNSCHEDULABLE;
     world.server("t1-1").running = false;
-    world.server("t1-1").wish = Node.RequestedAction.REPLACE;
+    world.server("t1-1").requestedAction = Node.RequestedAction.REPLACE;
     world.edit("version: v2");
     assertEquals(List.of("remove t1-1", "discard t1-1"), losses(world));
   }
@@ -262,7 +262,7 @@ final class PlannerTest {
         "keeping t1-1 for now, because the master key cannot be used", world.step().message());
     assertInstanceOf(Step.Wait.class, world.run().action());
     assertActions(world, "");
-    node.wish = Node.RequestedAction.REPLACE;
+    node.requestedAction = Node.RequestedAction.REPLACE;
     world.step();
     world.step();
     node.hindrance = null;
@@ -273,7 +273,7 @@ final class PlannerTest {
   @Test
   void aRequestedReplacementWaitsForTheMasterKey() {
     World world = formed(3);
-    world.server("t1-1").wish = Node.RequestedAction.REPLACE;
+    world.server("t1-1").requestedAction = Node.RequestedAction.REPLACE;
     world.spec = Specs.cluster("minReadySeconds: 0");
     assertEquals("Replacing", world.step().reason());
     world.keyUnusable = true;
@@ -306,7 +306,7 @@ final class PlannerTest {
   @Test
   void neverReplacesTheOnlyNode() {
     World world = formed(1);
-    world.server("t1-0").wish = Node.RequestedAction.REPLACE;
+    world.server("t1-0").requestedAction = Node.RequestedAction.REPLACE;
     assertTrue(world.run().message().contains("the only copy"));
     assertActions(world, "");
   }
@@ -335,32 +335,32 @@ final class PlannerTest {
   @Test
   void resetsTheAdminOnlyIfTheBackupHasAnotherPassword() {
     World world = new World(1, "{replicas: 1, auth: {enabled: true}}");
-    while (!(Planner.next(world.situation()).action() instanceof Step.Promote)) {
+    while (!(Planner.next(world.input()).action() instanceof Step.Promote)) {
       world.step();
       world.tick();
     }
-    PlannerInput ready = world.situation();
+    PlannerInput ready = world.input();
     NodeSet refusing = new NodeSet(ready.nodes(1).nodes(), null, List.of(), List.of(), true, false);
     Step step =
         Planner.next(
             new PlannerInput(
                 ready.spec(),
-                ready.shape(),
+                ready.fingerprint(),
                 null,
-                ready.ledger(),
+                ready.state(),
                 Map.of(1, refusing),
                 null,
                 ready.now()));
-    world.ledger = assertInstanceOf(Step.Save.class, step.action()).ledger();
+    world.state = assertInstanceOf(Step.Save.class, step.action()).state();
     assertEquals(
-        OperatorState.Stage.RESETTING_ADMIN, Objects.requireNonNull(world.ledger.next()).stage());
+        OperatorState.Stage.RESETTING_ADMIN, Objects.requireNonNull(world.state.next()).stage());
     assertEquals(new Step.DeletePods(List.of("t1-0"), false), world.step().action());
   }
 
   @Test
   void repairsWithTheProvenSpecWhileASecretIsMissing() {
     World world = formed(3);
-    world.obstacle = Problem.Kind.SECRET.because("the Secret is missing");
+    world.blocker = Problem.Kind.SECRET.because("the Secret is missing");
     world.server("t1-1").phase = Node.Phase.STOPPING;
     assertEquals("the Secret is missing", world.edit("{version: v2, replicas: 5}").message());
     assertActions(world, "start t1-1 proven");
@@ -379,6 +379,6 @@ final class PlannerTest {
     World world = formed(3);
     world.edit("{restore: {from: /a}, config: {cache.enabled: false}, tolerations: [{key: a}]}");
     assertEquals(
-        world.ledger, Specs.YAML.unmarshal(Specs.YAML.asJson(world.ledger), OperatorState.class));
+        world.state, Specs.YAML.unmarshal(Specs.YAML.asJson(world.state), OperatorState.class));
   }
 }

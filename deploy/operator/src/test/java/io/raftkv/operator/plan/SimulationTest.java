@@ -44,7 +44,7 @@ final class SimulationTest {
                 + " fails after "
                 + steps.subList(Math.max(0, steps.size() - 12), steps.size())
                 + " with "
-                + world.situation().timelines(),
+                + world.input().timelines(),
             failure);
       }
     }
@@ -81,7 +81,7 @@ final class SimulationTest {
       // Only the version on trial has seen this damage, so the user must decide.
       world.servers.values().stream()
           .filter(server -> server.damaged)
-          .forEach(server -> server.wish = Node.RequestedAction.REPLACE);
+          .forEach(server -> server.requestedAction = Node.RequestedAction.REPLACE);
       last = world.run();
     }
     assertInstanceOf(Step.Idle.class, last.action(), last.message());
@@ -93,20 +93,20 @@ final class SimulationTest {
     assertEquals(
         expected,
         world.servers.values().stream()
-            .filter(server -> server.shape != null || server.claim != Node.Claim.MISSING)
+            .filter(server -> server.fingerprint != null || server.claim != Node.Claim.MISSING)
             .map(server -> server.name)
             .toList());
     expected.forEach(
         name ->
             assertEquals(
                 new PodFingerprint("v4", PodFingerprint.mode(world.spec)),
-                world.server(name).shape));
+                world.server(name).fingerprint));
   }
 
   private static void stepAndCheck(World world) {
-    OperatorState.Decommission before = world.ledger.departure();
+    OperatorState.Decommission before = world.state.departure();
     world.step();
-    OperatorState.Decommission begun = world.ledger.departure();
+    OperatorState.Decommission begun = world.state.departure();
     if (before == null && begun != null && begun.cause() == OperatorState.Cause.LOST) {
       World.Server node = world.server(world.servingNumber(), begun.ordinal());
       boolean sound =
@@ -115,7 +115,8 @@ final class SimulationTest {
               && !node.damaged
               && !node.machineLost;
       assertFalse(
-          sound && node.wish != Node.RequestedAction.REPLACE, "nobody has given up these data");
+          sound && node.requestedAction != Node.RequestedAction.REPLACE,
+          "nobody has given up these data");
     }
   }
 
@@ -142,7 +143,7 @@ final class SimulationTest {
   private static void harm(World world, Random random) {
     List<World.Server> pods =
         world.servers.values().stream()
-            .filter(server -> server.shape != null && server.phase == Node.Phase.ACTIVE)
+            .filter(server -> server.fingerprint != null && server.phase == Node.Phase.ACTIVE)
             .toList();
     if (pods.isEmpty()) {
       return;
@@ -166,7 +167,7 @@ final class SimulationTest {
     switch (fault) {
       case 0 -> victim.since = world.now;
       case 1 -> victim.phase = Node.Phase.STOPPING;
-      case 2 -> victim.wish = Node.RequestedAction.RESTART;
+      case 2 -> victim.requestedAction = Node.RequestedAction.RESTART;
       case 3 -> victim.damaged = true;
       case 4 -> victim.machineLost = true;
       case 5 -> {
@@ -175,11 +176,11 @@ final class SimulationTest {
       }
       case 7 -> victim.hindrance = HINDRANCES.get(random.nextInt(HINDRANCES.size()));
       default ->
-          victim.wish =
+          victim.requestedAction =
               world.spec.replicas() > 1 ? Node.RequestedAction.REPLACE : Node.RequestedAction.NONE;
     }
-    if (victim.wish == Node.RequestedAction.REPLACE && victim.name.endsWith("-0")) {
-      victim.wish =
+    if (victim.requestedAction == Node.RequestedAction.REPLACE && victim.name.endsWith("-0")) {
+      victim.requestedAction =
           Node.RequestedAction.NONE; // a cluster that shrinks to this node could not replace it
     }
   }

@@ -29,7 +29,7 @@ final class TlsSwitchTest {
     List<String> modes = new ArrayList<>();
     for (int i = 0; i < 500 && modes.size() < most; i++) {
       if (world.step().action() instanceof Step.CreatePod(int timeline, int ordinal, boolean _)) {
-        modes.add(Objects.requireNonNull(world.server(timeline, ordinal).shape).mode());
+        modes.add(Objects.requireNonNull(world.server(timeline, ordinal).fingerprint).mode());
       }
       world.tick();
     }
@@ -72,7 +72,7 @@ final class TlsSwitchTest {
   void nodesKeepTheirCertificateUntilTlsIsOff() {
     World world = formed("tls: {enabled: true, existingSecret: mine}");
     world.spec = Specs.cluster(OFF);
-    assertEquals("mine", world.situation().spec().tls().existingSecret());
+    assertEquals("mine", world.input().spec().tls().existingSecret());
   }
 
   /** An earlier operator restarted all nodes at once, and was replaced before it noted that. */
@@ -80,7 +80,7 @@ final class TlsSwitchTest {
   void nodesThatHaveSwitchedAtOnceAreLeftAlone() {
     World world = formed(OFF);
     for (World.Server server : world.servers.values()) {
-      server.shape = new PodFingerprint(world.spec.version(), "https");
+      server.fingerprint = new PodFingerprint(world.spec.version(), "https");
     }
     assertEquals(List.of(), started(world, ON, 99));
     assertInstanceOf(Step.Idle.class, world.step().action());
@@ -91,7 +91,7 @@ final class TlsSwitchTest {
   void aClusterWithoutPodsNeverServesWithLessProtection() {
     World world = formed(OFF);
     for (World.Server server : world.servers.values()) {
-      server.shape = null;
+      server.fingerprint = null;
       server.running = false;
     }
     assertEquals(

@@ -34,8 +34,8 @@ final class World {
   final Map<Integer, Raft> rafts = new TreeMap<>();
   final List<Step> taken = new ArrayList<>();
   ClusterSpec spec;
-  OperatorState ledger = OperatorState.EMPTY;
-  @Nullable Problem obstacle;
+  OperatorState state = OperatorState.EMPTY;
+  @Nullable Problem blocker;
   boolean keyUnusable;
   Instant now = Instant.EPOCH;
   private final Random random;
@@ -46,9 +46,9 @@ final class World {
     final int timeline;
     final String name;
     Node.Claim claim = Node.Claim.MISSING;
-    @Nullable PodFingerprint shape;
+    @Nullable PodFingerprint fingerprint;
     Node.Phase phase = Node.Phase.ACTIVE;
-    Node.RequestedAction wish = Node.RequestedAction.NONE;
+    Node.RequestedAction requestedAction = Node.RequestedAction.NONE;
     boolean running;
     boolean hasData;
     boolean damaged;
@@ -92,7 +92,7 @@ final class World {
   }
 
   int servingNumber() {
-    return ledger.serving() == null ? 0 : ledger.serving().number();
+    return state.serving() == null ? 0 : state.serving().number();
   }
 
   Raft raft(int timeline) {
@@ -103,7 +103,7 @@ final class World {
     return raft(servingNumber());
   }
 
-  private static PodFingerprint shape(ClusterSpec of) {
+  private static PodFingerprint fingerprint(ClusterSpec of) {
     return new PodFingerprint(of.version(), PodFingerprint.mode(of));
   }
 
@@ -115,7 +115,7 @@ final class World {
   void tick() {
     now = now.plusSeconds(2);
     servers.values().stream().filter(_ -> random.nextInt(3) > 0).forEach(this::advance);
-    OperatorState.Timeline next = ledger.next();
+    OperatorState.Timeline next = state.next();
     if (next != null
         && raft(next.number()).members.isEmpty()
         && IntStream.range(0, next.size()).allMatch(i -> server(next.number(), i).running)) {
@@ -158,7 +158,7 @@ final class World {
   }
 
   private void advance(Server server) {
-    if (server.shape == null) {
+    if (server.fingerprint == null) {
       if (server.claim == Node.Claim.DELETING) {
         server.claim = Node.Claim.MISSING;
         server.hasData = false;
@@ -168,24 +168,24 @@ final class World {
     } else if (server.phase != Node.Phase.ACTIVE) {
       server.running = false;
       server.phase = Node.Phase.STUCK;
-      server.shape = server.machineLost ? server.shape : null;
+      server.fingerprint = server.machineLost ? server.fingerprint : null;
     } else if (server.claim == Node.Claim.PENDING) {
       server.claim = Node.Claim.BOUND;
     } else {
       boolean sound = !server.damaged && !server.machineLost && server.hindrance == null;
-      server.running = sound && !server.shape.revision().equals(BAD);
+      server.running = sound && !server.fingerprint.revision().equals(BAD);
     }
   }
 
-  PlannerInput situation() {
+  PlannerInput input() {
     rafts.values().forEach(this::elect);
     Map<Integer, NodeSet> timelines = new HashMap<>();
-    Stream.of(ledger.serving(), ledger.next())
+    Stream.of(state.serving(), state.next())
         .filter(Objects::nonNull)
         .forEach(
             timeline ->
                 timelines.put(timeline.number(), observe(timeline.number(), timeline.size())));
-    ledger
+    state
         .retired()
         .forEach(retired -> timelines.put(retired.number(), observe(retired.number(), 7)));
     PlannerInput.Check check =
@@ -196,8 +196,8 @@ final class World {
                 false,
                 checked.contains(BAD) ? null : checked,
                 null);
-    ClusterSpec next = TlsSwitch.nextSpec(spec, ledger, timelines);
-    return new PlannerInput(next, shape(next), obstacle, ledger, timelines, check, now);
+    ClusterSpec next = TlsSwitch.nextSpec(spec, state, timelines);
+    return new PlannerInput(next, fingerprint(next), blocker, state, timelines, check, now);
   }
 
   private NodeSet observe(int timeline, int size) {
@@ -211,9 +211,14 @@ final class World {
         server.since = now;
       }
       Node.Pod pod =
-          server.shape == null
+          server.fingerprint == null
               ? null
-              : new Node.Pod(server.shape, server.phase, server.running, server.since, server.wish);
+              : new Node.Pod(
+                  server.fingerprint,
+                  server.phase,
+                  server.running,
+                  server.since,
+                  server.requestedAction);
       nodes.add(
           new Node(
               ordinal,
@@ -246,13 +251,13 @@ final class World {
   }
 
   private static Problem.@Nullable Kind problem(Server server, Raft raft) {
-    if (server.shape == null) {
+    if (server.fingerprint == null) {
       return Problem.Kind.STARTING;
     } else if (server.machineLost || server.hindrance != null) {
       return server.machineLost ? Problem.Kind.UNREACHABLE : server.hindrance;
     } else if (server.phase != Node.Phase.ACTIVE) {
       return Problem.Kind.STOPPING;
-    } else if (server.shape.revision().equals(BAD)) {
+    } else if (server.fingerprint.revision().equals(BAD)) {
       return Problem.Kind.IMAGE;
     } else if (server.damaged || (server.votes() && !raft.members.contains(server.name))) {
       return Problem.Kind.DAMAGED;
@@ -262,24 +267,24 @@ final class World {
 
   /** Plans one step, and carries it out. */
   Step step() {
-    PlannerInput situation = situation();
-    Step step = Planner.next(situation);
+    PlannerInput input = input();
+    Step step = Planner.next(input);
     if (step.acts()) {
       taken.add(step);
     }
     switch (step.action()) {
       case Step.Idle _, Step.Wait _ -> {}
-      case Step.Save(OperatorState saved) -> ledger = saved;
+      case Step.Save(OperatorState saved) -> state = saved;
       case Step.Promote(int timeline, OperatorState saved) -> {
         assertTrue(
             raft(timeline).members.stream().allMatch(name -> server(name).votes())
                 && raft(timeline).leader != null,
             "the new timeline must serve");
-        ledger = saved;
+        state = saved;
       }
       case Step.CreateClaim(int timeline, int ordinal) ->
           server(timeline, ordinal).claim = Node.Claim.PENDING;
-      case Step.CreatePod pod -> create(pod, situation);
+      case Step.CreatePod pod -> create(pod, input);
       case Step.DeletePods(List<String> names, boolean force) ->
           names.forEach(name -> stop(server(name), force));
       case Step.DeleteClaims(List<String> names) -> names.forEach(name -> discard(server(name)));
@@ -310,16 +315,16 @@ final class World {
             });
   }
 
-  private void create(Step.CreatePod pod, PlannerInput situation) {
+  private void create(Step.CreatePod pod, PlannerInput input) {
     Server server = server(pod.timeline(), pod.ordinal());
-    assertNull(server.shape, "the pod exists");
-    server.shape =
-        pod.proven() ? Objects.requireNonNull(ledger.proven()).shape() : situation.shape();
+    assertNull(server.fingerprint, "the pod exists");
+    server.fingerprint =
+        pod.proven() ? Objects.requireNonNull(state.proven()).shape() : input.fingerprint();
     server.phase = Node.Phase.ACTIVE;
-    server.wish = Node.RequestedAction.NONE;
+    server.requestedAction = Node.RequestedAction.NONE;
     server.since = now;
     if (server.timeline == servingNumber()) {
-      NewPodRules.check(this, server, situation);
+      NewPodRules.check(this, server, input);
     }
   }
 
@@ -343,11 +348,11 @@ final class World {
     assertFalse(force && raft.members.contains(server.name), "a member's pod may still run");
     server.phase = Node.Phase.STOPPING;
     server.running = false;
-    server.shape = force ? null : server.shape;
+    server.fingerprint = force ? null : server.fingerprint;
   }
 
   private void discard(Server server) {
-    assertNull(server.shape, "the pod still uses the claim");
+    assertNull(server.fingerprint, "the pod still uses the claim");
     if (server.timeline == servingNumber()) {
       assertFalse(serving().members.contains(server.name), "a member keeps its data");
       assertNotNull(serving().leader, "without a quorum, the claim may have the only copy");

@@ -33,8 +33,8 @@ final class PodsTest {
     return new Pods(NAMES, Specs.cluster(fields));
   }
 
-  private static Pod founder(String fields) {
-    return pods(fields).founder(RESTORED, 1, pods(fields).shape(""));
+  private static Pod initialMember(String fields) {
+    return pods(fields).initialMember(RESTORED, 1, pods(fields).podFingerprint(""));
   }
 
   private static Map<String, String> variables(Container container) {
@@ -58,11 +58,11 @@ final class PodsTest {
     assertEquals(List.of(), member.getSpec().getInitContainers());
     assertEquals(
         "store-t2-0=store-t2-0.store-peers.db.svc:7000,store-t2-1=store-t2-1.store-peers.db.svc:7000",
-        variables(founder("")).get("RAFTKV_RAFT__INITIAL_CLUSTER"));
+        variables(initialMember("")).get("RAFTKV_RAFT__INITIAL_CLUSTER"));
   }
 
   private static Pod member(String fields) {
-    return pods(fields).member(RESTORED, 1, pods(fields).shape(""));
+    return pods(fields).member(RESTORED, 1, pods(fields).podFingerprint(""));
   }
 
   @Test
@@ -101,7 +101,7 @@ final class PodsTest {
   @Test
   void textsOfTheSpecStayTexts() {
     Pod pod =
-        founder(
+        initialMember(
             "config: {shards.zone: $(HOME), storage.quota_bytes: 2.0e+9, server.cors_origins: [a, b], cache.enabled: false}");
     assertEquals("$$(HOME)", variables(pod).get("RAFTKV_SHARDS__ZONE"));
     assertEquals("2000000000", variables(pod).get("RAFTKV_STORAGE__QUOTA_BYTES"));
@@ -115,7 +115,7 @@ final class PodsTest {
   @Test
   void theServerAndTheToolsGetTheKeyOfEncryption() {
     String fields = "{encryption: {existingSecret: keys}, restore: {from: /backups}}";
-    Pod pod = founder(fields);
+    Pod pod = initialMember(fields);
     for (Container container :
         List.of(
             pod.getSpec().getContainers().getFirst(),
@@ -129,21 +129,21 @@ final class PodsTest {
               .anyMatch(mount -> mount.getMountPath().equals("/etc/raftkv/encryption")));
     }
     Map<String, String> off =
-        variables(founder("encryption: {enabled: false, key: 'aws-kms:arn'}"));
+        variables(initialMember("encryption: {enabled: false, key: 'aws-kms:arn'}"));
     assertEquals("false", off.get("RAFTKV_ENCRYPTION__ENABLED"));
     assertEquals("aws-kms:arn", off.get("RAFTKV_ENCRYPTION__KEY"));
     assertEquals(
         "aws-kms:arn,file:/etc/raftkv/encryption/keys",
-        variables(founder("encryption: {existingSecret: keys, key: 'aws-kms:arn'}"))
+        variables(initialMember("encryption: {existingSecret: keys, key: 'aws-kms:arn'}"))
             .get("RAFTKV_ENCRYPTION__KEY"));
-    assertNull(variables(founder("")).get("RAFTKV_ENCRYPTION__ENABLED"));
+    assertNull(variables(initialMember("")).get("RAFTKV_ENCRYPTION__ENABLED"));
   }
 
   @Test
   void onlyVaultAgentGetsATokenOfTheServiceAccount() {
     String agent = "vault.hashicorp.com/agent-";
     String fields = "{restore: {from: /backups}, podAnnotations: {%sinject: '%s'}}";
-    Pod node = founder(fields.formatted(agent, "true"));
+    Pod node = initialMember(fields.formatted(agent, "true"));
     Pod check = pods(fields.formatted(agent, "true")).check("a");
     for (Pod pod : List.of(node, check)) {
       String name =
@@ -161,12 +161,13 @@ final class PodsTest {
     assertEquals("true", node.getMetadata().getAnnotations().get(agent + "init-first"));
     assertNull(node.getMetadata().getAnnotations().get(agent + "pre-populate-only"));
     assertEquals("true", check.getMetadata().getAnnotations().get(agent + "pre-populate-only"));
-    assertEquals(founder("").getSpec(), founder(fields.formatted(agent, "false")).getSpec());
+    assertEquals(
+        initialMember("").getSpec(), initialMember(fields.formatted(agent, "false")).getSpec());
   }
 
   @Test
   void theServerNeverSeesTheSecretOfTheRestore() {
-    PodSpec pod = founder("restore: {existingSecret: age}").getSpec();
+    PodSpec pod = initialMember("restore: {existingSecret: age}").getSpec();
     assertFalse(pod.getContainers().toString().contains("restore"));
     assertEquals(
         "age", pod.getInitContainers().getFirst().getEnvFrom().getFirst().getSecretRef().getName());
@@ -175,7 +176,7 @@ final class PodsTest {
   @Test
   void labelsOfUsersCannotMoveAPodToAnotherTimeline() {
     Map<String, String> labels =
-        founder("podLabels: {raftkv.io/timeline: '1', team: a}").getMetadata().getLabels();
+        initialMember("podLabels: {raftkv.io/timeline: '1', team: a}").getMetadata().getLabels();
     assertEquals("2", labels.get(ObjectNames.TIMELINE));
     assertEquals("a", labels.get("team"));
   }
@@ -192,7 +193,7 @@ final class PodsTest {
         "service: {type: NodePort}"
       })
   void someChangesRestartNoNode(String fields) {
-    assertEquals(pods("").shape(""), pods(fields).shape(""));
+    assertEquals(pods("").podFingerprint(""), pods(fields).podFingerprint(""));
   }
 
   @ParameterizedTest
@@ -206,7 +207,8 @@ final class PodsTest {
         "antiAffinity: preferred"
       })
   void otherChangesRestartTheNodes(String fields) {
-    assertNotEquals(pods("").shape("").revision(), pods(fields).shape("").revision());
+    assertNotEquals(
+        pods("").podFingerprint("").revision(), pods(fields).podFingerprint("").revision());
   }
 
   @ParameterizedTest
@@ -218,7 +220,7 @@ final class PodsTest {
         "extraEnv: [{name: RAFTKV_STORAGE__DATA_DIR}]|manages"
       })
   void refusesSettingsThatWouldBreakTheCluster(String fields, String cause) {
-    assertTrue(String.valueOf(Environment.objection(Specs.cluster(fields))).contains(cause));
+    assertTrue(String.valueOf(Environment.rejectionReason(Specs.cluster(fields))).contains(cause));
   }
 
   @Test
@@ -226,20 +228,20 @@ final class PodsTest {
     Map<String, String> chart =
         Map.of(ObjectNames.APPLICATION, "raftkv", ObjectNames.INSTANCE, "store");
     String fields = "{restore: {from: /a}, podLabels: {raftkv.io/timeline: '2'}}";
-    Map<String, String> node = founder(fields).getMetadata().getLabels();
+    Map<String, String> node = initialMember(fields).getMetadata().getLabels();
     Map<String, String> check = pods(fields).check("a").getMetadata().getLabels();
     assertFalse(selects(chart, node) || selects(chart, check));
     assertFalse(selects(NAMES.labels(2), check));
 
     Map<String, String> earlierNode = new TreeMap<>(node);
     earlierNode.putAll(chart);
-    SupportingResources surroundings = new SupportingResources(NAMES, Specs.cluster(""));
+    SupportingResources supportingResources = new SupportingResources(NAMES, Specs.cluster(""));
     for (Map<String, String> selector :
         List.of(
-            surroundings.clientService(2).getSpec().getSelector(),
-            surroundings.peerService().getSpec().getSelector(),
-            surroundings.budget(2, 2).getSpec().getSelector().getMatchLabels(),
-            surroundings.networkPolicy().getSpec().getPodSelector().getMatchLabels())) {
+            supportingResources.clientService(2).getSpec().getSelector(),
+            supportingResources.peerService().getSpec().getSelector(),
+            supportingResources.budget(2, 2).getSpec().getSelector().getMatchLabels(),
+            supportingResources.networkPolicy().getSpec().getPodSelector().getMatchLabels())) {
       assertFalse(selects(selector, chart));
       assertTrue(selects(selector, node) && selects(selector, earlierNode));
     }
@@ -251,12 +253,14 @@ final class PodsTest {
 
   @Test
   void theServiceAndTheBudgetSelectOneTimeline() {
-    SupportingResources surroundings = new SupportingResources(NAMES, Specs.cluster(""));
-    Set<Map.Entry<String, String>> labels = founder("").getMetadata().getLabels().entrySet();
+    SupportingResources supportingResources = new SupportingResources(NAMES, Specs.cluster(""));
+    Set<Map.Entry<String, String>> labels = initialMember("").getMetadata().getLabels().entrySet();
     assertTrue(
-        labels.containsAll(surroundings.clientService(2).getSpec().getSelector().entrySet()));
+        labels.containsAll(
+            supportingResources.clientService(2).getSpec().getSelector().entrySet()));
     assertFalse(
-        labels.containsAll(surroundings.clientService(1).getSpec().getSelector().entrySet()));
-    assertEquals(4, surroundings.budget(2, 5).getSpec().getMinAvailable().getIntVal());
+        labels.containsAll(
+            supportingResources.clientService(1).getSpec().getSelector().entrySet()));
+    assertEquals(4, supportingResources.budget(2, 5).getSpec().getMinAvailable().getIntVal());
   }
 }

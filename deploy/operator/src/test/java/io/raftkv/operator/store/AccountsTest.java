@@ -36,7 +36,7 @@ final class AccountsTest {
 
   AccountsTest() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    server.createContext("/", this::answer);
+    server.createContext("/", this::respond);
     server.start();
     URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     accounts = new Accounts(new StoreClient("", "store", "secret").at(base, "pod", false), "mark");
@@ -47,7 +47,7 @@ final class AccountsTest {
     server.stop(0);
   }
 
-  private synchronized void answer(HttpExchange exchange) throws IOException {
+  private synchronized void respond(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
     String last = path.substring(path.lastIndexOf('/') + 1);
     JsonNode body = JSON.readTree(exchange.getRequestBody());
@@ -123,9 +123,9 @@ final class AccountsTest {
   @Test
   void disablesAUserWhoseRightsCannotBeReduced() {
     given("role: admin");
-    StoreException fault =
+    StoreException error =
         assertThrows(StoreException.class, () -> accounts.ensure(account("read", TOO_LONG)));
-    assertTrue(String.valueOf(fault.getMessage()).contains("the user is disabled"));
+    assertTrue(String.valueOf(error.getMessage()).contains("the user is disabled"));
     accounts.ensure(account("read", "a/"));
     assertEquals("role disable scopes enable", changes());
   }
@@ -134,8 +134,8 @@ final class AccountsTest {
   void aUserWhoseRightsCannotGrowKeepsWorking() {
     given("role: read, scopes: [a/]");
     Account wider = new Account("ann", "password", "read", List.of("a/", TOO_LONG), List.of());
-    StoreException fault = assertThrows(StoreException.class, () -> accounts.ensure(wider));
-    assertFalse(String.valueOf(fault.getMessage()).contains("disabled"));
+    StoreException error = assertThrows(StoreException.class, () -> accounts.ensure(wider));
+    assertFalse(String.valueOf(error.getMessage()).contains("disabled"));
     assertEquals("", changes());
   }
 

@@ -27,16 +27,16 @@ final class RenewalTest {
 
   private Renewal renewal =
       new Renewal(HOSTS, Duration.ofDays(90), Duration.ofDays(45), Duration.ofDays(300));
-  private Map<String, String> authorities = Map.of();
+  private Map<String, String> cas = Map.of();
   private Map<String, String> nodes = Map.of();
 
   private static Instant day(int number) {
     return START.plus(Duration.ofDays(number));
   }
 
-  private Map<String, String> look(int day) {
-    authorities = renewal.authorities(authorities, day(day));
-    nodes = renewal.nodes(nodes, authorities, day(day));
+  private Map<String, String> reconcile(int day) {
+    cas = renewal.cas(cas, day(day));
+    nodes = renewal.nodes(nodes, cas, day(day));
     return nodes;
   }
 
@@ -45,8 +45,8 @@ final class RenewalTest {
     PKIXParameters parameters =
         new PKIXParameters(
             Pem.certificates(client.get("ca.crt")).stream()
-                .filter(authority -> authority.getNotAfter().toInstant().isAfter(day(day)))
-                .map(authority -> new TrustAnchor(authority, null))
+                .filter(ca -> ca.getNotAfter().toInstant().isAfter(day(day)))
+                .map(ca -> new TrustAnchor(ca, null))
                 .collect(Collectors.toSet()));
     parameters.setRevocationEnabled(false);
     parameters.setDate(Date.from(day(day)));
@@ -60,12 +60,12 @@ final class RenewalTest {
 
   @Test
   void renewsOnlyWhenItIsDue() {
-    Map<String, String> first = look(0);
-    Map<String, String> firstAuthorities = authorities;
-    assertEquals(first, look(44));
-    assertNotEquals(first.get("tls.key"), look(45).get("tls.key"));
+    Map<String, String> first = reconcile(0);
+    Map<String, String> firstCas = cas;
+    assertEquals(first, reconcile(44));
+    assertNotEquals(first.get("tls.key"), reconcile(45).get("tls.key"));
     assertEquals(first.get("ca.crt"), nodes.get("ca.crt"));
-    assertEquals(firstAuthorities, authorities);
+    assertEquals(firstCas, cas);
   }
 
   @Test
@@ -73,7 +73,7 @@ final class RenewalTest {
       throws GeneralSecurityException {
     List<Map<String, String>> history = new ArrayList<>();
     for (int day = 0; day < 800; day += 5) {
-      history.add(look(day));
+      history.add(reconcile(day));
       Map<String, String> older = history.get(Math.max(0, history.size() - 8));
       verify(nodes, older, day);
       verify(older, nodes, day);
@@ -87,39 +87,39 @@ final class RenewalTest {
 
   @Test
   void aLostKeyOfTheAuthorityBreaksNoTrust() throws GeneralSecurityException {
-    Map<String, String> before = look(0);
-    authorities =
+    Map<String, String> before = reconcile(0);
+    cas =
         Map.of(
             "a.crt",
             "nonsense",
             "a.key",
             "-----BEGIN PRIVATE KEY-----\n!\n-----END PRIVATE KEY-----\n");
-    Map<String, String> announced = look(1);
+    Map<String, String> announced = reconcile(1);
     verify(announced, before, 1);
-    verify(look(50), announced, 50);
+    verify(reconcile(50), announced, 50);
   }
 
   @Test
   void beginsAnewAfterEverythingHasExpired() throws GeneralSecurityException {
-    look(0);
-    verify(look(1000), nodes, 1000);
+    reconcile(0);
+    verify(reconcile(1000), nodes, 1000);
     assertEquals(1, Pem.certificates(nodes.get("ca.crt")).size());
   }
 
   @Test
   void otherHostsOrAShorterValidityGetANewCertificate() throws GeneralSecurityException {
-    look(0);
+    reconcile(0);
     renewal =
         new Renewal(
             List.of("kv.example"), Duration.ofDays(90), Duration.ofDays(45), Duration.ofDays(300));
     assertEquals(
         List.of(List.of(2, "kv.example")),
         List.copyOf(
-            Pem.certificates(look(1).get("tls.crt")).getFirst().getSubjectAlternativeNames()));
+            Pem.certificates(reconcile(1).get("tls.crt")).getFirst().getSubjectAlternativeNames()));
     renewal =
         new Renewal(
             List.of("kv.example"), Duration.ofDays(2), Duration.ofDays(1), Duration.ofDays(300));
     assertEquals(
-        day(4), Pem.certificates(look(2).get("tls.crt")).getFirst().getNotAfter().toInstant());
+        day(4), Pem.certificates(reconcile(2).get("tls.crt")).getFirst().getNotAfter().toInstant());
   }
 }

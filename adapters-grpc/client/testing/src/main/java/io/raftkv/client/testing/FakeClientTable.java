@@ -37,8 +37,8 @@ final class FakeClientTable {
         client.forgotten = client.outcomes.pollFirstEntry().getKey();
       }
     }
-    if (outcome instanceof FakeRefusal fault) {
-      throw fault;
+    if (outcome instanceof FakeRefusal failure) {
+      throw failure;
     }
     return kind.cast(outcome);
   }

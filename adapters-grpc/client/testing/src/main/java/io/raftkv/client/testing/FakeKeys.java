@@ -118,14 +118,14 @@ final class FakeKeys {
   }
 
   /** Returns the revision to read at. Refuses revisions that are not kept. */
-  long readable(long asked) {
-    if (asked > revision) {
+  long readable(long requested) {
+    if (requested > revision) {
       throw FakeRefusal.futureRevision(revision);
     }
-    if (asked != 0 && asked < floor) {
+    if (requested != 0 && requested < floor) {
       throw FakeRefusal.compacted(floor);
     }
-    return asked == 0 ? revision : asked;
+    return requested == 0 ? revision : requested;
   }
 
   /** Returns a key as a message, or null if the key does not exist. */

@@ -40,14 +40,14 @@ final class FakeOrderedTxn {
   }
 
   OrderedTxnResponse run() {
-    judge(txn);
+    evaluate(txn);
     checkAll(txn);
     OrderedTxnResult result = apply(txn);
     keys.commit();
     return OrderedTxnResponse.newBuilder().setRevision(keys.revision()).setResult(result).build();
   }
 
-  private void judge(OrderedTxn one) {
+  private void evaluate(OrderedTxn one) {
     for (List<?> list : List.of(one.getCompareList(), one.getThenList(), one.getOtherwiseList())) {
       if (list.size() > LIST_MAX) {
         throw FakeRefusal.invalid(
@@ -57,7 +57,7 @@ final class FakeOrderedTxn {
     decisions.put(one, one.getCompareList().stream().allMatch(this::holds));
     for (OrderedOperation operation : chosen(one)) {
       if (operation.hasTxn()) {
-        judge(operation.getTxn());
+        evaluate(operation.getTxn());
       }
     }
   }

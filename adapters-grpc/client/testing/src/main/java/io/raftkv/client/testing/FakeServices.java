@@ -43,8 +43,8 @@ final class FakeServices extends KVGrpc.KVImplBase {
   private final FakeLocks locks = new FakeLocks(store.keys, store.leases);
   private final List<FakeWait<?>> waits = new ArrayList<>();
   private int callsToRefuse;
-  private int answersToLose;
-  private int answersToWithhold;
+  private int responsesToLose;
+  private int responsesToWithhold;
   private boolean refusesWatches;
   private boolean mute;
   private long calls;
@@ -75,8 +75,8 @@ final class FakeServices extends KVGrpc.KVImplBase {
       StreamObserver<R> client,
       long millis,
       Runnable begin,
-      Supplier<@Nullable R> answer,
-      Supplier<R> late) {
+      Supplier<@Nullable R> poll,
+      Supplier<R> onTimeout) {
     ServerCallStreamObserver<R> stream = (ServerCallStreamObserver<R>) client;
     stream.setOnCancelHandler(() -> {});
     guarded(
@@ -84,10 +84,10 @@ final class FakeServices extends KVGrpc.KVImplBase {
           try {
             admit();
             begin.run();
-            waits.add(new FakeWait<>(stream, millis, answer, late));
+            waits.add(new FakeWait<>(stream, millis, poll, onTimeout));
             informWatches();
-          } catch (FakeRefusal fault) {
-            client.onError(fault.exception());
+          } catch (FakeRefusal failure) {
+            client.onError(failure.exception());
           }
         });
   }
@@ -98,7 +98,7 @@ final class FakeServices extends KVGrpc.KVImplBase {
   }
 
   private void informWatches() {
-    waits.removeIf(FakeWait::settle);
+    waits.removeIf(FakeWait::tryRespond);
     if (mute) {
       return;
     }
@@ -111,11 +111,11 @@ final class FakeServices extends KVGrpc.KVImplBase {
   }
 
   void lose(int number) {
-    guarded(() -> answersToLose = number);
+    guarded(() -> responsesToLose = number);
   }
 
   void silence(int number) {
-    guarded(() -> answersToWithhold = number);
+    guarded(() -> responsesToWithhold = number);
   }
 
   void refuseWatches(boolean refused) {
@@ -141,7 +141,7 @@ final class FakeServices extends KVGrpc.KVImplBase {
   void tick() {
     guarded(
         () -> {
-          waits.removeIf(FakeWait::settle);
+          waits.removeIf(FakeWait::tryRespond);
           if (!mute) {
             List.copyOf(watches).forEach(FakeWatch::tick);
           }
@@ -186,8 +186,8 @@ final class FakeServices extends KVGrpc.KVImplBase {
             R response = step.get();
             client.onNext(response);
             client.onCompleted();
-          } catch (FakeRefusal fault) {
-            client.onError(fault.exception());
+          } catch (FakeRefusal failure) {
+            client.onError(failure.exception());
           }
         });
   }
@@ -205,9 +205,9 @@ final class FakeServices extends KVGrpc.KVImplBase {
               try {
                 admit();
                 client.onNext(store.leases.keepAlive(request));
-              } catch (FakeRefusal fault) {
+              } catch (FakeRefusal failure) {
                 ended = true;
-                client.onError(fault.exception());
+                client.onError(failure.exception());
               }
             });
       }
@@ -230,26 +230,26 @@ final class FakeServices extends KVGrpc.KVImplBase {
     ((ServerCallStreamObserver<R>) client).setOnCancelHandler(() -> {});
     guarded(
         () -> {
-          Consumer<StreamObserver<R>> answer;
+          Consumer<StreamObserver<R>> respond;
           try {
             admit();
             R response = step.get();
-            answer =
+            respond =
                 observer -> {
                   observer.onNext(response);
                   observer.onCompleted();
                 };
-          } catch (FakeRefusal fault) {
-            answer = observer -> observer.onError(fault.exception());
+          } catch (FakeRefusal failure) {
+            respond = observer -> observer.onError(failure.exception());
           }
           informWatches();
-          if (answersToLose > 0) {
-            answersToLose--;
+          if (responsesToLose > 0) {
+            responsesToLose--;
             client.onError(FakeRefusal.lost());
-          } else if (answersToWithhold > 0) {
-            answersToWithhold--;
+          } else if (responsesToWithhold > 0) {
+            responsesToWithhold--;
           } else {
-            answer.accept(client);
+            respond.accept(client);
           }
         });
   }
@@ -321,8 +321,8 @@ final class FakeServices extends KVGrpc.KVImplBase {
             }
             watch.open();
             watches.add(watch);
-          } catch (FakeRefusal fault) {
-            watch.end(fault.exception());
+          } catch (FakeRefusal failure) {
+            watch.end(failure.exception());
           }
         });
   }

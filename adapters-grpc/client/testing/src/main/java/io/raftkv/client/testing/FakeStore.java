@@ -40,7 +40,7 @@ final class FakeStore {
 
   final FakeKeys keys = new FakeKeys();
   final FakeLeases leases = new FakeLeases(keys);
-  private final FakeClientTable ledger = new FakeClientTable();
+  private final FakeClientTable clientTable = new FakeClientTable();
 
   static ByteString key(ByteString key) {
     if (key.isEmpty()) {
@@ -91,7 +91,7 @@ final class FakeStore {
   PutResponse put(PutRequest request) {
     ByteString key = key(request.getKey());
     long deadline = deadline(request.getTtlMillis());
-    return ledger.once(
+    return clientTable.once(
         request.getRequestId(),
         PutResponse.class,
         () -> {
@@ -105,7 +105,7 @@ final class FakeStore {
 
   DeleteResponse delete(DeleteRequest request) {
     ByteString key = key(request.getKey());
-    return ledger.once(
+    return clientTable.once(
         request.getRequestId(),
         DeleteResponse.class,
         () -> {
@@ -122,7 +122,7 @@ final class FakeStore {
   DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
     KeyRange range = request.getRange();
     checkConfirmed(range, request.getAll());
-    return ledger.once(
+    return clientTable.once(
         request.getRequestId(),
         DeleteRangeResponse.class,
         () -> {
@@ -157,7 +157,7 @@ final class FakeStore {
   }
 
   OrderedTxnResponse orderedTxn(OrderedTxnRequest request) {
-    return ledger.once(
+    return clientTable.once(
         request.getRequestId(),
         OrderedTxnResponse.class,
         () -> new FakeOrderedTxn(this, request.getTxn()).run());
@@ -191,7 +191,7 @@ final class FakeStore {
   SetTtlResponse setTtl(SetTtlRequest request) {
     ByteString key = key(request.getKey());
     long deadline = deadline(request.getTtlMillis());
-    return ledger.once(
+    return clientTable.once(
         request.getRequestId(),
         SetTtlResponse.class,
         () -> {
@@ -217,7 +217,7 @@ final class FakeStore {
     }
     request.getThenList().forEach(FakeStore::check);
     request.getOtherwiseList().forEach(FakeStore::check);
-    return ledger.once(request.getRequestId(), TxnResponse.class, () -> apply(request));
+    return clientTable.once(request.getRequestId(), TxnResponse.class, () -> apply(request));
   }
 
   private static void check(Operation operation) {

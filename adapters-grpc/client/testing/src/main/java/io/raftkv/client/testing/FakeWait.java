@@ -8,44 +8,44 @@ import org.jspecify.annotations.Nullable;
 final class FakeWait<R> {
   private final ServerCallStreamObserver<R> client;
   private final long endsAt;
-  private final Supplier<@Nullable R> answer;
-  private final Supplier<R> late;
+  private final Supplier<@Nullable R> poll;
+  private final Supplier<R> onTimeout;
 
   /**
    * Creates a call.
    *
    * @param millis how long to wait at most, in real time
-   * @param answer returns the response, or null if there is none yet
-   * @param late returns the response after a timeout
+   * @param poll returns the response, or null if there is none yet
+   * @param onTimeout returns the response after a timeout
    */
   FakeWait(
       ServerCallStreamObserver<R> client,
       long millis,
-      Supplier<@Nullable R> answer,
-      Supplier<R> late) {
+      Supplier<@Nullable R> poll,
+      Supplier<R> onTimeout) {
     this.client = client;
     this.endsAt = System.nanoTime() + millis * 1_000_000;
-    this.answer = answer;
-    this.late = late;
+    this.poll = poll;
+    this.onTimeout = onTimeout;
   }
 
   /** Responds if that is possible now. Returns whether the call has ended. */
-  boolean settle() {
+  boolean tryRespond() {
     if (client.isCancelled()) {
       return true;
     }
     try {
-      R response = answer.get();
+      R response = poll.get();
       if (response == null && System.nanoTime() - endsAt >= 0) {
-        response = late.get();
+        response = onTimeout.get();
       }
       if (response == null) {
         return false;
       }
       client.onNext(response);
       client.onCompleted();
-    } catch (FakeRefusal fault) {
-      client.onError(fault.exception());
+    } catch (FakeRefusal failure) {
+      client.onError(failure.exception());
     }
     return true;
   }

@@ -90,8 +90,8 @@ final class FakeWatch {
           send(WatchResponse.newBuilder().setChanges(shown).build());
         }
       }
-    } catch (FakeRefusal fault) {
-      end(fault.exception());
+    } catch (FakeRefusal failure) {
+      end(failure.exception());
     }
   }
 

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The server for clients of etcd: gRPC, and JSON over HTTP/1.1, on one port. It is started and
- * stopped once; {@link #look} is for one thread at a time.
+ * stopped once; {@link #tick} is for one thread at a time.
  */
 public final class EtcdEndpoint {
   /** The name under which nodes advertise the address of this API. */
@@ -68,11 +68,12 @@ public final class EtcdEndpoint {
   public static EtcdEndpoint start(
       EtcdOptions options, UseCases useCases, GrpcObserver observer, Executor scans)
       throws IOException {
-    ResponseHeaders heads = new ResponseHeaders(useCases.cluster(), useCases.node());
-    EtcdWatchService watches = new EtcdWatchService(heads, useCases.cluster(), System::nanoTime);
+    ResponseHeaders responseHeaders = new ResponseHeaders(useCases.cluster(), useCases.node());
+    EtcdWatchService watches =
+        new EtcdWatchService(responseHeaders, useCases.cluster(), System::nanoTime);
     RangeReads reads =
         new RangeReads(
-            heads,
+            responseHeaders,
             scans,
             useCases.answers(),
             useCases.entrance()::hasShards,
@@ -83,14 +84,15 @@ public final class EtcdEndpoint {
             EtcdMethodRules.TABLE,
             why -> EtcdErrors.of(why).asRuntimeException(),
             List.of(
-                new EtcdKvService(heads, reads),
+                new EtcdKvService(responseHeaders, reads),
                 watches,
-                new EtcdLeaseService(heads),
-                new EtcdClusterService(heads, useCases.cluster()),
-                new EtcdMaintenanceService(heads, useCases, new FullScan(heads, scans)),
-                new EtcdLockService(heads),
-                new EtcdElectionService(heads, reads),
-                new EtcdAuthService(heads, useCases)),
+                new EtcdLeaseService(responseHeaders),
+                new EtcdClusterService(responseHeaders, useCases.cluster()),
+                new EtcdMaintenanceService(
+                    responseHeaders, useCases, new FullScan(responseHeaders, scans)),
+                new EtcdLockService(responseHeaders),
+                new EtcdElectionService(responseHeaders, reads),
+                new EtcdAuthService(responseHeaders, useCases)),
             List.of(
                 new EtcdAuthInterceptor(useCases.entrance(), useCases.cluster(), useCases.node())),
             (builder, services) ->
@@ -134,8 +136,8 @@ public final class EtcdEndpoint {
   }
 
   /** Ends the streams whose clients need a leader, if there is none. Called regularly. */
-  public void look() {
-    watches.look();
+  public void tick() {
+    watches.tick();
   }
 
   /** Tells clients to send new calls to other nodes. Calls under way continue. */

@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Test;
 /** A client that reads no responses cannot make a stream hold more and more of them. */
 final class BackPressureTest {
   private final ServedEtcd served;
-  private final ResponseHeaders heads;
+  private final ResponseHeaders responseHeaders;
 
   BackPressureTest() throws IOException {
     served = new ServedEtcd();
-    heads = new ResponseHeaders(served.cluster, served.useCases.node());
+    responseHeaders = new ResponseHeaders(served.cluster, served.useCases.node());
   }
 
   @AfterEach
@@ -40,7 +40,7 @@ final class BackPressureTest {
   @Test
   void renewalsAreReadAsFastAsTheirAnswers() {
     ScriptedClient<LeaseKeepAliveRequest, LeaseKeepAliveResponse> client = new ScriptedClient<>();
-    client.open(served, new EtcdLeaseService(heads)::leaseKeepAlive);
+    client.open(served, new EtcdLeaseService(responseHeaders)::leaseKeepAlive);
     for (int id = 1; id <= 3_000; id++) {
       client.send(LeaseKeepAliveRequest.newBuilder().setID(id).build());
     }
@@ -59,13 +59,17 @@ final class BackPressureTest {
         elections.campaign(CampaignRequest.newBuilder().setName(name).build()).getLeader();
     RangeReads reads =
         new RangeReads(
-            heads, Runnable::run, served.answers, () -> false, served.useCases.node()::statistics);
+            responseHeaders,
+            Runnable::run,
+            served.responseBudget,
+            () -> false,
+            served.useCases.node()::statistics);
     ScriptedClient<LeaderRequest, LeaderResponse> client = new ScriptedClient<>();
     client.take(1);
     client.open(
         served,
         LeaderRequest.newBuilder().setName(name).build(),
-        new EtcdElectionService(heads, reads)::observe);
+        new EtcdElectionService(responseHeaders, reads)::observe);
 
     ProclaimRequest.Builder proclaim = ProclaimRequest.newBuilder().setLeader(leader);
     for (int i = 1; i <= 5; i++) {

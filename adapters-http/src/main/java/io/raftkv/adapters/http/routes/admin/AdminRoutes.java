@@ -32,7 +32,7 @@ public final class AdminRoutes {
   private static final HttpString QUORUM = new HttpString("X-Raft-Quorum");
 
   private static final Set<String> COMPACT_FIELDS = Set.of("revision");
-  private static final Set<String> LEAP_FIELDS = Set.of("above");
+  private static final Set<String> BUMP_FIELDS = Set.of("above");
 
   private final Snapshots snapshots;
   private final AtomicInteger backups = new AtomicInteger();
@@ -83,23 +83,23 @@ public final class AdminRoutes {
   }
 
   /** Bumps the revision far above those of a store from which clients move here. */
-  public static void leapAhead(HttpCall call) {
+  public static void bumpRevision(HttpCall call) {
     AuthResponses.refuseConditions(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          RequestParser.refuseUnknown(body, LEAP_FIELDS);
+          RequestParser.refuseUnknown(body, BUMP_FIELDS);
           long above = RequestParser.number(body, "above");
           if (above > Command.BumpRevision.ABOVE_MAX) {
             throw RequestException.badRequest(
                 "invalid_revision",
                 "above is a revision, at most " + Command.BumpRevision.ABOVE_MAX);
           }
-          call.await(call.store().leapAhead(above), reply -> leapt(call, reply));
+          call.await(call.store().leapAhead(above), reply -> bumped(call, reply));
         });
   }
 
-  private static void leapt(HttpCall call, WriteReply reply) {
+  private static void bumped(HttpCall call, WriteReply reply) {
     if (reply instanceof WriteReply.Applied(Outcome.Compacted(long revision))) {
       call.json(200, json -> json.writeNumberField("revision", revision));
     } else {

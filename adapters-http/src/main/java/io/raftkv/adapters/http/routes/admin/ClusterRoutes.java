@@ -74,8 +74,8 @@ public final class ClusterRoutes {
   }
 
   public void leadership(HttpCall call) {
-    StatusFilter figures = call.admission().figures();
-    Leadership leadership = figures.of(cluster.leadership());
+    StatusFilter statusFilter = call.admission().figures();
+    Leadership leadership = statusFilter.of(cluster.leadership());
     call.json(
         200,
         json -> {
@@ -91,7 +91,7 @@ public final class ClusterRoutes {
           json.writeNumberField("last_log_term", leadership.lastLogTerm());
           json.writeNumberField("num_peers", leadership.peers());
           json.writeNumberField("leadership_changes", leadership.leaderChanges());
-          NodeCondition condition = figures.of(node.condition());
+          NodeCondition condition = statusFilter.of(node.condition());
           if (condition != null) {
             ConditionJson.write(json, condition, call.reachesAllKeys());
           }

@@ -28,14 +28,14 @@ public final class NodeRoutes {
   /** The samples that have the label shard. Quotes within the value of a label are escaped. */
   private static final Pattern OF_ONE_SHARD = Pattern.compile("(?m)^.*[{,]shard=\".*\n");
 
-  private final AdmissionControl entrance;
+  private final AdmissionControl admissionControl;
   private final NodeStatusProvider node;
   private final Cluster cluster;
   private final Shards shards;
   private final Supplier<String> metrics;
 
   public NodeRoutes(UseCases useCases, Supplier<String> metrics) {
-    this.entrance = useCases.entrance();
+    this.admissionControl = useCases.entrance();
     this.node = useCases.node();
     this.cluster = useCases.cluster();
     this.shards = useCases.shards();
@@ -67,9 +67,9 @@ public final class NodeRoutes {
   /** Answers the liveness check. It fails only for errors that a restart can repair. */
   public void health(HttpCall call) {
     NodeStatus status = node.status();
-    NodeStatus.FatalCondition ailment = status.ailment();
-    if (ailment != null) {
-      refuse(call, status, ailment.code(), ailment.message());
+    NodeStatus.FatalCondition fatal = status.ailment();
+    if (fatal != null) {
+      refuse(call, status, fatal.code(), fatal.message());
       return;
     }
     call.json(
@@ -200,7 +200,7 @@ public final class NodeRoutes {
   public void metrics(HttpCall call) {
     boolean showsShards =
         call.options().metricsAuth() // then the caller has been authorized
-            || entrance.showsShardMetrics(AuthHandler.credentials(call), call.origin());
+            || admissionControl.showsShardMetrics(AuthHandler.credentials(call), call.origin());
     call.onWorker(
         () -> {
           String all = metrics.get();

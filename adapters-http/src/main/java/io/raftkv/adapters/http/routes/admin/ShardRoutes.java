@@ -69,16 +69,24 @@ public final class ShardRoutes {
                 this::balance));
     routes.add(
         Route.at("/cluster/shards/together")
-            .on(Methods.GET, Rule.MANAGE_CLUSTER, "list the ranges kept together", this::kept)
-            .on(Methods.POST, Rule.MANAGE_CLUSTER, "keep a range in one shard", this::keep));
+            .on(
+                Methods.GET,
+                Rule.MANAGE_CLUSTER,
+                "list the ranges kept together",
+                this::listNoSplitRanges)
+            .on(
+                Methods.POST,
+                Rule.MANAGE_CLUSTER,
+                "keep a range in one shard",
+                this::keepTogether));
     routes.add(
         Route.at("/cluster/shards/together/remove")
-            .on(Methods.POST, Rule.MANAGE_CLUSTER, "let a range be split again", this::letSplit));
+            .on(Methods.POST, Rule.MANAGE_CLUSTER, "let a range be split again", this::allowSplit));
   }
 
   private void list(HttpCall call) {
-    StatusFilter figures = call.admission().figures();
-    List<Shards.View> all = figures.shards(shards);
+    StatusFilter statusFilter = call.admission().figures();
+    List<Shards.View> all = statusFilter.shards(shards);
     call.json(
         200,
         json -> {
@@ -90,7 +98,7 @@ public final class ShardRoutes {
           }
           json.writeEndArray();
           json.writeNumberField("count", all.size());
-          writeHosts(json, figures.hosts(shards));
+          writeHosts(json, statusFilter.hosts(shards));
         });
   }
 
@@ -144,20 +152,20 @@ public final class ShardRoutes {
     json.writeEndArray();
   }
 
-  private void kept(HttpCall call) {
+  private void listNoSplitRanges(HttpCall call) {
     List<Shards.NoSplitRange> all = shards.kept();
     call.json(
         200,
         json -> {
           json.writeArrayFieldStart("ranges");
-          for (Shards.NoSplitRange kept : all) {
+          for (Shards.NoSplitRange noSplit : all) {
             json.writeStartObject();
             if (call.reachesAllKeys()) {
-              Ranges.write(json, kept.range());
+              Ranges.write(json, noSplit.range());
             }
-            json.writeNumberField("quota_bytes", kept.quotaBytes());
-            json.writeNumberField("shard", kept.shard());
-            json.writeBooleanField("own_shard", kept.ownShard());
+            json.writeNumberField("quota_bytes", noSplit.quotaBytes());
+            json.writeNumberField("shard", noSplit.shard());
+            json.writeBooleanField("own_shard", noSplit.ownShard());
             json.writeEndObject();
           }
           json.writeEndArray();
@@ -200,7 +208,7 @@ public final class ShardRoutes {
     change(call, Set.of("drain"), body -> new Shards.Balance(node(body, "drain")));
   }
 
-  private void keep(HttpCall call) {
+  private void keepTogether(HttpCall call) {
     change(
         call,
         Set.of("prefix", "from", "to", "quota_bytes", "own_shard"),
@@ -211,7 +219,7 @@ public final class ShardRoutes {
                 RequestParser.flag(body, "own_shard")));
   }
 
-  private void letSplit(HttpCall call) {
+  private void allowSplit(HttpCall call) {
     change(call, FIELDS, body -> new Shards.AllowSplit(Ranges.of(call, body)));
   }
 
@@ -260,16 +268,16 @@ public final class ShardRoutes {
                     });
             case Shards.Reply.Pending(long id) -> call.json(202, json -> writePending(json, id));
             case Shards.Reply.Moves moves -> call.json(200, json -> writeMoves(json, moves));
-            case Shards.Reply.Failed(var why) -> call.fail(fault(request, why));
+            case Shards.Reply.Failed(var why) -> call.fail(error(request, why));
           }
         });
   }
 
-  private static RequestException fault(Shards.Request request, Cluster.ChangeReply why) {
-    RequestException fault = RequestException.of(ClusterProblems.of(why));
+  private static RequestException error(Shards.Request request, Cluster.ChangeReply why) {
+    RequestException error = RequestException.of(ClusterProblems.of(why));
     return request instanceof Shards.MoveReplica && why instanceof Cluster.ChangeReply.NotMember
-        ? fault.adding("; add the node to the cluster first, then move the replica")
-        : fault;
+        ? error.adding("; add the node to the cluster first, then move the replica")
+        : error;
   }
 
   private static String message(Shards.Request request) {

@@ -17,7 +17,7 @@ public final class StoredBackupRoutes {
   }
 
   public void get(HttpCall call) {
-    answer(call, 200, backups.state());
+    respond(call, 200, backups.state());
   }
 
   public void take(HttpCall call) {
@@ -39,11 +39,11 @@ public final class StoredBackupRoutes {
               "backup_failed",
               "the backup to " + state.place() + " failed: " + state.failure()));
     } else {
-      answer(call, 201, state);
+      respond(call, 201, state);
     }
   }
 
-  private static void answer(HttpCall call, int status, Backups.State state) {
+  private static void respond(HttpCall call, int status, Backups.State state) {
     call.json(
         status,
         json -> {

@@ -32,11 +32,11 @@ final class AccountRoutes {
           AuthResponses.await(
               call,
               sessions.login(call.origin(), name, password),
-              session -> answer(call, session));
+              session -> respond(call, session));
         });
   }
 
-  private static void answer(HttpCall call, Sessions.Session session) {
+  private static void respond(HttpCall call, Sessions.Session session) {
     call.json(
         200,
         json -> {
@@ -50,7 +50,7 @@ final class AccountRoutes {
 
   void refresh(HttpCall call) {
     AuthResponses.await(
-        call, sessions.refresh(call.knownCaller()), session -> answer(call, session));
+        call, sessions.refresh(call.knownCaller()), session -> respond(call, session));
   }
 
   void logout(HttpCall call) {
@@ -63,7 +63,7 @@ final class AccountRoutes {
   }
 
   void me(HttpCall call) {
-    AuthResponses.answer(
+    AuthResponses.respond(
         call,
         sessions.me(call.knownCaller()),
         user ->

@@ -42,11 +42,11 @@ public final class AuthResponses {
 
   /** Waits for the reply, then responds with its error or continues with its value. */
   static <T> void await(HttpCall call, CompletableFuture<AccountReply<T>> reply, Consumer<T> then) {
-    call.await(reply, ended -> answer(call, ended, then));
+    call.await(reply, ended -> respond(call, ended, then));
   }
 
   /** Responds with the reply's error, or continues with its value. */
-  static <T> void answer(HttpCall call, AccountReply<T> reply, Consumer<T> then) {
+  static <T> void respond(HttpCall call, AccountReply<T> reply, Consumer<T> then) {
     if (reply instanceof AccountReply.Done<T>(T value)) {
       then.accept(value);
       return;

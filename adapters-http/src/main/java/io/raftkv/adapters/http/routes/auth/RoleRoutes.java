@@ -96,7 +96,7 @@ final class RoleRoutes {
   }
 
   void get(HttpCall call) {
-    answer(call, 200, roles.role(call.knownCaller(), name(call)));
+    respond(call, 200, roles.role(call.knownCaller(), name(call)));
   }
 
   /** Returns the name in the path. A text that is no name gets the response for an unknown role. */
@@ -108,7 +108,7 @@ final class RoleRoutes {
     return name;
   }
 
-  private static void answer(
+  private static void respond(
       HttpCall call, int status, CompletableFuture<AccountReply<NamedRole>> reply) {
     AuthResponses.await(call, reply, role -> call.json(status, json -> write(json, role)));
   }
@@ -119,7 +119,7 @@ final class RoleRoutes {
         call,
         body -> {
           RequestParser.refuseUnknown(body, ROLE_FIELDS);
-          answer(
+          respond(
               call,
               201,
               roles.add(
@@ -168,7 +168,7 @@ final class RoleRoutes {
     KeyDetailRoutes.parseBody(
         call,
         body ->
-            answer(
+            respond(
                 call,
                 200,
                 roles.grantPermission(call.knownCaller(), name, permission(call, body))));
@@ -181,7 +181,7 @@ final class RoleRoutes {
         call,
         body -> {
           RequestParser.refuseUnknown(body, RANGE_FIELDS);
-          answer(
+          respond(
               call,
               200,
               roles.revokePermission(call.knownCaller(), name, Ranges.ofKeys(call, body)));

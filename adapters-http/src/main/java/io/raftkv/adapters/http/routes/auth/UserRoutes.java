@@ -65,14 +65,14 @@ final class UserRoutes {
 
   void get(HttpCall call) {
     AuthResponses.await(
-        call, accounts.user(call.knownCaller(), id(call)), user -> answer(call, 200, user));
+        call, accounts.user(call.knownCaller(), id(call)), user -> respond(call, 200, user));
   }
 
   private static UUID id(HttpCall call) {
     return AuthResponses.id(call, AccessRefusal.NO_SUCH_USER);
   }
 
-  private static void answer(HttpCall call, int status, User user) {
+  private static void respond(HttpCall call, int status, User user) {
     call.json(status, json -> AccountJson.user(json, user));
   }
 
@@ -92,7 +92,7 @@ final class UserRoutes {
                       ? AccountJson.noScope(body, call.options().maxKeyBytes())
                       : AccountJson.userScope(body, call.options().maxKeyBytes()));
           AuthResponses.await(
-              call, accounts.addUser(call.knownCaller(), user), added -> answer(call, 201, added));
+              call, accounts.addUser(call.knownCaller(), user), added -> respond(call, 201, added));
         });
   }
 
@@ -114,7 +114,7 @@ final class UserRoutes {
               AccountJson.isWithoutKeys(body)
                   ? accounts.removeRole(call.knownCaller(), id)
                   : accounts.setRole(call.knownCaller(), id, AccountJson.role(body)),
-              user -> answer(call, 200, user));
+              user -> respond(call, 200, user));
         });
   }
 
@@ -135,7 +135,7 @@ final class UserRoutes {
                   call.knownCaller(),
                   id,
                   AccountJson.userScope(body, call.options().maxKeyBytes())),
-              user -> answer(call, 200, user));
+              user -> respond(call, 200, user));
         });
   }
 
@@ -150,7 +150,7 @@ final class UserRoutes {
               call,
               accounts.setPassword(
                   call.knownCaller(), id, AccountJson.required(body, NEW_PASSWORD)),
-              user -> answerMessage(call, "Password changed successfully"));
+              user -> respondWithMessage(call, "Password changed successfully"));
         });
   }
 
@@ -185,16 +185,16 @@ final class UserRoutes {
           AuthResponses.await(
               call,
               change.apply(call.knownCaller(), id, AccountJson.required(body, "role")),
-              user -> answer(call, 200, user));
+              user -> respond(call, 200, user));
         });
   }
 
   private static void switched(
       HttpCall call, CompletableFuture<AccountReply<User>> reply, String message) {
-    AuthResponses.await(call, reply, user -> answerMessage(call, message));
+    AuthResponses.await(call, reply, user -> respondWithMessage(call, message));
   }
 
-  private static void answerMessage(HttpCall call, String message) {
+  private static void respondWithMessage(HttpCall call, String message) {
     call.json(200, json -> json.writeStringField("message", message));
   }
 }

@@ -129,8 +129,8 @@ public final class StreamedBody {
     } catch (IOException gone) {
       abandon();
       return;
-    } catch (RuntimeException fault) {
-      LOG.error("a body could not be sent; its connection is closed", fault);
+    } catch (RuntimeException error) {
+      LOG.error("a body could not be sent; its connection is closed", error);
       abandon();
       return;
     }

@@ -33,7 +33,7 @@ public final class BatchRoute {
           List<Command.Change> changes = changes(call, body);
           call.await(
               call.store().batch(changes, id),
-              reply -> KeyRoutes.applied(call, reply, outcome -> answer(call, changes, outcome)));
+              reply -> KeyRoutes.applied(call, reply, outcome -> respond(call, changes, outcome)));
         });
   }
 
@@ -52,7 +52,7 @@ public final class BatchRoute {
     return OperationParser.each(array, "operations", each -> operations.change(call, each));
   }
 
-  private static void answer(HttpCall call, List<Command.Change> changes, Outcome outcome) {
+  private static void respond(HttpCall call, List<Command.Change> changes, Outcome outcome) {
     if (!(outcome instanceof Outcome.BatchApplied applied)) {
       throw KeyRoutes.unexpected(outcome);
     }

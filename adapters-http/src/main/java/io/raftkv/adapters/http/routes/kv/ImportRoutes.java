@@ -89,10 +89,10 @@ public final class ImportRoutes {
                     call.await(
                         call.store().batch(List.of(change(call, body)), id),
                         reply ->
-                            KeyRoutes.applied(call, reply, outcome -> answer(call, outcome)))));
+                            KeyRoutes.applied(call, reply, outcome -> respond(call, outcome)))));
   }
 
-  private static void answer(HttpCall call, Outcome outcome) {
+  private static void respond(HttpCall call, Outcome outcome) {
     if (!(outcome instanceof Outcome.BatchApplied applied)) {
       throw KeyRoutes.unexpected(outcome);
     }
@@ -156,13 +156,13 @@ public final class ImportRoutes {
   private List<Quota> quotas(Admission.Granted caller, List<Cluster.Member> members) {
     StoreStatistics own = useCases.node().statistics();
     ShardMap map = caller.tenancy().map();
-    Shard home = caller.tenancy().ownShard();
+    Shard ownShard = caller.tenancy().ownShard();
     if (caller.tenancy().isTenant()) {
       StatusFilter.Memory memory = caller.figures().memory(own, useCases.shards());
       List<KeyRange> all = List.of(KeyRange.ALL);
       return List.of(
-          home != null && map.quotaOf(home) > 0
-              ? new Quota(nameOfQuota(home), memory.quotaBytes(), memory.bytes(), all)
+          ownShard != null && map.quotaOf(ownShard) > 0
+              ? new Quota(nameOfQuota(ownShard), memory.quotaBytes(), memory.bytes(), all)
               : new Quota("storage.quota_bytes", own.quotaBytes(), memory.bytes(), all));
     }
     List<Quota> quotas = new ArrayList<>();

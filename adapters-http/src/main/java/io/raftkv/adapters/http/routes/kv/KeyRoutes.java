@@ -156,8 +156,8 @@ public final class KeyRoutes {
 
   /** Returns the error for a missing key. A path like /keys/a/b/ttl may have meant another key. */
   static RequestException notFound(HttpCall call) {
-    RequestException fault = RequestException.of(Problems.keyNotFound());
-    return hasPlainSlash(call) ? fault.adding(call.route().endingHint()) : fault;
+    RequestException error = RequestException.of(Problems.keyNotFound());
+    return hasPlainSlash(call) ? error.adding(call.route().endingHint()) : error;
   }
 
   /** Returns whether the key has a plain slash, in a path like /keys/{key}/ttl. */

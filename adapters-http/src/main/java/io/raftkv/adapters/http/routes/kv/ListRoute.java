@@ -97,7 +97,7 @@ public final class ListRoute {
                                 : 0),
                 granted -> {
                   switch (LongResponses.granted(granted)) {
-                    case PageReply.Page found -> answer(call, page, cut(call, found, values));
+                    case PageReply.Page found -> respond(call, page, cut(call, found, values));
                     case ReadFailure failure ->
                         call.fail(RequestException.of(Problems.of(failure)));
                   }
@@ -216,7 +216,7 @@ public final class ListRoute {
     return valueBytes < 0 ? key : key + EntryJson.printedBytes(name, valueBytes);
   }
 
-  private void answer(HttpCall call, PageQuery query, Cut cut) {
+  private void respond(HttpCall call, PageQuery query, Cut cut) {
     call.header(KeyRoutes.REVISION, Long.toString(cut.page().storeRevision()));
     LongResponses.json(
         call,

@@ -54,8 +54,8 @@ final class OperationParser {
           throw RequestException.badRequest("invalid_request", "it must be an object");
         }
         all.add(element.apply(array.get(i)));
-      } catch (RequestException fault) {
-        throw RequestException.badRequest(fault.code(), name + "[" + i + "]: " + fault.text());
+      } catch (RequestException error) {
+        throw RequestException.badRequest(error.code(), name + "[" + i + "]: " + error.text());
       }
     }
     return all;

@@ -51,7 +51,7 @@ final class OrderedTxnJson {
   private void send(HttpCall call, OrderedTransaction transaction, OrderedTxnReply reply) {
     switch (reply) {
       case OrderedTxnReply.Done(long revision, Chosen chosen) ->
-          TxnRoute.answer(
+          TxnRoute.respond(
               call,
               printedBytes(transaction, chosen),
               json -> {

@@ -50,7 +50,7 @@ public final class PrefixDeletionRoute {
                 previous ? Long.MAX_VALUE : 0,
                 () -> call.store().deleteRange(deletion, id),
                 reply -> reply instanceof RangeDeletionReply.Done done ? printedBytes(done) : 0),
-        reply -> answer(call, LongResponses.granted(reply), previous));
+        reply -> respond(call, LongResponses.granted(reply), previous));
   }
 
   private static long printedBytes(RangeDeletionReply.Done done) {
@@ -69,16 +69,16 @@ public final class PrefixDeletionRoute {
     return KeyRange.prefix(prefix);
   }
 
-  private void answer(HttpCall call, RangeDeletionReply reply, boolean previous) {
+  private void respond(HttpCall call, RangeDeletionReply reply, boolean previous) {
     switch (reply) {
       case RangeDeletionReply.Done done when previous ->
-          call.onWorker(() -> answerWithPrevious(call, done));
+          call.onWorker(() -> respondWithPrevious(call, done));
       case RangeDeletionReply.Done done -> call.json(200, json -> write(json, done));
       case RangeDeletionReply.Stopped stopped -> call.fail(RequestException.of(problem(stopped)));
     }
   }
 
-  private void answerWithPrevious(HttpCall call, RangeDeletionReply.Done done) {
+  private void respondWithPrevious(HttpCall call, RangeDeletionReply.Done done) {
     LongResponses.json(
         call,
         printedBytes(done),

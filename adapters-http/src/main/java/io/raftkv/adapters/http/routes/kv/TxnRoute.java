@@ -35,13 +35,13 @@ public final class TxnRoute {
   private final Deadlines deadlines;
   private final OperationParser operations;
   private final OrderedOperations orderedOperations;
-  private final OrderedTxnJson orderedAnswer;
+  private final OrderedTxnJson orderedJson;
 
   public TxnRoute(Deadlines deadlines) {
     this.deadlines = deadlines;
     this.operations = new OperationParser(deadlines);
     this.orderedOperations = new OrderedOperations(deadlines, operations);
-    this.orderedAnswer = new OrderedTxnJson(deadlines);
+    this.orderedJson = new OrderedTxnJson(deadlines);
   }
 
   public void post(HttpCall call) {
@@ -52,7 +52,7 @@ public final class TxnRoute {
         body -> {
           RequestParser.refuseUnknown(body, BODY_FIELDS);
           if (RequestParser.flag(body, "ordered")) {
-            orderedAnswer.run(call, orderedOperations.transaction(call, body), id);
+            orderedJson.run(call, orderedOperations.transaction(call, body), id);
           } else {
             Transaction transaction = transaction(call, body);
             call.await(
@@ -64,7 +64,7 @@ public final class TxnRoute {
                             reply instanceof TxnReply.Done done
                                 ? printedBytes(transaction, done)
                                 : 0),
-                reply -> answer(call, transaction, LongResponses.granted(reply)));
+                reply -> respond(call, transaction, LongResponses.granted(reply)));
           }
         });
   }
@@ -92,7 +92,7 @@ public final class TxnRoute {
    *
    * @param bytes the approximate length of the JSON, which the call has reserved
    */
-  static void answer(HttpCall call, long bytes, Json.Fields fields) {
+  static void respond(HttpCall call, long bytes, Json.Fields fields) {
     if (bytes >= HttpCall.WORKER_BYTES) {
       call.onWorker(() -> LongResponses.json(call, bytes, fields));
     } else {
@@ -112,13 +112,13 @@ public final class TxnRoute {
     return bytes;
   }
 
-  private void answer(HttpCall call, Transaction transaction, TxnReply reply) {
+  private void respond(HttpCall call, Transaction transaction, TxnReply reply) {
     switch (reply) {
       case TxnReply.Unread unread -> call.fail(RequestException.of(Problems.of(unread)));
       case TxnReply.Failed(var why) -> call.fail(RequestException.of(Problems.of(why)));
       case TxnReply.Done done -> {
         List<Operation> chosen = transaction.chosen(done.succeeded());
-        answer(
+        respond(
             call,
             printedBytes(transaction, done),
             json -> {

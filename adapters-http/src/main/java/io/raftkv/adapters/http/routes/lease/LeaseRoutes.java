@@ -102,7 +102,7 @@ public final class LeaseRoutes {
         () ->
             call.awaitOnWorker(
                 call.store().leases().show(id, keysAtMost),
-                reply -> answer(call, reply, shown -> show(call, shown))));
+                reply -> respond(call, reply, shown -> show(call, shown))));
   }
 
   private static int keysAtMost(Query query) {
@@ -144,7 +144,7 @@ public final class LeaseRoutes {
         () ->
             call.awaitOnWorker(
                 call.store().leases().list(after, limit),
-                reply -> answer(call, reply, page -> list(call, page, limit))));
+                reply -> respond(call, reply, page -> list(call, page, limit))));
   }
 
   /** Returns the id after which the page begins. The cursor is the id of the last page's end. */
@@ -190,10 +190,10 @@ public final class LeaseRoutes {
 
   private static <T> void await(
       HttpCall call, CompletableFuture<LeaseReply<T>> future, Consumer<T> then) {
-    call.await(future, reply -> answer(call, reply, then));
+    call.await(future, reply -> respond(call, reply, then));
   }
 
-  private static <T> void answer(HttpCall call, LeaseReply<T> reply, Consumer<T> then) {
+  private static <T> void respond(HttpCall call, LeaseReply<T> reply, Consumer<T> then) {
     switch (reply) {
       case LeaseReply.Done<T>(T result) -> then.accept(result);
       case LeaseReply.Failed<T>(WriteReply why) -> call.fail(RequestException.of(Problems.of(why)));

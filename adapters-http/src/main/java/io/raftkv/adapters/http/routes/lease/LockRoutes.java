@@ -60,7 +60,7 @@ public final class LockRoutes {
               request.reply(),
               request::cancel,
               reply ->
-                  answer(
+                  respond(
                       call,
                       reply,
                       acquired -> call.json(200, json -> write(json, name, acquired))));
@@ -84,7 +84,7 @@ public final class LockRoutes {
         lease,
         timeToLive == null ? Duration.ZERO : timeToLive,
         value(body),
-        patience(RequestParser.text(body, "wait")),
+        waitTimeout(RequestParser.text(body, "wait")),
         keepsPlace.asBoolean());
   }
 
@@ -94,7 +94,7 @@ public final class LockRoutes {
         : Value.EMPTY;
   }
 
-  private static Duration patience(@Nullable String text) {
+  private static Duration waitTimeout(@Nullable String text) {
     return text == null
         ? Duration.ZERO
         : GoDuration.parse(text)
@@ -119,7 +119,7 @@ public final class LockRoutes {
                 LeaseId.parse(call.query().text("lease")),
                 token == null ? Locks.ANY_TOKEN : Long.parseLong(token)),
         reply ->
-            answer(
+            respond(
                 call,
                 reply,
                 existed -> call.json(200, json -> json.writeBooleanField("released", existed))));
@@ -145,31 +145,31 @@ public final class LockRoutes {
           Value value = RequestParser.value(body, "value", "value_base64");
           call.await(
               call.admission().locks().proclaim(name, lease, token, value),
-              reply -> answer(call, reply, holder -> call.json(200, json -> write(json, holder))));
+              reply -> respond(call, reply, holder -> call.json(200, json -> write(json, holder))));
         });
   }
 
   public static void show(HttpCall call) {
     Key name = RequestParser.key(call);
     String seen = call.query().get("seen");
-    Duration patience = patience(call.query().get("wait"));
+    Duration waitTimeout = waitTimeout(call.query().get("wait"));
     if (seen != null && !seen.matches("[0-9]{1,18}")) {
       throw RequestException.badRequest(
           "invalid_revision", "seen is the holder's revision, or 0 if there was no holder");
     }
-    if (seen == null && patience.isPositive()) {
+    if (seen == null && waitTimeout.isPositive()) {
       throw RequestException.badRequest(
           "invalid_request", "wait needs seen, the holder's revision");
     }
     Locks.Pending<Locks.Queue> request =
         call.admission()
             .locks()
-            .awaitChange(name, seen == null ? -1 : Long.parseLong(seen), patience);
+            .awaitChange(name, seen == null ? -1 : Long.parseLong(seen), waitTimeout);
     DisconnectWatcher.await(
         call,
         request.reply(),
         request::cancel,
-        reply -> answer(call, reply, queue -> show(call, name, queue)));
+        reply -> respond(call, reply, queue -> show(call, name, queue)));
   }
 
   private static void show(HttpCall call, Key name, Locks.Queue queue) {
@@ -190,7 +190,8 @@ public final class LockRoutes {
                             reply instanceof LockReply.Done<Locks.Listing>(var page)
                                 ? printedBytes(page)
                                 : 0),
-                granted -> answer(call, LongResponses.granted(granted), page -> list(call, page))));
+                granted ->
+                    respond(call, LongResponses.granted(granted), page -> list(call, page))));
   }
 
   private static void list(HttpCall call, Locks.Listing page) {
@@ -272,7 +273,7 @@ public final class LockRoutes {
     json.writeBinaryField("value_base64", contender.value().toByteArray());
   }
 
-  private static <T> void answer(HttpCall call, LockReply<T> reply, Consumer<T> then) {
+  private static <T> void respond(HttpCall call, LockReply<T> reply, Consumer<T> then) {
     if (reply instanceof LockReply.Done<T>(T result)) {
       then.accept(result);
     } else {

@@ -138,8 +138,8 @@ final class EventStream implements Watcher {
       }
     } catch (IOException gone) {
       abandon();
-    } catch (RuntimeException fault) {
-      LOG.error("a watch could not be sent; its connection is closed", fault);
+    } catch (RuntimeException error) {
+      LOG.error("a watch could not be sent; its connection is closed", error);
       abandon();
     }
   }

@@ -128,10 +128,10 @@ final class SseEvents {
         : Long.toString(revision);
   }
 
-  private String idWithin(long revision, int told, @Nullable ResumeToken after) {
+  private String idWithin(long revision, int delivered, @Nullable ResumeToken after) {
     return after == null
-        ? revision + "." + told
-        : ResumeTokens.text(after.partly(told), query.range());
+        ? revision + "." + delivered
+        : ResumeTokens.text(after.partly(delivered), query.range());
   }
 
   private static Json.Fields position(long revision) {

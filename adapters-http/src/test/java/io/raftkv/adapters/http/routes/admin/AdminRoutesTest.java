@@ -105,11 +105,11 @@ final class AdminRoutesTest extends HttpTestCase {
     RawHttp.Response taken = post("/admin/backups", "");
     assertEquals(201, taken.status());
     assertEquals(body, taken.text());
-    server.backups.answer = new Backups.State("/backups", null, "no room");
+    server.backups.current = new Backups.State("/backups", null, "no room");
     assertError(500, "backup_failed", post("/admin/backups", ""));
     assertEquals(
         "{\"place\":\"/backups\",\"failure\":\"no room\"}\n", get("/admin/backups").text());
-    server.backups.answer = Backups.NONE.state();
+    server.backups.current = Backups.NONE.state();
     assertError(409, "no_backup_place", post("/admin/backups", ""));
   }
 

@@ -31,7 +31,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
   private static final String STEP_DOWN = "/cluster/leadership/stepdown";
   private static final String TRANSFER = "/cluster/leadership/transfer";
 
-  private void answer(ChangeReply reply) {
+  private void replyWith(ChangeReply reply) {
     server.cluster.answer = CompletableFuture.completedFuture(reply);
   }
 
@@ -228,7 +228,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
 
   @Test
   void unknownMemberGets404WithTheListOfMembers() throws IOException {
-    answer(new ChangeReply.NotMember("n9", List.of("n1", "n2", "n3")));
+    replyWith(new ChangeReply.NotMember("n9", List.of("n1", "n2", "n3")));
     for (RawHttp.Response response : all()) {
       assertError(404, "not_a_member", response);
       assertTrue(
@@ -241,7 +241,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
 
   @Test
   void refusedChangeGets409WithCodeAndReason() throws IOException {
-    answer(new ChangeReply.Refused("quorum_at_risk", "two of three nodes are down: start one"));
+    replyWith(new ChangeReply.Refused("quorum_at_risk", "two of three nodes are down: start one"));
     for (RawHttp.Response response : all()) {
       assertError(409, "quorum_at_risk", response);
       assertEquals("two of three nodes are down: start one", json(response).path("error").asText());
@@ -252,7 +252,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
   @ParameterizedTest
   @EnumSource(Refusal.class)
   void unavailableClusterIsReportedLikeARefusedWrite(Refusal why) throws IOException {
-    answer(new ChangeReply.Unavailable(why));
+    replyWith(new ChangeReply.Unavailable(why));
     RequestException expected = RequestException.refused(why);
     for (RawHttp.Response response : all()) {
       assertError(expected.status(), expected.code(), response);
@@ -263,7 +263,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
 
   @Test
   void anUnknownOutcomeIsNeverReportedAsFailed() throws IOException {
-    answer(new ChangeReply.Unknown("the leader was lost"));
+    replyWith(new ChangeReply.Unknown("the leader was lost"));
     for (RawHttp.Response response : all()) {
       assertError(503, "outcome_unknown", response);
       assertTrue(response.text().contains("GET /cluster/nodes"), response.text());

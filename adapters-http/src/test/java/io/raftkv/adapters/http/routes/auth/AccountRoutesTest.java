@@ -47,9 +47,9 @@ final class AccountRoutesTest extends LockedTestCase {
         Instant.parse(body.path("expires_at").asText()));
     assertFalse(session.text().contains("password"), session.text());
     RawHttp.Response me = get("/auth/me", "authorization: bearer " + body.path("token").asText());
-    ObjectNode told = (ObjectNode) json(me);
-    JsonNode credential = told.remove("credential");
-    assertEquals(body.path("user"), told);
+    ObjectNode response = (ObjectNode) json(me);
+    JsonNode credential = response.remove("credential");
+    assertEquals(body.path("user"), response);
     assertEquals(body.path("expires_at"), credential.path("expires_at"));
     assertEquals("write", credential.path("role").asText());
   }

@@ -222,8 +222,8 @@ final class ListRouteTest extends HttpTestCase {
   @Test
   void largeResponsesNeedTheBudgetThatAllApisShare() throws IOException {
     put("/keys/large", "x".repeat(500_000));
-    try (Reservation other = server.answers.open(() -> {})) {
-      other.force(server.answers.limitBytes());
+    try (Reservation other = server.responses.open(() -> {})) {
+      other.force(server.responses.limitBytes());
       assertError(503, "overloaded", get("/keys/large"));
       assertError(503, "overloaded", get("/keys?values=true"));
       assertError(503, "overloaded", delete("/keys?prefix=l&previous=true"));

@@ -75,7 +75,7 @@ final class OrderedTxnTest extends HttpTestCase {
 
   @Test
   void nestedTransactionsHaveTheirOwnConditionsAndResults() throws IOException {
-    JsonNode answer =
+    JsonNode response =
         done(
             "\"compare\":[{\"prefix\":\"a/\",\"version\":1}],\"then\":["
                 + "{\"op\":\"txn\",\"compare\":[{\"key\":\"b\",\"value\":\"x\"}],"
@@ -83,7 +83,7 @@ final class OrderedTxnTest extends HttpTestCase {
                 + "\"otherwise\":[{\"op\":\"put\",\"key\":\"c\",\"value\":\"1\"}]}]");
     assertEquals(
         "{\"succeeded\":false,\"results\":[{\"key\":\"c\",\"version\":1}]}",
-        answer.at("/results/0").toString());
+        response.at("/results/0").toString());
   }
 
   @ParameterizedTest

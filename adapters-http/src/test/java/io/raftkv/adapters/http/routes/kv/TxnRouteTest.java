@@ -48,8 +48,8 @@ final class TxnRouteTest extends HttpTestCase {
           "\"relation\":\"greater\",\"value\":\"l\"",
           "\"value_base64\":\"bQ==\"",
         }) {
-      String answer = txn("{\"compare\":[{\"key\":\"a\"," + holds + "}]}", 200);
-      assertTrue(answer.startsWith("{\"succeeded\":true,\"revision\":1,"), holds + ": " + answer);
+      String text = txn("{\"compare\":[{\"key\":\"a\"," + holds + "}]}", 200);
+      assertTrue(text.startsWith("{\"succeeded\":true,\"revision\":1,"), holds + ": " + text);
     }
     assertTrue(
         txn("{\"compare\":[{\"key\":\"a\",\"value\":\"n\"}]}", 200)
@@ -95,8 +95,8 @@ final class TxnRouteTest extends HttpTestCase {
     }
     String write = "{\"op\":\"delete\",\"key\":\"k0\"},";
     for (String kind : new String[] {"", "\"ordered\":true,"}) {
-      String answer = txn("{" + kind + "\"then\":[" + write + gets + "]}", 413);
-      assertTrue(answer.contains("\"code\":\"too_many_keys\""), answer);
+      String text = txn("{" + kind + "\"then\":[" + write + gets + "]}", 413);
+      assertTrue(text.contains("\"code\":\"too_many_keys\""), text);
       assertEquals(200, get("/keys/k0").status());
     }
     String range = "{\"op\":\"range\",\"prefix\":\"k\"}";

@@ -63,13 +63,13 @@ public final class LegacyGrpcChannel implements PeerChannel {
     private final CompletableFuture<T> future = new CompletableFuture<>();
 
     @Override
-    public void onNext(T answer) {
-      future.complete(answer);
+    public void onNext(T response) {
+      future.complete(response);
     }
 
     @Override
-    public void onError(Throwable fault) {
-      future.completeExceptionally(fault);
+    public void onError(Throwable error) {
+      future.completeExceptionally(error);
     }
 
     @Override
@@ -79,59 +79,59 @@ public final class LegacyGrpcChannel implements PeerChannel {
   }
 
   @Override
-  public CompletableFuture<byte[]> ask(String group, byte[] question, Duration deadline) {
-    Response<byte[]> answer = new Response<>();
+  public CompletableFuture<byte[]> sendRequest(String group, byte[] request, Duration deadline) {
+    Response<byte[]> response = new Response<>();
     CallOptions options =
         CallOptions.DEFAULT.withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
     ClientCalls.asyncUnaryCall(
-        channel(group).newCall(LegacyGrpcProtocol.CALL, options), question, answer);
-    return answer.future;
+        channel(group).newCall(LegacyGrpcProtocol.CALL, options), request, response);
+    return response.future;
   }
 
   @Override
-  public InputStream snapshot(String group, byte[] question, Duration silence) {
+  public InputStream snapshot(String group, byte[] request, Duration silence) {
     return new SnapshotParts(
         address,
         ClientCalls.blockingV2ServerStreamingCall(
-            channel(group), LegacyGrpcProtocol.SNAPSHOT, CallOptions.DEFAULT, question),
+            channel(group), LegacyGrpcProtocol.SNAPSHOT, CallOptions.DEFAULT, request),
         silence);
   }
 
   @Override
   public CompletableFuture<RequestVoteReplyProto> requestVote(
       RequestVoteRequestProto request, Duration deadline) {
-    Response<RequestVoteReplyProto> answer = new Response<>();
-    raft(deadline).requestVote(request, answer);
-    return answer.future;
+    Response<RequestVoteReplyProto> response = new Response<>();
+    raft(deadline).requestVote(request, response);
+    return response.future;
   }
 
   @Override
   public CompletableFuture<StartLeaderElectionReplyProto> startElection(
       StartLeaderElectionRequestProto request, Duration deadline) {
-    Response<StartLeaderElectionReplyProto> answer = new Response<>();
-    raft(deadline).startLeaderElection(request, answer);
-    return answer.future;
+    Response<StartLeaderElectionReplyProto> response = new Response<>();
+    raft(deadline).startLeaderElection(request, response);
+    return response.future;
   }
 
   @Override
-  public CompletableFuture<InstallSnapshotReplyProto> askToInstall(
+  public CompletableFuture<InstallSnapshotReplyProto> notifyInstallSnapshot(
       InstallSnapshotRequestProto request, Duration deadline) {
-    Response<InstallSnapshotReplyProto> answer = new Response<>();
-    StreamObserver<InstallSnapshotRequestProto> requests = raft(deadline).installSnapshot(answer);
+    Response<InstallSnapshotReplyProto> response = new Response<>();
+    StreamObserver<InstallSnapshotRequestProto> requests = raft(deadline).installSnapshot(response);
     requests.onNext(request);
     requests.onCompleted();
-    return answer.future;
+    return response.future;
   }
 
   @Override
   public synchronized void append(
-      AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> answered) {
+      AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> callback) {
     Appends open = appends;
     if (open == null || open.ended) {
       open = new Appends(channel());
       appends = open;
     }
-    open.send(request, answered);
+    open.send(request, callback);
   }
 
   @Override
@@ -152,29 +152,29 @@ public final class LegacyGrpcChannel implements PeerChannel {
 
     void send(
         AppendEntriesRequestProto request,
-        BiConsumer<AppendEntriesReplyProto, Throwable> answered) {
-      CompletableFuture<AppendEntriesReplyProto> answer = new CompletableFuture<>();
-      var _ = answer.whenComplete(answered);
-      open.put(request.getServerRequest().getCallId(), answer);
+        BiConsumer<AppendEntriesReplyProto, Throwable> callback) {
+      CompletableFuture<AppendEntriesReplyProto> response = new CompletableFuture<>();
+      var _ = response.whenComplete(callback);
+      open.put(request.getServerRequest().getCallId(), response);
       requests.onNext(request);
       if (ended) {
-        answer.completeExceptionally(new IllegalStateException("the stream has ended"));
+        response.completeExceptionally(new IllegalStateException("the stream has ended"));
       }
     }
 
     @Override
     public void onNext(AppendEntriesReplyProto reply) {
-      CompletableFuture<AppendEntriesReplyProto> answer =
+      CompletableFuture<AppendEntriesReplyProto> response =
           open.remove(reply.getServerReply().getCallId());
-      if (answer != null) {
-        answer.complete(reply);
+      if (response != null) {
+        response.complete(reply);
       }
     }
 
     @Override
-    public void onError(Throwable fault) {
+    public void onError(Throwable error) {
       ended = true;
-      open.values().forEach(answer -> answer.completeExceptionally(fault));
+      open.values().forEach(response -> response.completeExceptionally(error));
     }
 
     @Override

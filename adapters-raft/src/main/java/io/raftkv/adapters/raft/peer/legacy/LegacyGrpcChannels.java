@@ -20,7 +20,7 @@ public final class LegacyGrpcChannels implements AutoCloseable {
   /** The time after which a silent connection is tested, so that a dead peer is noticed. */
   static final int KEEP_ALIVE_SECONDS = 10;
 
-  private static final int KEEP_ALIVE_ANSWER_SECONDS = 5;
+  private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
 
   /**
    * The timeout of an attempt to connect. Without it the system would repeat the attempt after ever
@@ -69,7 +69,7 @@ public final class LegacyGrpcChannels implements AutoCloseable {
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .maxInboundMessageSize(LegacyGrpcProtocol.MESSAGE_BYTES_MAX)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KEEP_ALIVE_ANSWER_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .disableRetry()
                 .build());
   }

@@ -53,7 +53,7 @@ final class LegacyPeerService {
     return handler == null
         ? new ServerCall.Listener<>() {}
         : ServerCalls.<byte[], byte[]>asyncUnaryCall(
-                (question, answers) -> call(handler, question, answers))
+                (request, responses) -> call(handler, request, responses))
             .startCall(call, headers);
   }
 
@@ -63,14 +63,14 @@ final class LegacyPeerService {
     return handler == null
         ? new ServerCall.Listener<>() {}
         : ServerCalls.<byte[], byte[]>asyncServerStreamingCall(
-                (question, answers) -> snapshot(handler, question, answers))
+                (request, responses) -> snapshot(handler, request, responses))
             .startCall(call, headers);
   }
 
-  private static void call(PeerHandler handler, byte[] question, StreamObserver<byte[]> observer) {
+  private static void call(PeerHandler handler, byte[] request, StreamObserver<byte[]> observer) {
     PeerMessage message;
     try {
-      message = PeerMessage.of(question);
+      message = PeerMessage.of(request);
     } catch (MalformedBytesException e) {
       observer.onError(
           Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
@@ -78,26 +78,26 @@ final class LegacyPeerService {
     }
     var _ =
         handler
-            .answer(message)
+            .handle(message)
             .whenComplete(
-                (answer, fault) -> {
-                  if (answer == null) {
-                    LOG.error("the question of another node could not be answered", fault);
+                (response, error) -> {
+                  if (response == null) {
+                    LOG.error("the question of another node could not be answered", error);
                     observer.onError(
                         Status.INTERNAL.withDescription("see the node's log").asRuntimeException());
                   } else {
-                    observer.onNext(answer.toBytes());
+                    observer.onNext(response.toBytes());
                     observer.onCompleted();
                   }
                 });
   }
 
   private static void snapshot(
-      PeerHandler handler, byte[] question, StreamObserver<byte[]> observer) {
+      PeerHandler handler, byte[] request, StreamObserver<byte[]> observer) {
     ServerCallStreamObserver<byte[]> out = (ServerCallStreamObserver<byte[]>) observer;
     InputStream in;
     try {
-      if (!(PeerMessage.of(question) instanceof PeerMessage.FetchSnapshot fetch)) {
+      if (!(PeerMessage.of(request) instanceof PeerMessage.FetchSnapshot fetch)) {
         throw new MalformedBytesException("this is not a request for a snapshot");
       }
       in = handler.snapshot(fetch);

@@ -44,14 +44,14 @@ final class NegotiatingChannel implements PeerChannel {
         ? call.apply(grpc)
         : call.apply(frames)
             .exceptionallyCompose(
-                fault ->
-                    isOfOlderNode(fault)
+                error ->
+                    isOfOlderNode(error)
                         ? call.apply(grpc)
-                        : CompletableFuture.failedFuture(fault));
+                        : CompletableFuture.failedFuture(error));
   }
 
-  private boolean isOfOlderNode(Throwable fault) {
-    for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
+  private boolean isOfOlderNode(Throwable error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof LegacyPeerException) {
         speaksGrpc = true;
         since = System.nanoTime();
@@ -62,53 +62,53 @@ final class NegotiatingChannel implements PeerChannel {
   }
 
   @Override
-  public CompletableFuture<byte[]> ask(String group, byte[] question, Duration deadline) {
-    return call(line -> line.ask(group, question, deadline));
+  public CompletableFuture<byte[]> sendRequest(String group, byte[] request, Duration deadline) {
+    return call(channel -> channel.sendRequest(group, request, deadline));
   }
 
   @Override
-  public InputStream snapshot(String group, byte[] question, Duration silence) throws IOException {
+  public InputStream snapshot(String group, byte[] request, Duration silence) throws IOException {
     try {
-      return (speaksGrpc() ? grpc : frames).snapshot(group, question, silence);
+      return (speaksGrpc() ? grpc : frames).snapshot(group, request, silence);
     } catch (LegacyPeerException e) {
-      return grpc.snapshot(group, question, silence);
+      return grpc.snapshot(group, request, silence);
     }
   }
 
   @Override
   public CompletableFuture<RequestVoteReplyProto> requestVote(
       RequestVoteRequestProto request, Duration deadline) {
-    return call(line -> line.requestVote(request, deadline));
+    return call(channel -> channel.requestVote(request, deadline));
   }
 
   @Override
   public CompletableFuture<StartLeaderElectionReplyProto> startElection(
       StartLeaderElectionRequestProto request, Duration deadline) {
-    return call(line -> line.startElection(request, deadline));
+    return call(channel -> channel.startElection(request, deadline));
   }
 
   @Override
   public void append(
-      AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> answered) {
+      AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> callback) {
     if (speaksGrpc()) {
-      grpc.append(request, answered);
+      grpc.append(request, callback);
       return;
     }
     frames.append(
         request,
-        (reply, fault) -> {
-          if (fault != null && isOfOlderNode(fault)) {
-            grpc.append(request, answered);
+        (reply, error) -> {
+          if (error != null && isOfOlderNode(error)) {
+            grpc.append(request, callback);
           } else {
-            answered.accept(reply, fault);
+            callback.accept(reply, error);
           }
         });
   }
 
   @Override
-  public CompletableFuture<InstallSnapshotReplyProto> askToInstall(
+  public CompletableFuture<InstallSnapshotReplyProto> notifyInstallSnapshot(
       InstallSnapshotRequestProto request, Duration deadline) {
-    return call(line -> line.askToInstall(request, deadline));
+    return call(channel -> channel.notifyInstallSnapshot(request, deadline));
   }
 
   @Override

@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** During an upgrade, this version calls nodes of earlier ones, whose port speaks gRPC only. */
 final class OlderNodeTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final UUID CLUSTER = new UUID(1, 2);
   private static final TestCa AUTHORITY = TestCa.named("authority");
 
@@ -74,12 +74,12 @@ final class OlderNodeTest {
 
   private static final class Handler implements PeerHandler {
     @Override
-    public CompletableFuture<PeerMessage> answer(PeerMessage question) {
-      return CompletableFuture.completedFuture(question);
+    public CompletableFuture<PeerMessage> handle(PeerMessage request) {
+      return CompletableFuture.completedFuture(request);
     }
 
     @Override
-    public InputStream snapshot(PeerMessage.FetchSnapshot question) {
+    public InputStream snapshot(PeerMessage.FetchSnapshot request) {
       return new ByteArrayInputStream(new byte[] {1, 2, 3});
     }
 
@@ -140,16 +140,16 @@ final class OlderNodeTest {
     String address = start(allowsPlain ? null : security);
     PeerMessage asked = new PeerMessage.TermRequest(CLUSTER);
     PeerCalls calls = nodes.calls(security);
-    assertEquals(asked, calls.call(address, asked, PATIENCE).join());
+    assertEquals(asked, calls.call(address, asked, TIMEOUT).join());
     try (InputStream in = calls.snapshot(address, new PeerMessage.FetchSnapshot(CLUSTER, 1))) {
       assertArrayEquals(new byte[] {1, 2, 3}, in.readAllBytes());
     }
 
-    PeerChannel line = nodes.connections(security).to(address);
+    PeerChannel channel = nodes.connections(security).to(address);
     RequestVoteRequestProto vote =
         RequestVoteRequestProto.newBuilder().setServerRequest(header(1)).build();
     ExecutionException refused =
-        assertThrows(ExecutionException.class, () -> line.requestVote(vote, PATIENCE).get());
+        assertThrows(ExecutionException.class, () -> channel.requestVote(vote, TIMEOUT).get());
     assertTrue(String.valueOf(refused.getCause()).endsWith("its log is too short"));
 
     AppendEntriesReplyProto reply =
@@ -160,16 +160,16 @@ final class OlderNodeTest {
     var appends = (RaftServerAsynchronousProtocol) division;
     when(appends.appendEntriesAsync(any())).thenReturn(CompletableFuture.completedFuture(reply));
     CompletableFuture<AppendEntriesReplyProto> appended = new CompletableFuture<>();
-    line.append(
+    channel.append(
         AppendEntriesRequestProto.newBuilder()
             .setServerRequest(header(7))
             .addEntries(entry(ByteBuffer.allocate(3)))
             .build(),
-        (answer, fault) -> {
-          if (answer == null) {
-            appended.completeExceptionally(fault);
+        (response, error) -> {
+          if (response == null) {
+            appended.completeExceptionally(error);
           } else {
-            appended.complete(answer);
+            appended.complete(response);
           }
         });
     assertEquals(reply, appended.get());

@@ -28,9 +28,9 @@ public record OfflineFolder(Folder log, Folder snapshots, Closeable share) imple
   }
 
   public static Result open(Path dataFolder, DataKeys keys, Progress progress) throws IOException {
-    String objection = objection(dataFolder);
-    if (objection != null) {
-      return new Result.Unusable(objection);
+    String rejectionReason = rejectionReason(dataFolder);
+    if (rejectionReason != null) {
+      return new Result.Unusable(rejectionReason);
     }
     Path log = dataFolder.resolve(DataFolderNames.LOG);
     Path snapshots = dataFolder.resolve(DataFolderNames.SNAPSHOTS);
@@ -42,7 +42,7 @@ public record OfflineFolder(Folder log, Folder snapshots, Closeable share) imple
   }
 
   /** Returns why this is not a data folder, or null if it may be one. */
-  public static @Nullable String objection(Path dataFolder) {
+  public static @Nullable String rejectionReason(Path dataFolder) {
     if (!Files.exists(dataFolder)) {
       return "there is no folder " + dataFolder + ADVICE;
     }

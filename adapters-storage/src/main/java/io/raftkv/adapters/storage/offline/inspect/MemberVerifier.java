@@ -90,7 +90,7 @@ public final class MemberVerifier {
       }
     }
     OfflineMember.Log log = member.read(covered, entry -> {});
-    String refusal = member.objection();
+    String refusal = member.rejectionReason();
     if (refusal == null) {
       refusal = strayLog(dataFolder, folder.log());
     }

@@ -96,7 +96,7 @@ public record SnapshotContents(
     private final KeySink keys;
     private final Map<Long, Long> leaseMillis = new HashMap<>();
     private final List<ShardEntry> shards = new ArrayList<>();
-    private KeyRanges held = KeyRanges.ALL;
+    private KeyRanges ownedRanges = KeyRanges.ALL;
     private long expiring;
     private long users;
     private long apiKeys;
@@ -127,7 +127,7 @@ public record SnapshotContents(
         long lease) {
       check.add(key, value, version, createRevision, modRevision, deadlineMillis, lease);
       expiring += deadlineMillis == Command.NO_DEADLINE ? 0 : 1;
-      if (held.contains(key)) { // others are outdated copies of keys that have moved
+      if (ownedRanges.contains(key)) { // others are outdated copies of keys that have moved
         keys.key(key, value, deadlineMillis, leaseMillis.getOrDefault(lease, 0L));
       }
     }
@@ -148,8 +148,8 @@ public record SnapshotContents(
     public void add(ShardEntry entry) {
       check.add(entry);
       shards.add(entry);
-      if (entry instanceof ShardEntry.OwnedRanges holding) {
-        held = holding.held();
+      if (entry instanceof ShardEntry.OwnedRanges owned) {
+        ownedRanges = owned.ownedRanges();
       }
     }
 

@@ -86,17 +86,17 @@ final class ExistingData {
   }
 
   /** Returns whether the only file is a snapshot, as after a successful restore. */
-  static boolean isRestored(List<String> occupants) {
-    return occupants.size() == 1
-        && occupants.getFirst().startsWith(DataFolderNames.SNAPSHOTS + "/")
+  static boolean isRestored(List<String> existing) {
+    return existing.size() == 1
+        && existing.getFirst().startsWith(DataFolderNames.SNAPSHOTS + "/")
         && SnapshotFolder.isSnapshot(
-            occupants.getFirst().substring(DataFolderNames.SNAPSHOTS.length() + 1));
+            existing.getFirst().substring(DataFolderNames.SNAPSHOTS.length() + 1));
   }
 
   /** Returns the names of a few files, and the number of the others. */
-  static String describe(List<String> occupants) {
-    int more = occupants.size() - NAMED_MAX;
-    String named = String.join(", ", occupants.subList(0, Math.min(NAMED_MAX, occupants.size())));
+  static String describe(List<String> existing) {
+    int more = existing.size() - NAMED_MAX;
+    String named = String.join(", ", existing.subList(0, Math.min(NAMED_MAX, existing.size())));
     return named
         + (more > 0
             ? " and " + more + " more lie there"

@@ -64,7 +64,7 @@ public final class QuorumRecovery {
    *
    * @param snapshotIndex the last entry in the newest sound snapshot; 0 without one
    * @param beyond the number of log entries after that snapshot
-   * @param directory the users, API keys and revoked tokens in the state
+   * @param authState the users, API keys and revoked tokens in the state
    * @param notes a line for everything else worth knowing
    */
   public record Report(
@@ -73,7 +73,7 @@ public final class QuorumRecovery {
       OfflineMember.Log.Sound log,
       long beyond,
       AppliedState state,
-      AuthState directory,
+      AuthState authState,
       List<String> notes) {
     public Report {
       notes = List.copyOf(notes);
@@ -113,9 +113,9 @@ public final class QuorumRecovery {
   private static Result recover(QuorumRecovery node, boolean dryRun, Progress progress)
       throws IOException, UnreadableBytesException {
     Path dataFolder = node.dataFolder;
-    String objection = OfflineFolder.objection(dataFolder);
-    if (objection != null) {
-      return new Result.Refused(objection);
+    String rejectionReason = OfflineFolder.rejectionReason(dataFolder);
+    if (rejectionReason != null) {
+      return new Result.Refused(rejectionReason);
     }
     OfflineMember.Identity identity = node.member.identity();
     if (identity == null) {
@@ -165,7 +165,7 @@ public final class QuorumRecovery {
           yield refused(missing);
         }
         if (!takesShards
-            && !(state.territory().shards().isEmpty() && state.territory().held().isAll())) {
+            && !(state.ownership().shards().isEmpty() && state.ownership().ownedRanges().isAll())) {
           yield refused(
               "the store has shards, and one node may lack some: run raftkv recover --to-backup FILE with the data folders of all nodes that are left, and restore that file");
         }
@@ -176,7 +176,7 @@ public final class QuorumRecovery {
                 log,
                 Math.max(0, log.last() - Math.max(covered, log.first() - 1)),
                 state.view(),
-                state.directory(),
+                state.authState(),
                 notes);
         yield new Result.Recovered(report, dryRun ? null : writeSeed());
       }

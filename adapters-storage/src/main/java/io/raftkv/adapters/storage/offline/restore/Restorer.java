@@ -44,9 +44,9 @@ public final class Restorer {
     /**
      * The folder is ready for a server.
      *
-     * @param directory the users, API keys and revoked tokens in the snapshot
+     * @param authState the users, API keys and revoked tokens in the snapshot
      */
-    record Restored(String file, long bytes, SnapshotSummary summary, AuthState directory)
+    record Restored(String file, long bytes, SnapshotSummary summary, AuthState authState)
         implements Result {}
 
     /**
@@ -58,7 +58,7 @@ public final class Restorer {
      * @param keys the number of keys in the folder
      */
     record FromShards(
-        SnapshotSummary summary, int shards, List<Long> own, long keys, AuthState directory)
+        SnapshotSummary summary, int shards, List<Long> own, long keys, AuthState authState)
         implements Result {
       public FromShards {
         own = List.copyOf(own);
@@ -70,9 +70,9 @@ public final class Restorer {
    * Returns why nothing can be restored into the folder, and what to do; null if a restore can
    * begin.
    */
-  public static @Nullable String objection(Path dataFolder) throws IOException {
-    List<String> occupants = ExistingData.of(dataFolder);
-    return occupants.isEmpty() ? null : occupied(dataFolder.toString(), occupants).reason();
+  public static @Nullable String rejectionReason(Path dataFolder) throws IOException {
+    List<String> existing = ExistingData.of(dataFolder);
+    return existing.isEmpty() ? null : occupied(dataFolder.toString(), existing).reason();
   }
 
   /**
@@ -82,9 +82,9 @@ public final class Restorer {
    */
   public static Result of(Path file, Path dataFolder, DataKeys keys, Progress progress)
       throws IOException {
-    List<String> occupants = ExistingData.of(dataFolder);
-    if (!occupants.isEmpty()) {
-      return occupied(dataFolder.toString(), occupants);
+    List<String> existing = ExistingData.of(dataFolder);
+    if (!existing.isEmpty()) {
+      return occupied(dataFolder.toString(), existing);
     }
     Path name = file.getFileName();
     if (name == null) {
@@ -140,9 +140,9 @@ public final class Restorer {
       Progress progress,
       boolean restored)
       throws IOException {
-    List<String> occupants = ExistingData.of(dataFolder);
-    if (!occupants.isEmpty()) {
-      return occupied(dataFolder.toString(), occupants);
+    List<String> existing = ExistingData.of(dataFolder);
+    if (!existing.isEmpty()) {
+      return occupied(dataFolder.toString(), existing);
     }
     return into(dataFolder, keys, from, source(in, progress), restored);
   }
@@ -183,9 +183,9 @@ public final class Restorer {
       if (lock == null) {
         return inUse(name);
       }
-      List<String> occupants = ExistingData.of(log, snapshots);
-      if (!occupants.isEmpty()) {
-        return occupied(name, occupants);
+      List<String> existing = ExistingData.of(log, snapshots);
+      if (!existing.isEmpty()) {
+        return occupied(name, existing);
       }
       SnapshotFolder folder = new SnapshotFolder(snapshots);
       folder.removeUnfinished();
@@ -194,7 +194,7 @@ public final class Restorer {
           folder.describe(adopted.stored()),
           adopted.bytes(),
           SnapshotSummary.of(adopted.header()),
-          adopted.directory());
+          adopted.authState());
     } catch (UnreadableBytesException e) {
       return unreadable(from, e);
     } catch (MalformedSnapshotException e) {
@@ -221,16 +221,16 @@ public final class Restorer {
             + "; nothing was restored: take another snapshot or backup");
   }
 
-  private static Result.Refused occupied(String name, List<String> occupants) {
+  private static Result.Refused occupied(String name, List<String> existing) {
     return new Result.Refused(
-        ExistingData.isRestored(occupants)
+        ExistingData.isRestored(existing)
             ? name
                 + " holds a snapshot already, as a restore leaves it ("
-                + occupants.getFirst()
+                + existing.getFirst()
                 + "): start the server with it, or restore into a new folder"
             : name
                 + " is not empty: "
-                + ExistingData.describe(occupants)
+                + ExistingData.describe(existing)
                 + "; nothing was changed: restore into a new folder");
   }
 }

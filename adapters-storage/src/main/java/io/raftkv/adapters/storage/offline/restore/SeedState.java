@@ -29,8 +29,8 @@ final class SeedState {
     return RecoveryTarget.of(state);
   }
 
-  ShardOwnership territory() {
-    return machine.territory();
+  ShardOwnership ownership() {
+    return machine.ownership();
   }
 
   AppliedState view() {
@@ -38,8 +38,8 @@ final class SeedState {
   }
 
   /** Returns the users and API keys of the state. */
-  AuthState directory() {
-    return machine.directory();
+  AuthState authState() {
+    return machine.authState();
   }
 
   /** A way to write the state as a snapshot. */

@@ -56,7 +56,7 @@ public final class ShardRecovery {
       DataKeys keys,
       OfflineMember member,
       AppliedState view,
-      ShardOwnership territory) {}
+      ShardOwnership ownership) {}
 
   /**
    * Keys that no folder has.
@@ -91,10 +91,10 @@ public final class ShardRecovery {
           clusterId = report.identity().clusterId();
         }
         report.notes().forEach(note -> notes.add("note: " + note));
-        if (group == 0 || !state.territory().isUndivided()) { // else it has never had keys
+        if (group == 0 || !state.ownership().isUndivided()) { // else it has never had keys
           newest.merge(
               group,
-              new Replica(group, folder, keys, member, state.view(), state.territory()),
+              new Replica(group, folder, keys, member, state.view(), state.ownership()),
               BinaryOperator.maxBy(BY_AGE));
         }
       }
@@ -134,16 +134,16 @@ public final class ShardRecovery {
   }
 
   private ShardMap map() {
-    return Objects.requireNonNull(newest.get(0L)).territory().map();
+    return Objects.requireNonNull(newest.get(0L)).ownership().map();
   }
 
   /** Returns the keys to take from each group. If two serve a key, the later transfer decides. */
   private Map<Long, KeyRanges> sources() {
     Map<Long, KeyRanges> sources = new TreeMap<>();
     List<Replica> replicas = new ArrayList<>(newest.values());
-    replicas.sort(Comparator.comparingLong(replica -> -replica.territory().attempt()));
+    replicas.sort(Comparator.comparingLong(replica -> -replica.ownership().epoch()));
     for (Replica replica : replicas) {
-      sources.put(replica.group(), replica.territory().held().and(rest(sources)));
+      sources.put(replica.group(), replica.ownership().ownedRanges().and(rest(sources)));
     }
     for (Shard shard : map().live()) {
       Replica source = newest.get(shard.source());
@@ -151,7 +151,7 @@ public final class ShardRecovery {
       // all.
       if (shard.isMoving()
           && source != null
-          && source.territory().attempt() == shard.attempt()
+          && source.ownership().epoch() == shard.epoch()
           && newest.containsKey(shard.target())) {
         sources.merge(
             source.group(), KeyRanges.of(rest(sources).intersect(shard.range())), KeyRanges::or);
@@ -187,14 +187,14 @@ public final class ShardRecovery {
     Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
     try (WorkFolder work = new WorkFolder(Files.createTempDirectory(parent, "raftkv-recover-"))) {
       List<SpooledKeys> keys = new ArrayList<>();
-      StateMetadata frame = null;
+      StateMetadata metadata = null;
       for (Map.Entry<Long, KeyRanges> source : sources().entrySet()) {
-        try (StateImage image = settled(Objects.requireNonNull(newest.get(source.getKey())))) {
-          frame = source.getKey() == 0 ? StateMetadata.forBackup(image) : frame;
+        try (StateImage image = loadResolved(Objects.requireNonNull(newest.get(source.getKey())))) {
+          metadata = source.getKey() == 0 ? StateMetadata.forBackup(image) : metadata;
           source.getValue().parts().forEach(range -> keys.add(spool(work, image, range)));
         }
       }
-      MergedState state = new MergedState(Objects.requireNonNull(frame), keys);
+      MergedState state = new MergedState(Objects.requireNonNull(metadata), keys);
       Path whole = work.path().resolve(WHOLE);
       try (DiskFile disk = NioFolder.existing(work.path()).create(WHOLE)) {
         try (OutputStream out = keysOfBackup().encryptBackup(DiskOutputStream.to(disk))) {
@@ -236,25 +236,25 @@ public final class ShardRecovery {
   }
 
   /** Loads a group, and finishes the transactions that other groups have committed. */
-  private StateImage settled(Replica replica) throws IOException {
+  private StateImage loadResolved(Replica replica) throws IOException {
     SeedState state = new SeedState();
     if (QuorumRecovery.read(replica.folder(), replica.keys(), replica.member(), state)
         instanceof QuorumRecovery.Result.Refused(String reason)) {
       throw new IOException(reason);
     }
-    List<Command> owed = new ArrayList<>();
-    for (Replica home : newest.values()) {
-      for (TxnIntent claim : home.territory().claims().open()) {
-        claim.owed().stream()
-            .filter(share -> share.group() == replica.group())
+    List<Command> secondaryWrites = new ArrayList<>();
+    for (Replica primary : newest.values()) {
+      for (TxnIntent intent : primary.ownership().intents().open()) {
+        intent.secondaryWrites().stream()
+            .filter(shardWrites -> shardWrites.group() == replica.group())
             .forEach(
-                share ->
-                    owed.add(
+                shardWrites ->
+                    secondaryWrites.add(
                         new Command.TwoPhaseOp(
-                            new TwoPhaseCommand.Resolve(claim.id(), share.edits()))));
+                            new TwoPhaseCommand.Resolve(intent.id(), shardWrites.mutations()))));
       }
     }
-    if (!owed.isEmpty()) {
+    if (!secondaryWrites.isEmpty()) {
       AppliedState view = state.view();
       var _ =
           state
@@ -263,7 +263,7 @@ public final class ShardRecovery {
                   new LogEntry(
                       view.appliedTerm(),
                       view.appliedIndex() + 1,
-                      new CommandBatch(view.clockMillis(), owed)));
+                      new CommandBatch(view.clockMillis(), secondaryWrites)));
     }
     return state.state().image();
   }

@@ -85,9 +85,9 @@ public final class ShardRestorer {
       if (lock == null) {
         return Restorer.inUse(dataFolder.toString());
       }
-      String objection = Restorer.objection(dataFolder);
-      if (objection != null) {
-        return new Restorer.Result.Refused(objection);
+      String rejectionReason = Restorer.rejectionReason(dataFolder);
+      if (rejectionReason != null) {
+        return new Restorer.Result.Refused(rejectionReason);
       }
       Path shards = dataFolder.resolve(DataFolderNames.SHARDS);
       WorkFolder.remove(shards); // an interrupted restore has left them
@@ -134,7 +134,7 @@ public final class ShardRestorer {
       try (backup) {
         header = SnapshotReader.load(source, backup);
       }
-      return backup.layout().held().isAll()
+      return backup.layout().ownedRanges().isAll()
           ? use.of(new ShardRestorer(backup, header, keys))
           : new Restorer.Result.Refused(partial(from));
     } catch (UnreadableBytesException e) {
@@ -149,14 +149,14 @@ public final class ShardRestorer {
   private Restorer.Result plain(Path dataFolder) throws IOException {
     List<SpooledKeys> all = backup.groups().values().stream().flatMap(List::stream).toList();
     return result(
-        List.of(), write(dataFolder, backup.frame(header.view().asRestored()), all).keys());
+        List.of(), write(dataFolder, backup.metadata(header.view().asRestored()), all).keys());
   }
 
   private Restorer.Result node(Path dataFolder, NewCluster cluster) throws IOException {
     SnapshotShards layout = backup.layout();
-    StateMetadata frame = backup.frame(header.view().asRestored());
+    StateMetadata metadata = backup.metadata(header.view().asRestored());
     List<Long> own = new ArrayList<>();
-    List<ShardEntry> table = new ArrayList<>();
+    List<ShardEntry> entries = new ArrayList<>();
     long keys = 0;
     for (Shard shard : layout.map().all()) {
       List<SpooledKeys> files = backup.groups().get(shard.id());
@@ -165,15 +165,16 @@ public final class ShardRestorer {
         NioFolder created = NioFolder.at(folder);
         InitialMembersFile.write(folder, cluster.nodesOf(shard, layout.map()));
         created.sync();
-        keys += write(folder, ofShard(frame, files.getFirst()), files).keys();
+        keys += write(folder, ofShard(metadata, files.getFirst()), files).keys();
         own.add(shard.id());
       }
     }
-    table.add(SnapshotShards.holding(layout.outsideShards()));
-    table.addAll(layout.tableAtRest(shard -> cluster.nodesOf(shard, layout.map())));
-    table.addAll(backup.loans());
+    entries.add(SnapshotShards.ownedRangesEntry(layout.outsideShards()));
+    entries.addAll(layout.mapWithoutTransfers(shard -> cluster.nodesOf(shard, layout.map())));
+    entries.addAll(backup.leaseShards());
     keys +=
-        write(dataFolder, frame.with(table), backup.groups().getOrDefault(0L, List.of())).keys();
+        write(dataFolder, metadata.with(entries), backup.groups().getOrDefault(0L, List.of()))
+            .keys();
     return result(own, keys);
   }
 
@@ -187,18 +188,19 @@ public final class ShardRestorer {
     return new StateMetadata(
         first.view(),
         Command.Compact.NEVER,
-        List.of(SnapshotShards.holding(keys.held())),
+        List.of(SnapshotShards.ownedRangesEntry(keys.ownedRanges())),
         copies,
         List.of(),
         List.of());
   }
 
   private Restorer.Result tryEach(WorkFolder work, Trial trial) throws IOException {
-    StateMetadata frame = backup.frame(header.view().asRestored().withStoreId(Command.NO_STORE_ID));
+    StateMetadata metadata =
+        backup.metadata(header.view().asRestored().withStoreId(Command.NO_STORE_ID));
     long keys = 0;
     for (List<SpooledKeys> files : backup.groups().values()) {
       try (WorkFolder data = WorkFolder.at(work.path().resolve("data"))) {
-        SnapshotSummary written = write(data.path(), frame, files);
+        SnapshotSummary written = write(data.path(), metadata, files);
         trial.run(data.path(), written);
         keys += written.keys();
       }
@@ -209,12 +211,12 @@ public final class ShardRestorer {
             "the shards have " + keys + " keys, but the backup says " + header.view().keys());
   }
 
-  private SnapshotSummary write(Path dataFolder, StateMetadata frame, List<SpooledKeys> keys)
+  private SnapshotSummary write(Path dataFolder, StateMetadata metadata, List<SpooledKeys> keys)
       throws IOException {
     SnapshotFolder snapshots =
         new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), dataKeys));
     snapshots.removeUnfinished();
-    MergedState state = new MergedState(frame, keys);
+    MergedState state = new MergedState(metadata, keys);
     var _ = snapshots.write(state, header.createdAtMillis());
     return SnapshotSummary.of(new SnapshotHeader(state.view(), header.createdAtMillis()));
   }
@@ -225,6 +227,6 @@ public final class ShardRestorer {
         backup.layout().map().live().size(),
         own,
         keys,
-        backup.directory());
+        backup.authState());
   }
 }

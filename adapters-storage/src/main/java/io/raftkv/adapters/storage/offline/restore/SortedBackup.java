@@ -37,11 +37,11 @@ final class SortedBackup implements StateSink, AutoCloseable {
   private final StateCheck check = new StateCheck();
   private final List<ShardEntry> entries = new ArrayList<>();
   private final List<Lease> leases = new ArrayList<>();
-  private final List<AuthEntry> directory = new ArrayList<>();
+  private final List<AuthEntry> authState = new ArrayList<>();
   private final List<ClientSession> clients = new ArrayList<>();
   private final Map<Long, List<SpooledKeys>> files = new TreeMap<>();
   private final List<SpooledKeys> unfinished = new ArrayList<>(); // in the order of the keys
-  private final Set<ShardEntry.LeaseShard> loans = new LinkedHashSet<>();
+  private final Set<ShardEntry.LeaseShard> leaseShards = new LinkedHashSet<>();
   private long compacted = Command.Compact.NEVER;
   private @Nullable SnapshotShards layout;
 
@@ -84,18 +84,18 @@ final class SortedBackup implements StateSink, AutoCloseable {
   }
 
   /** Returns everything but the keys, as for a store without shards. */
-  StateMetadata frame(AppliedState view) {
+  StateMetadata metadata(AppliedState view) {
     return new StateMetadata(
-        view, compacted, List.copyOf(layout().map().together()), leases, directory, clients);
+        view, compacted, List.copyOf(layout().map().noSplitRanges()), leases, authState, clients);
   }
 
   /** Returns which shards have keys of which leases, also for the shards that are not wanted. */
-  Set<ShardEntry.LeaseShard> loans() {
-    return loans;
+  Set<ShardEntry.LeaseShard> leaseShards() {
+    return leaseShards;
   }
 
-  AuthState directory() {
-    return check.directory();
+  AuthState authState() {
+    return check.authState();
   }
 
   @Override
@@ -123,7 +123,7 @@ final class SortedBackup implements StateSink, AutoCloseable {
     ShardMap map = layout().map();
     Shard shard = lease == Command.NO_LEASE ? null : map.shardOf(key);
     if (shard != null) {
-      loans.add(new ShardEntry.LeaseShard(lease, shard.id()));
+      leaseShards.add(new ShardEntry.LeaseShard(lease, shard.id()));
     }
     while (!unfinished.isEmpty() && !unfinished.getFirst().range().reachesUpTo(key)) {
       unfinished.removeFirst().close();
@@ -141,7 +141,7 @@ final class SortedBackup implements StateSink, AutoCloseable {
   @Override
   public void add(AuthEntry entry) {
     check.add(entry);
-    directory.add(entry);
+    authState.add(entry);
   }
 
   @Override

@@ -79,7 +79,7 @@ final class SpooledKeys implements OwnedKeys {
   }
 
   @Override
-  public KeyRanges held() {
+  public KeyRanges ownedRanges() {
     return KeyRanges.of(List.of(range));
   }
 

@@ -63,9 +63,9 @@ public final class StandaloneToCluster {
    * @throws IOException if a file cannot be read, or if the disk fails or is full
    */
   public static Result of(Path dataFolder, DataKeys keys, Progress progress) throws IOException {
-    String objection = OfflineFolder.objection(dataFolder);
-    if (objection != null) {
-      return new Result.Refused(objection);
+    String rejectionReason = OfflineFolder.rejectionReason(dataFolder);
+    if (rejectionReason != null) {
+      return new Result.Refused(rejectionReason);
     }
     if (Files.exists(dataFolder.resolve(DataFolderNames.MEMBER))) {
       return new Result.Refused(

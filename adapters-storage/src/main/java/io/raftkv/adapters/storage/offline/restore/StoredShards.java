@@ -34,14 +34,15 @@ public final class StoredShards {
     try (InputStream in = keys.decrypt(Files.newInputStream(file), file.toString())) {
       return SnapshotReader.shards(Restorer.source(in, Progress.NONE)).stream()
           .anyMatch(
-              entry -> entry instanceof ShardEntry.OwnedRanges holding && !holding.held().isAll());
+              entry ->
+                  entry instanceof ShardEntry.OwnedRanges owned && !owned.ownedRanges().isAll());
     } catch (MalformedBytesException noSnapshot) {
       return false;
     }
   }
 
   /** Returns the shard map of a stopped node whose folders are sound. */
-  public static ShardMap table(Path dataFolder, DataKeys keys, OfflineMember member)
+  public static ShardMap shardMap(Path dataFolder, DataKeys keys, OfflineMember member)
       throws IOException {
     StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
     Path path = dataFolder.resolve(DataFolderNames.SNAPSHOTS);
@@ -56,14 +57,14 @@ public final class StoredShards {
         machine.install(
             loader, new AppliedState(0, stored.getFirst().index(), 0, 0, 0, loader.hash()));
       }
-      var _ = member.read(machine.view().appliedIndex(), entry -> applyToTable(entry, machine));
+      var _ = member.read(machine.view().appliedIndex(), entry -> applyToShardMap(entry, machine));
     } catch (MalformedBytesException e) {
       throw new IOException("the table of shards cannot be read: " + e.getMessage(), e);
     }
-    return machine.territory().map();
+    return machine.ownership().map();
   }
 
-  private static void applyToTable(LogEntry entry, StateMachine machine) {
+  private static void applyToShardMap(LogEntry entry, StateMachine machine) {
     List<Command> steps =
         entry.batch().commands().stream()
             .filter(command -> command instanceof Command.ShardOp(ShardCommand.MapCommand _))

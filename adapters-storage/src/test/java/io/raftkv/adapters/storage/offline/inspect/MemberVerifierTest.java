@@ -34,7 +34,7 @@ final class MemberVerifierTest {
 
   /** A stopped node with a given identity, log and rejection reason. */
   private record StubMember(
-      OfflineMember.@Nullable Identity identity, Log log, @Nullable String objection)
+      OfflineMember.@Nullable Identity identity, Log log, @Nullable String rejectionReason)
       implements OfflineMember {
     @Override
     public Log read(long after, Consumer<LogEntry> batches) {
@@ -72,15 +72,17 @@ final class MemberVerifierTest {
   }
 
   private MemberVerifier.Result verify(
-      OfflineMember.@Nullable Identity identity, OfflineMember.Log log, @Nullable String objection)
+      OfflineMember.@Nullable Identity identity,
+      OfflineMember.Log log,
+      @Nullable String rejectionReason)
       throws IOException {
     return MemberVerifier.of(
-        data, DataKeys.none(), new StubMember(identity, log, objection), Progress.NONE);
+        data, DataKeys.none(), new StubMember(identity, log, rejectionReason), Progress.NONE);
   }
 
-  private MemberReport report(OfflineMember.Log log, @Nullable String objection)
+  private MemberReport report(OfflineMember.Log log, @Nullable String rejectionReason)
       throws IOException {
-    return assertInstanceOf(MemberVerifier.Result.Verified.class, verify(N1, log, objection))
+    return assertInstanceOf(MemberVerifier.Result.Verified.class, verify(N1, log, rejectionReason))
         .report();
   }
 

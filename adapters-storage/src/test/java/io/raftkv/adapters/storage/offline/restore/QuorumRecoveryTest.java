@@ -78,7 +78,7 @@ final class QuorumRecoveryTest {
     }
 
     @Override
-    public @Nullable String objection() {
+    public @Nullable String rejectionReason() {
       return null;
     }
 

@@ -92,7 +92,7 @@ final class ShardToolsTest {
     }
 
     @Override
-    public @Nullable String objection() {
+    public @Nullable String rejectionReason() {
       return null;
     }
 
@@ -176,7 +176,9 @@ final class ShardToolsTest {
         List.of(
             new ShardRecovery.Gap(
                 RANGE,
-                StoredShards.table(old(), DataKeys.none(), new Logged(first)).live().getFirst())),
+                StoredShards.shardMap(old(), DataKeys.none(), new Logged(first))
+                    .live()
+                    .getFirst())),
         recovery.gaps());
     assertTrue(
         assertInstanceOf(
@@ -205,10 +207,11 @@ final class ShardToolsTest {
             new TwoPhaseCommand.Prepare(id, 0, KeyRanges.of(List.of(KeyRange.of(Key.of("a")))))));
     shard.add(
         new Command.TwoPhaseOp(new TwoPhaseCommand.Prepare(id, 0, KeyRanges.of(List.of(RANGE)))));
-    TxnIntent.ShardWrites owed =
+    TxnIntent.ShardWrites secondaryWrites =
         new TxnIntent.ShardWrites(1, List.of(new Mutation.Put(Key.of("m3"), Value.EMPTY, 0, 0)));
     first.add(
-        new Command.TwoPhaseOp(new TwoPhaseCommand.Commit(id, List.of(), List.of(owed), null)));
+        new Command.TwoPhaseOp(
+            new TwoPhaseCommand.Commit(id, List.of(), List.of(secondaryWrites), null)));
     assertEquals(List.of("a", "m2", "m3", "z"), keys(backup(first, shard)));
   }
 
@@ -233,7 +236,7 @@ final class ShardToolsTest {
   void aServerAloneGetsOnePlainStore() throws Exception {
     restore(backup(first, shard), "alone", null);
     assertEquals(List.of("a", "m2", "z"), keys(snapshot("alone")));
-    assertTrue(load(snapshot("alone")).territory().isUndivided());
+    assertTrue(load(snapshot("alone")).ownership().isUndivided());
     assertTrue(load(snapshot("alone")).view().restored());
   }
 
@@ -265,6 +268,6 @@ final class ShardToolsTest {
     Files.write(backup, new byte[1], StandardOpenOption.APPEND);
     assertInstanceOf(
         Restorer.Result.Refused.class, restore(backup, "x", new NewCluster("x", NODES, 2)));
-    assertNull(Restorer.objection(folder.resolve("x")));
+    assertNull(Restorer.rejectionReason(folder.resolve("x")));
   }
 }

@@ -169,7 +169,7 @@ public final class ConnectionOptions {
   /** Returns HTTP access whose calls take this long at most. */
   HttpTransport open(Duration atMost) {
     if (isGrpc()) {
-      throw usageFault(
+      throw usageError(
           givenName(PROTOCOL)
               + " grpc is for get, put, delete, list, cas, ttl and watch; this command needs"
               + " http");
@@ -218,7 +218,7 @@ public final class ConnectionOptions {
 
   private boolean isGrpc() {
     if (!protocol.equals("http") && !protocol.equals("grpc")) {
-      throw usageFault(givenName(PROTOCOL) + " must be http or grpc, not \"" + protocol + "\"");
+      throw usageError(givenName(PROTOCOL) + " must be http or grpc, not \"" + protocol + "\"");
     }
     return protocol.equals("grpc");
   }
@@ -258,7 +258,7 @@ public final class ConnectionOptions {
     try {
       return builder.build();
     } catch (IllegalArgumentException refused) {
-      throw usageFault(String.valueOf(refused.getMessage()));
+      throw usageError(String.valueOf(refused.getMessage()));
     }
   }
 
@@ -313,7 +313,7 @@ public final class ConnectionOptions {
     if (secret.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
       return secret;
     }
-    throw usageFault(
+    throw usageError(
         givenName(flag)
             + " holds a line break, a space or another character that a header cannot carry;"
             + " check how it was set");
@@ -325,7 +325,7 @@ public final class ConnectionOptions {
         .map(wanted -> shorter(wanted, TIMEOUT_MAX))
         .orElseThrow(
             () ->
-                usageFault(
+                usageError(
                     givenName(TIMEOUT)
                         + " must be a positive duration such as 10s, 1.5h or 100ms, not \""
                         + timeout
@@ -340,13 +340,13 @@ public final class ConnectionOptions {
     boolean wanted = servers.stream().anyMatch(uri -> uri.getScheme().equals("https"));
     if (!wanted && (caCert != null || cert != null || key != null)) {
       String given = caCert != null ? CA_CERT : cert != null ? CERT : KEY;
-      throw usageFault(
+      throw usageError(
           givenName(given) + " is for TLS; add --tls, or https:// before the server's name");
     }
     return wanted;
   }
 
-  private static CliException usageFault(String text) {
+  private static CliException usageError(String text) {
     return new CliException(CliException.USAGE, text);
   }
 }

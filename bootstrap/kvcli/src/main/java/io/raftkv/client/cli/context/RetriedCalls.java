@@ -35,22 +35,22 @@ public final class RetriedCalls implements AutoCloseable {
       if (outage != null) {
         backOff(outage);
       }
-      HttpReply answer = server.call(method, target, body);
-      if (answer.isTemporaryFailure()) {
-        answer.orFail();
+      HttpReply reply = server.call(method, target, body);
+      if (reply.isTemporaryFailure()) {
+        reply.orFail();
       }
       outage = null;
       pauseMillis = PAUSE_FIRST_MILLIS;
-      return answer;
-    } catch (CliException fault) {
-      outage = fault;
+      return reply;
+    } catch (CliException error) {
+      outage = error;
       return null;
     }
   }
 
-  private void backOff(CliException fault) {
+  private void backOff(CliException error) {
     if (pauseMillis == PAUSE_FIRST_MILLIS) {
-      cli.hint("Trying again: " + fault.text());
+      cli.hint("Trying again: " + error.text());
     }
     pause(pauseMillis);
     pauseMillis = Math.min(2 * pauseMillis, PAUSE_MAX_MILLIS);

@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /** An output stream that remembers its first failure, which a print stream would hide. */
 public final class CheckedOutput extends FilterOutputStream {
-  private @Nullable IOException fault;
+  private @Nullable IOException error;
 
   public CheckedOutput(OutputStream out) {
     super(out);
   }
 
   /** Returns the first failure, or null if all writes have succeeded. */
-  public @Nullable IOException fault() {
-    return fault;
+  public @Nullable IOException error() {
+    return error;
   }
 
   @Override
@@ -28,7 +28,7 @@ public final class CheckedOutput extends FilterOutputStream {
     try {
       out.write(bytes, offset, length);
     } catch (IOException e) {
-      fault = fault == null ? e : fault;
+      error = error == null ? e : error;
       throw e;
     }
   }

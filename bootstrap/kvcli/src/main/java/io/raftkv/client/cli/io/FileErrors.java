@@ -13,13 +13,13 @@ public final class FileErrors {
   private FileErrors() {}
 
   /** Returns the reason, without the name of the file. */
-  public static String reason(IOException fault) {
-    return switch (fault) {
+  public static String reason(IOException error) {
+    return switch (error) {
       case NoSuchFileException _ -> "there is no such file or folder";
       case AccessDeniedException _ -> "permission denied";
       case FileAlreadyExistsException _ -> "there is a file already";
       case FileSystemException named when named.getReason() != null -> named.getReason();
-      default -> fault.getMessage() == null ? fault.getClass().getSimpleName() : fault.getMessage();
+      default -> error.getMessage() == null ? error.getClass().getSimpleName() : error.getMessage();
     };
   }
 }

@@ -25,7 +25,7 @@ public interface ChangeStream extends AutoCloseable {
   void takeNext();
 
   /** Asks for the revision up to which the store has sent everything. A busy one may not answer. */
-  void askForProgress();
+  void requestProgress();
 
   @Override
   void close();

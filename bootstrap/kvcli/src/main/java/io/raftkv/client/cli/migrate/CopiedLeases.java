@@ -70,7 +70,7 @@ public final class CopiedLeases implements AutoCloseable {
     Set<Long> gone = new HashSet<>();
     for (KeyState key : keys) {
       long lease = key.lease();
-      boolean lives = lease == 0 || (!gone.contains(lease) && bring(lease));
+      boolean lives = lease == 0 || (!gone.contains(lease) && copyLease(lease));
       if (!lives) {
         gone.add(lease);
       }
@@ -86,19 +86,19 @@ public final class CopiedLeases implements AutoCloseable {
    * @param problems receives the message of a failure
    * @return the number of leases that were created
    */
-  int bringWithoutKeys(Consumer<String> problems) {
-    int brought = 0;
+  int copyLeasesWithoutKeys(Consumer<String> problems) {
+    int copied = 0;
     try {
       for (long lease : from.leasesWithoutKeys(Set.copyOf(held.keySet()))) {
-        brought += bring(lease) ? 1 : 0;
+        copied += copyLease(lease) ? 1 : 0;
       }
-    } catch (CliException fault) {
-      problems.accept("Leases without keys were not all copied: " + fault.text());
+    } catch (CliException error) {
+      problems.accept("Leases without keys were not all copied: " + error.text());
     }
-    return brought;
+    return copied;
   }
 
-  private boolean bring(long lease) {
+  private boolean copyLease(long lease) {
     if (held.containsKey(lease)) {
       return true;
     }
@@ -140,7 +140,7 @@ public final class CopiedLeases implements AutoCloseable {
       while (!closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
         try {
           renewDue(source, target);
-        } catch (CliException away) {
+        } catch (CliException unreachable) {
           // The target counts no time in which it cannot be reached by anyone. Try again soon.
         }
       }
@@ -187,7 +187,7 @@ public final class CopiedLeases implements AutoCloseable {
   private static Set<Long> living(LeaseSource source, Collection<Long> leases) {
     try {
       return source.living(leases);
-    } catch (CliException away) {
+    } catch (CliException unreachable) {
       return new HashSet<>(leases);
     }
   }

@@ -54,7 +54,7 @@ public final class CopyWriter {
 
   /** Writes what is queued. */
   void send() {
-    boolean told = false;
+    boolean reported = false;
     while (!queued.isEmpty()) {
       List<KeyState> keys = List.copyOf(queued.values());
       try {
@@ -64,14 +64,14 @@ public final class CopyWriter {
         } else {
           leases.forget(keys);
         }
-      } catch (CliException fault) {
+      } catch (CliException error) {
         // Each step may be repeated, even if it was applied.
-        if (fault.exitCode() != CliException.UNREACHABLE || signals.await(PAUSE)) {
-          throw fault;
+        if (error.exitCode() != CliException.UNREACHABLE || signals.await(PAUSE)) {
+          throw error;
         }
-        if (!told) {
-          progress.say("Waiting for " + to.name() + ": " + fault.text());
-          told = true;
+        if (!reported) {
+          progress.say("Waiting for " + to.name() + ": " + error.text());
+          reported = true;
         }
       }
     }

@@ -113,15 +113,14 @@ public final class Mirror {
       if (!follow) {
         return copied;
       }
-      MirrorTail follower =
-          new MirrorTail(live, prefix, writer, signals, progress, copied.revision());
+      MirrorTail tail = new MirrorTail(live, prefix, writer, signals, progress, copied.revision());
       progress.begin("Follow");
       progress.say(
           "Following the changes in " + from.name() + "; press Ctrl-C to end and to compare");
-      long last = follower.run();
-      print("Applied %d changes, up to revision %d".formatted(follower.changes(), last));
-      var _ = leases.bringWithoutKeys(progress::say); // no watch reports new leases
-      return new Copied(copied.keys(), last, follower.changes(), copied.deleted());
+      long last = tail.run();
+      print("Applied %d changes, up to revision %d".formatted(tail.changes(), last));
+      var _ = leases.copyLeasesWithoutKeys(progress::say); // no watch reports new leases
+      return new Copied(copied.keys(), last, tail.changes(), copied.deleted());
     }
   }
 
@@ -144,9 +143,9 @@ public final class Mirror {
   private static <T> T interruptible(StopSignals signals, Supplier<T> work, String consequence) {
     try {
       return signals.interrupting(work);
-    } catch (CliException fault) {
+    } catch (CliException error) {
       throw signals.arrived() == null
-          ? fault
+          ? error
           : new CliException(CliException.REFUSED, "interrupted; " + consequence);
     }
   }
@@ -179,7 +178,7 @@ public final class Mirror {
     if (leases.count() > 0) {
       print("Leases copied with them: " + leases.count());
     }
-    int withoutKeys = leases.bringWithoutKeys(progress::say);
+    int withoutKeys = leases.copyLeasesWithoutKeys(progress::say);
     if (withoutKeys > 0) {
       print("Leases without keys: " + withoutKeys);
     }

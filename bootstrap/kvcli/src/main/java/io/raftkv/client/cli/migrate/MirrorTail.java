@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * ends it.
  */
 public final class MirrorTail {
-  private static final Duration PATIENCE = Duration.ofMillis(200);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final LiveSource from;
@@ -51,7 +51,7 @@ public final class MirrorTail {
   public long run() {
     try {
       while (end == 0 || next <= end) {
-        take(signals.poll(writer.isEmpty() ? PATIENCE : Duration.ZERO));
+        take(signals.poll(writer.isEmpty() ? POLL_TIMEOUT : Duration.ZERO));
       }
       writer.send();
       return next - 1;
@@ -72,7 +72,7 @@ public final class MirrorTail {
         if (end == 0) {
           writer.restoreLost(from, prefix, 0);
         } else {
-          stream.askForProgress(); // again, because a busy store does not answer
+          stream.requestProgress(); // again, because a busy store does not answer
         }
       }
       case StopSignals.Signal _ -> beginEnd();

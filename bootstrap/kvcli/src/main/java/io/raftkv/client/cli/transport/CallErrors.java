@@ -16,15 +16,15 @@ public final class CallErrors {
   private CallErrors() {}
 
   /** Returns whether the error occurred before a server could read the request. */
-  static boolean isBeforeRequest(IOException fault) {
-    return fault instanceof ConnectException
-        || fault instanceof HttpConnectTimeoutException
-        || fault instanceof SSLHandshakeException;
+  static boolean isBeforeRequest(IOException error) {
+    return error instanceof ConnectException
+        || error instanceof HttpConnectTimeoutException
+        || error instanceof SSLHandshakeException;
   }
 
   /** Returns the reason why a server sent no response. */
-  static String reason(URI server, IOException fault, Duration timeout) {
-    return switch (fault) {
+  static String reason(URI server, IOException error, Duration timeout) {
+    return switch (error) {
       case ConnectException refused -> unreachable(server, refused);
       case HttpConnectTimeoutException slow -> unreachable(server, slow);
       case SSLHandshakeException tls ->
@@ -56,8 +56,8 @@ public final class CallErrors {
         : what;
   }
 
-  private static String unreachable(URI server, IOException fault) {
-    for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
+  private static String unreachable(URI server, IOException error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof UnresolvedAddressException) {
         return "could not reach " + server + "; no host of that name is known";
       }
@@ -69,7 +69,7 @@ public final class CallErrors {
    * Returns the exception for a request without a response. The message warns if the request may
    * still have taken effect.
    */
-  static CliException noAnswer(String method, String target, String what) {
+  static CliException noResponse(String method, String target, String what) {
     String doubt = "; the write may or may not have been applied: read before you repeat it";
     if (isRepeatable(method, target)) {
       doubt = "";

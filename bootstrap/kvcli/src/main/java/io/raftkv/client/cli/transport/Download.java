@@ -64,7 +64,7 @@ public final class Download implements HttpResponse.BodyHandler<byte[]> {
    *
    * @throws CliException with the reason
    */
-  void throwFileFault() {
+  void throwIfWriteFailed() {
     IOException cause = failure;
     if (cause != null) {
       throw new CliException(

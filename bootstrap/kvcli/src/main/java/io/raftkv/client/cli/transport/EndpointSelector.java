@@ -24,7 +24,7 @@ final class EndpointSelector {
   private static final long HEAD_START_MILLIS = 1_000;
 
   /** The codes of servers that do not serve before somebody repairs them. */
-  private static final Set<String> LASTING =
+  private static final Set<String> OUT_OF_USE_CODES =
       Set.of("joining", "removed", "diverged", "outdated", "log_failed", "draining");
 
   private final Function<URI, CompletableFuture<HttpResponse<byte[]>>> probe;
@@ -62,31 +62,31 @@ final class EndpointSelector {
   /**
    * Asks the servers in turn, until one is ready. Returns all that were asked, the best one first.
    *
-   * @param anyAnswer whether a server that answers is good enough, even if it is not ready
+   * @param anyResponse whether a server that answers is good enough, even if it is not ready
    */
-  List<Candidate> candidates(List<URI> servers, boolean anyAnswer) throws InterruptedException {
-    BlockingQueue<Candidate> answers = new LinkedBlockingQueue<>();
+  List<Candidate> candidates(List<URI> servers, boolean anyResponse) throws InterruptedException {
+    BlockingQueue<Candidate> results = new LinkedBlockingQueue<>();
     List<Candidate> found = new ArrayList<>();
     List<CompletableFuture<?>> probes = new ArrayList<>();
     long end = System.nanoTime() + timeout.toNanos();
-    long headStart = anyAnswer ? timeout.toMillis() / servers.size() : HEAD_START_MILLIS;
-    boolean answered = false;
+    long headStart = anyResponse ? timeout.toMillis() / servers.size() : HEAD_START_MILLIS;
+    boolean responded = false;
     while (found.size() < servers.size()) {
       if (probes.size() < servers.size()) {
         URI server = servers.get(probes.size());
         CompletableFuture<HttpResponse<byte[]>> response = probe.apply(server);
         probes.add(response);
         var _ =
-            response.whenComplete((answer, fault) -> answers.add(candidate(server, answer, fault)));
+            response.whenComplete((reply, error) -> results.add(candidate(server, reply, error)));
       }
       long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-      boolean others = answered || probes.size() < servers.size();
+      boolean others = responded || probes.size() < servers.size();
       Candidate next =
-          answers.poll(others ? Math.min(left, headStart) : left, TimeUnit.MILLISECONDS);
+          results.poll(others ? Math.min(left, headStart) : left, TimeUnit.MILLISECONDS);
       if (next != null) {
         found.add(next);
-        answered |= next.state() != State.SILENT;
-        if (next.state() == State.READY || (anyAnswer && answered)) {
+        responded |= next.state() != State.SILENT;
+        if (next.state() == State.READY || (anyResponse && responded)) {
           break;
         }
       } else if (probes.size() == servers.size()) {
@@ -99,8 +99,8 @@ final class EndpointSelector {
     return found;
   }
 
-  private void addSilent(List<Candidate> found, List<URI> asked) {
-    for (URI server : asked) {
+  private void addSilent(List<Candidate> found, List<URI> probed) {
+    for (URI server : probed) {
       if (found.stream().noneMatch(candidate -> candidate.server().equals(server))) {
         found.add(new Candidate(server, State.SILENT, server + " did not answer in time"));
       }
@@ -108,27 +108,27 @@ final class EndpointSelector {
   }
 
   private Candidate candidate(
-      URI server, @Nullable HttpResponse<byte[]> response, @Nullable Throwable fault) {
+      URI server, @Nullable HttpResponse<byte[]> response, @Nullable Throwable error) {
     if (response == null) {
-      Throwable cause = fault != null && fault.getCause() != null ? fault.getCause() : fault;
+      Throwable cause = error != null && error.getCause() != null ? error.getCause() : error;
       IOException reason = cause instanceof IOException lost ? lost : new IOException(cause);
       return new Candidate(server, State.SILENT, CallErrors.reason(server, reason, timeout));
     }
-    HttpReply answer = HttpReply.of(response);
-    if (!NonRaftKvDetector.hasStatus(answer)) {
+    HttpReply reply = HttpReply.of(response);
+    if (!NonRaftKvDetector.hasStatus(reply)) {
       String what =
-          answer.isProxyFailure()
-              ? CallErrors.proxyFailure(server, answer.status())
-              : NonRaftKvDetector.describe(server, answer);
+          reply.isProxyFailure()
+              ? CallErrors.proxyFailure(server, reply.status())
+              : NonRaftKvDetector.describe(server, reply);
       return new Candidate(server, State.OUT_OF_USE, what);
     }
-    if (answer.status() < 300) {
+    if (reply.status() < 300) {
       return new Candidate(server, State.READY, "");
     }
-    boolean lasting = LASTING.contains(answer.json().path("code").asText());
+    boolean outOfUse = OUT_OF_USE_CODES.contains(reply.json().path("code").asText());
     return new Candidate(
         server,
-        lasting ? State.OUT_OF_USE : State.SOON_READY,
-        server + ": " + answer.json().path("error").asText());
+        outOfUse ? State.OUT_OF_USE : State.SOON_READY,
+        server + ": " + reply.json().path("error").asText());
   }
 }

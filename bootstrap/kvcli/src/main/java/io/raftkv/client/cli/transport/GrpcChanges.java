@@ -27,7 +27,7 @@ public final class GrpcChanges implements ChangeFeed {
   private static final Duration WAIT_MAX = Duration.ofHours(1); // then the loop waits again
 
   private final RaftKvClient client;
-  private final GrpcErrors faults;
+  private final GrpcErrors errors;
   private final Duration beginTimeout;
 
   /**
@@ -35,9 +35,9 @@ public final class GrpcChanges implements ChangeFeed {
    *
    * @param beginTimeout the longest time to wait for the watch to begin
    */
-  public GrpcChanges(RaftKvClient client, GrpcErrors faults, Duration beginTimeout) {
+  public GrpcChanges(RaftKvClient client, GrpcErrors errors, Duration beginTimeout) {
     this.client = client;
-    this.faults = faults;
+    this.errors = errors;
     this.beginTimeout = beginTimeout;
   }
 
@@ -46,19 +46,19 @@ public final class GrpcChanges implements ChangeFeed {
     try (WatchCursor watch = client.watch(query(wanted))) {
       Optional<WatchSignal> signal = watch.next(beginTimeout); // the client itself never gives up
       if (signal.isEmpty()) {
-        throw faults.unreachable();
+        throw errors.unreachable();
       }
       // If the watch has ended, next() throws the reason.
       while (signal.isEmpty() || passOn(signal.get(), reader)) {
         signal = watch.next(WAIT_MAX);
       }
-    } catch (RaftKvException fault) {
-      if (fault.code().equals("compacted")) {
+    } catch (RaftKvException error) {
+      if (error.code().equals("compacted")) {
         throw ChangeFeed.compacted(
-            fault.getMessage(),
-            Long.parseLong(fault.details().getOrDefault("oldest_revision", "0")));
+            error.getMessage(),
+            Long.parseLong(error.details().getOrDefault("oldest_revision", "0")));
       }
-      throw faults.of(fault);
+      throw errors.of(error);
     }
   }
 

@@ -32,23 +32,23 @@ public final class GrpcErrors {
     this.serverNames = serverNames;
   }
 
-  CliException of(RaftKvException fault) {
-    if (fault.code().equals(RaftKvException.UNREACHABLE)) {
+  CliException of(RaftKvException error) {
+    if (error.code().equals(RaftKvException.UNREACHABLE)) {
       return unreachable();
     }
     int exitCode = CliException.REFUSED;
-    if (fault.outcome() == Outcome.UNKNOWN || NOT_REACHED.contains(fault.code())) {
+    if (error.outcome() == Outcome.UNKNOWN || NOT_REACHED.contains(error.code())) {
       exitCode = CliException.UNREACHABLE;
-    } else if (NOT_ALLOWED.contains(fault.code())) {
+    } else if (NOT_ALLOWED.contains(error.code())) {
       exitCode = CliException.NOT_AUTHORISED;
     }
-    List<FailedAttempt> attempts = fault.attempts();
+    List<FailedAttempt> attempts = error.attempts();
     return new CliException(
         exitCode,
         exitCode == CliException.UNREACHABLE
                 || attempts.isEmpty()
-                || fault.code().equals(UNKNOWN_METHOD)
-            ? fault.getMessage()
+                || error.code().equals(UNKNOWN_METHOD)
+            ? error.getMessage()
             : CallErrors.message(
                 attempts.getLast().message())); // the server's own message, as over HTTP
   }

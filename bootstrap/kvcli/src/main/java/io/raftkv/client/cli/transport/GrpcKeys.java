@@ -27,19 +27,19 @@ public final class GrpcKeys implements KvTransport {
   private static final int PAGE = 1_000;
 
   private final RaftKvClient client;
-  private final GrpcErrors faults;
+  private final GrpcErrors errors;
 
   /** Creates access through a client, which {@link #close} closes as well. */
-  public GrpcKeys(RaftKvClient client, GrpcErrors faults) {
+  public GrpcKeys(RaftKvClient client, GrpcErrors errors) {
     this.client = client;
-    this.faults = faults;
+    this.errors = errors;
   }
 
   private <T> T call(Supplier<T> call) {
     try {
       return call.get();
-    } catch (RaftKvException fault) {
-      throw faults.of(fault);
+    } catch (RaftKvException error) {
+      throw errors.of(error);
     }
   }
 

@@ -40,14 +40,14 @@ public final class HttpKeys implements KvTransport {
       parameters.add("revision=" + revision);
     }
     String query = parameters.isEmpty() ? "" : "?" + String.join("&", parameters);
-    HttpReply answer = server.call("GET", path(key) + query, NOTHING);
-    if (answer.status() == 404 && answer.json().path("code").asText().equals("key_not_found")) {
+    HttpReply reply = server.call("GET", path(key) + query, NOTHING);
+    if (reply.status() == 404 && reply.json().path("code").asText().equals("key_not_found")) {
       return null;
     }
-    HttpHeaders headers = answer.orFail().headers();
+    HttpHeaders headers = reply.orFail().headers();
     String tag = headers.firstValue("ETag").orElse("").replaceAll("[^0-9]", "");
     return new Found(
-        ByteSequence.of(answer.body().bytes()),
+        ByteSequence.of(reply.body().bytes()),
         headers.firstValueAsLong("X-Raft-Version").orElse(0),
         tag.isEmpty() ? 0 : Long.parseLong(tag));
   }
@@ -74,14 +74,14 @@ public final class HttpKeys implements KvTransport {
   public DeletedRange deletePrefix(String prefix) {
     String target =
         "/keys?prefix=" + HttpTransport.escaped(prefix) + (prefix.isEmpty() ? "&all=true" : "");
-    HttpReply answer = server.call("DELETE", target, NOTHING);
-    if (answer.status() == METHOD_NOT_ALLOWED) {
+    HttpReply reply = server.call("DELETE", target, NOTHING);
+    if (reply.status() == METHOD_NOT_ALLOWED) {
       throw new CliException(
           CliException.REFUSED,
           "the server cannot delete by prefix, which needs RaftKV 1.0.0 or newer; nothing was"
               + " deleted");
     }
-    JsonNode json = answer.orFail().json();
+    JsonNode json = reply.orFail().json();
     return new DeletedRange(json.path("revision").asLong(), json.path("deleted").asLong());
   }
 
@@ -128,11 +128,11 @@ public final class HttpKeys implements KvTransport {
   @Override
   public long compareAndSwap(String key, long expected, String value) {
     byte[] body = JsonText.of(PlainJson.fields("expected_version", expected, "new_value", value));
-    HttpReply answer = server.call("POST", path(key) + "/cas", body);
-    if (answer.status() == CONFLICT) {
-      throw KvTransport.mismatch(answer.json().path("current_version").asLong());
+    HttpReply reply = server.call("POST", path(key) + "/cas", body);
+    if (reply.status() == CONFLICT) {
+      throw KvTransport.mismatch(reply.json().path("current_version").asLong());
     }
-    return answer.orFail().json().path("version").asLong();
+    return reply.orFail().json().path("version").asLong();
   }
 
   @Override
@@ -146,8 +146,8 @@ public final class HttpKeys implements KvTransport {
     return left(server.call("PUT", target, NOTHING));
   }
 
-  private static TimeLeft left(HttpReply answer) {
-    JsonNode json = answer.orFail().json();
+  private static TimeLeft left(HttpReply reply) {
+    JsonNode json = reply.orFail().json();
     Map<String, ?> fields =
         JsonText.MAPPER.convertValue(
             json,

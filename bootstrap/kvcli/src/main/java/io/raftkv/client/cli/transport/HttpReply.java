@@ -63,11 +63,11 @@ public record HttpReply(int status, HttpHeaders headers, Body body) {
     if (status < 300) {
       return this;
     }
-    throw fault();
+    throw error();
   }
 
   /** Returns the exception for a request that has failed, with the server's message. */
-  public CliException fault() {
+  public CliException error() {
     String message = json().path("error").asText();
     return new CliException(
         status == 401 || status == 403 ? CliException.NOT_AUTHORISED : CliException.REFUSED,

@@ -134,7 +134,7 @@ public final class HttpTransport implements AutoCloseable {
       } catch (TimeoutException e) {
         // the loop ends only if nothing has arrived since the last check
       } catch (ExecutionException e) {
-        into.throwFileFault();
+        into.throwIfWriteFailed();
         if (into.received() > 0) { // the next server would continue the same file
           throw new CliException(
               CliException.UNREACHABLE, "the connection to " + server + " was lost; try again");
@@ -220,10 +220,10 @@ public final class HttpTransport implements AutoCloseable {
   /**
    * The result of a request to one server.
    *
-   * @param answer the reply, or null if there is none
+   * @param reply the reply, or null if there is none
    * @param reason the reason why another server may do better; empty if the reply is final
    */
-  private record Attempt(@Nullable HttpReply answer, String reason) {}
+  private record Attempt(@Nullable HttpReply reply, String reason) {}
 
   private HttpReply callFirstReachable(
       String method, String target, byte[] body, Exchange exchange) {
@@ -231,10 +231,10 @@ public final class HttpTransport implements AutoCloseable {
       return callInTurn(method, target, body, exchange);
     }
     Attempt only = attempt(servers.getFirst(), method, target, body, exchange);
-    if (only.answer() == null) {
+    if (only.reply() == null) {
       throw new CliException(CliException.UNREACHABLE, only.reason());
     }
-    return only.answer();
+    return only.reply();
   }
 
   /** Tries one server after the other, until one of them does not refuse for reasons of its own. */
@@ -255,13 +255,13 @@ public final class HttpTransport implements AutoCloseable {
       }
       left.remove(best.server());
       Attempt attempt = attempt(best.server(), method, target, body, exchange);
-      HttpReply answer = attempt.answer();
-      if (answer != null && (aboutOneServer || attempt.reason().isEmpty())) {
+      HttpReply reply = attempt.reply();
+      if (reply != null && (aboutOneServer || attempt.reason().isEmpty())) {
         current = best.server();
         currentSince = System.nanoTime();
-        return answer;
+        return reply;
       }
-      refused |= answer != null && !answer.isProxyFailure();
+      refused |= reply != null && !reply.isProxyFailure();
       reasons.add(attempt.reason());
     }
     throw new CliException(
@@ -270,7 +270,7 @@ public final class HttpTransport implements AutoCloseable {
   }
 
   /** Returns the servers to use, the best one first. */
-  private List<EndpointSelector.Candidate> candidates(List<URI> left, boolean anyAnswer) {
+  private List<EndpointSelector.Candidate> candidates(List<URI> left, boolean anyResponse) {
     URI recent = current;
     if (recent != null
         && left.contains(recent)
@@ -279,7 +279,7 @@ public final class HttpTransport implements AutoCloseable {
     }
     try {
       return new EndpointSelector(server -> send(server, "GET", "/ready", NOTHING), timeout)
-          .candidates(left, anyAnswer);
+          .candidates(left, anyResponse);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CliException(CliException.UNREACHABLE, "interrupted; the request was not sent");
@@ -299,34 +299,34 @@ public final class HttpTransport implements AutoCloseable {
             .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
     headers.forEach(request::header);
     try {
-      HttpReply answer = HttpReply.of(exchange.send(server, request));
-      if (answer.isProxyFailure()) {
-        String what = CallErrors.proxyFailure(server, answer.status());
+      HttpReply reply = HttpReply.of(exchange.send(server, request));
+      if (reply.isProxyFailure()) {
+        String what = CallErrors.proxyFailure(server, reply.status());
         if (!repeatable) {
-          throw CallErrors.noAnswer(method, target, what);
+          throw CallErrors.noResponse(method, target, what);
         }
-        return new Attempt(answer, what);
+        return new Attempt(reply, what);
       }
-      if (isForeign(server, answer)) {
-        String what = NonRaftKvDetector.describe(server, answer);
-        if (answer.status() < 300 && (!repeatable || target.equals(BACKUP))) {
+      if (isForeign(server, reply)) {
+        String what = NonRaftKvDetector.describe(server, reply);
+        if (reply.status() < 300 && (!repeatable || target.equals(BACKUP))) {
           // No other server may get the write, or continue the file of a download.
           throw new CliException(CliException.UNREACHABLE, what);
         }
         return new Attempt(null, what);
       }
       return new Attempt(
-          answer,
-          answer.isForAnotherServer() ? server + ": " + answer.json().path("error").asText() : "");
+          reply,
+          reply.isForAnotherServer() ? server + ": " + reply.json().path("error").asText() : "");
     } catch (IOException e) {
       String reason = CallErrors.reason(server, e, timeout);
       if (repeatable || CallErrors.isBeforeRequest(e)) {
         return new Attempt(null, reason);
       }
-      throw CallErrors.noAnswer(method, target, reason);
+      throw CallErrors.noResponse(method, target, reason);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw CallErrors.noAnswer(method, target, "interrupted");
+      throw CallErrors.noResponse(method, target, "interrupted");
     }
   }
 
@@ -334,8 +334,8 @@ public final class HttpTransport implements AutoCloseable {
    * Returns whether the reply is not from a RaftKV server. If a proxy may have removed the marks of
    * one, another request decides. A proxy that wants credentials is not a foreign server.
    */
-  private boolean isForeign(URI server, HttpReply answer) throws InterruptedException {
-    if (NonRaftKvDetector.isMarked(answer) || answer.status() == 401 || answer.status() == 403) {
+  private boolean isForeign(URI server, HttpReply reply) throws InterruptedException {
+    if (NonRaftKvDetector.isMarked(reply) || reply.status() == 401 || reply.status() == 403) {
       return false;
     }
     try {

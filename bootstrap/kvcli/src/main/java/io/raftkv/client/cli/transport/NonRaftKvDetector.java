@@ -22,14 +22,14 @@ final class NonRaftKvDetector {
    * {@code X-Request-ID}, which other servers may send as well. If a proxy removes headers, a
    * response of a RaftKV server may lack the marks.
    */
-  static boolean isMarked(HttpReply answer) {
-    HttpHeaders headers = answer.headers();
+  static boolean isMarked(HttpReply reply) {
+    HttpHeaders headers = reply.headers();
     if (headers.map().keySet().stream().anyMatch(name -> isRaftHeader(name))) {
       return true;
     }
     String type = headers.firstValue("Content-Type").orElse("");
     return headers.firstValue("X-Request-ID").isPresent()
-        && (answer.status() == NO_CONTENT || type.startsWith("application/json"));
+        && (reply.status() == NO_CONTENT || type.startsWith("application/json"));
   }
 
   private static boolean isRaftHeader(String name) {
@@ -37,29 +37,29 @@ final class NonRaftKvDetector {
   }
 
   /** Returns whether a response to {@code GET /ready} is from a RaftKV server. */
-  static boolean hasStatus(HttpReply answer) {
-    JsonNode status = answer.json();
+  static boolean hasStatus(HttpReply reply) {
+    JsonNode status = reply.json();
     return status.path("state").isTextual() && status.path("leader").isTextual();
   }
 
   /** Returns a message that says what the server seems to be instead. */
-  static String describe(URI server, HttpReply answer) {
-    HttpHeaders headers = answer.headers();
+  static String describe(URI server, HttpReply reply) {
+    HttpHeaders headers = reply.headers();
     String location = headers.firstValue("Location").orElse("");
-    if (answer.status() >= 300 && answer.status() < 400 && !location.isEmpty()) {
+    if (reply.status() >= 300 && reply.status() < 400 && !location.isEmpty()) {
       return server
           + " is not a RaftKV server: it redirects to "
           + shortened(location)
           + "; check --server";
     }
     String software = headers.firstValue("Server").map(NonRaftKvDetector::shortened).orElse("");
-    Matcher title = TITLE.matcher(new String(answer.body().bytes(), StandardCharsets.UTF_8));
+    Matcher title = TITLE.matcher(new String(reply.body().bytes(), StandardCharsets.UTF_8));
     return server
         + " is not a RaftKV server, but seems to be "
         + (software.isEmpty() ? "another web server" : "a web server, " + software)
         + (title.find() ? " with the page \"" + shortened(title.group(1).strip()) + "\"" : "")
         + " (status "
-        + answer.status()
+        + reply.status()
         + "); check --server";
   }
 

@@ -24,7 +24,7 @@ final class ResponseChunks implements Flow.Subscriber<List<ByteBuffer>>, AutoClo
 
   private record Some(List<ByteBuffer> bytes) implements Part {}
 
-  private record End(@Nullable Throwable fault) implements Part {}
+  private record End(@Nullable Throwable error) implements Part {}
 
   @Override
   public void onSubscribe(Flow.Subscription given) {
@@ -38,8 +38,8 @@ final class ResponseChunks implements Flow.Subscriber<List<ByteBuffer>>, AutoClo
   }
 
   @Override
-  public void onError(Throwable fault) {
-    parts.add(new End(fault));
+  public void onError(Throwable error) {
+    parts.add(new End(error));
   }
 
   @Override
@@ -64,7 +64,7 @@ final class ResponseChunks implements Flow.Subscriber<List<ByteBuffer>>, AutoClo
         }
         yield bytes;
       }
-      case End(Throwable fault) when fault != null -> throw new IOException(fault);
+      case End(Throwable error) when error != null -> throw new IOException(error);
       case End _ -> null;
     };
   }

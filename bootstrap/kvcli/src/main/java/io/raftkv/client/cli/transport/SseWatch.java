@@ -125,9 +125,9 @@ public final class SseWatch {
         return End.NOT_BEGUN;
       }
       if (!response.headers().firstValue("Content-Type").orElse("").startsWith(EVENTS)) {
-        HttpReply answer = new HttpReply(200, response.headers(), new HttpReply.Body(new byte[0]));
+        HttpReply reply = new HttpReply(200, response.headers(), new HttpReply.Body(new byte[0]));
         refusal =
-            new CliException(CliException.UNREACHABLE, NonRaftKvDetector.describe(server, answer));
+            new CliException(CliException.UNREACHABLE, NonRaftKvDetector.describe(server, reply));
         return End.NOT_BEGUN;
       }
       accepted = true;
@@ -187,16 +187,16 @@ public final class SseWatch {
       return;
     }
     String message = body.path("error").asText();
-    CliException fault =
+    CliException error =
         new CliException(
             status == 401 || status == 403 ? CliException.NOT_AUTHORISED : CliException.REFUSED,
             message.isEmpty()
                 ? "the server answered with status " + status
                 : CallErrors.message(message));
     if (status < 500) {
-      throw fault;
+      throw error;
     }
-    refusal = fault;
+    refusal = error;
   }
 
   private static void failIfFinal(JsonNode why) {

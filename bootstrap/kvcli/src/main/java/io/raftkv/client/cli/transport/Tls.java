@@ -81,8 +81,8 @@ public final class Tls {
       throws GeneralSecurityException, IOException {
     KeyStore store = emptyKeyStore();
     int number = 0;
-    for (Certificate authority : certificates("--ca-cert", caCert)) {
-      store.setCertificateEntry("authority-" + number++, authority);
+    for (Certificate ca : certificates("--ca-cert", caCert)) {
+      store.setCertificateEntry("authority-" + number++, ca);
     }
     TrustManagerFactory factory =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

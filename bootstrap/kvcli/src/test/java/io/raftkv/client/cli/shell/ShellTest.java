@@ -66,7 +66,7 @@ final class ShellTest {
   @Test
   void runsAllLinesAndReturnsTheFirstFailure() throws IOException {
     try (CannedServer server =
-        CannedServer.answering(
+        CannedServer.responding(
             request ->
                 request.startsWith("GET") ? new Reply(404, "{\"error\":\"no\"}") : Reply.ok(""))) {
       Ended ended = script(server, "get a\nfrob\nput b 1\nexit\nput c 1\n");

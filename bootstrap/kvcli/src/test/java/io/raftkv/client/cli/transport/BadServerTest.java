@@ -32,7 +32,8 @@ final class BadServerTest {
   }
 
   private static CannedServer good() throws IOException {
-    return CannedServer.answering(request -> Reply.ok(request.equals(PROBE) ? READY : "the value"));
+    return CannedServer.responding(
+        request -> Reply.ok(request.equals(PROBE) ? READY : "the value"));
   }
 
   private static Reply refusal(String code) {
@@ -46,7 +47,7 @@ final class BadServerTest {
   void leavesAServerThatDoesNotAnswer(String line) throws IOException {
     try (ServerSocket stopped = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
         CannedServer good =
-            CannedServer.answering(
+            CannedServer.responding(
                 request ->
                     Reply.ok(
                         request.startsWith("GET /watch")
@@ -61,7 +62,7 @@ final class BadServerTest {
   @ParameterizedTest
   @CsvSource({"joining", "removed", "no_leader", "draining"})
   void leavesAServerThatIsNotReady(String code) throws IOException {
-    try (CannedServer bad = CannedServer.answering(_ -> refusal(code));
+    try (CannedServer bad = CannedServer.responding(_ -> refusal(code));
         CannedServer good = good()) {
       String servers = address(bad) + "," + address(good);
       assertEquals(0, cli(servers, "put", "k", "v").code());
@@ -72,7 +73,7 @@ final class BadServerTest {
 
   @Test
   void leavesAProxyWithoutAServer() throws IOException {
-    try (CannedServer proxy = CannedServer.answering(_ -> new Reply(502, "<h1>Sorry</h1>", true));
+    try (CannedServer proxy = CannedServer.responding(_ -> new Reply(502, "<h1>Sorry</h1>", true));
         CannedServer good = good()) {
       Ended ended = cli(address(proxy) + "," + address(good), "put", "k", "v");
       assertEquals(new Ended(0, "Put key 'k' (1 bytes)\n", ""), ended);
@@ -84,7 +85,7 @@ final class BadServerTest {
   @Test
   void asksTheNextServerIfNothingWasDone() throws IOException {
     try (CannedServer bad =
-            CannedServer.answering(
+            CannedServer.responding(
                 request -> request.equals(PROBE) ? Reply.ok(READY) : refusal("no_leader"));
         CannedServer good = good()) {
       assertEquals(0, cli(address(bad) + "," + address(good), "put", "k", "v").code());
@@ -96,7 +97,7 @@ final class BadServerTest {
   @ValueSource(strings = {"outcome_unknown", "", "store_full"})
   void neverSendsAWriteTwiceUnlessNothingWasDone(String code) throws IOException {
     try (CannedServer bad =
-            CannedServer.answering(
+            CannedServer.responding(
                 request -> request.equals(PROBE) ? Reply.ok(READY) : refusal(code));
         CannedServer good = good()) {
       Ended ended = cli(address(bad) + "," + address(good), "put", "k", "v");
@@ -107,7 +108,7 @@ final class BadServerTest {
 
   @Test
   void namesTheReasonOfEachServer() throws IOException {
-    try (CannedServer bad = CannedServer.answering(_ -> refusal("removed"))) {
+    try (CannedServer bad = CannedServer.responding(_ -> refusal("removed"))) {
       Ended ended = cli("127.0.0.1:1," + address(bad), "put", "k", "v");
       assertEquals(CliException.REFUSED, ended.code(), ended.toString());
       assertEquals(
@@ -122,7 +123,7 @@ final class BadServerTest {
 
   @Test
   void showsTheStateOfTheFirstServerThatAnswers() throws IOException {
-    try (CannedServer bad = CannedServer.answering(_ -> refusal("no_leader"));
+    try (CannedServer bad = CannedServer.responding(_ -> refusal("no_leader"));
         CannedServer good = good()) {
       String servers = address(bad) + "," + address(good);
       assertEquals(new Ended(1, "", "Error: not here\n"), cli(servers, "ready"));
@@ -135,7 +136,7 @@ final class BadServerTest {
       strings = {"put a b", "delete a", "get a", "list", "cas a 0 b", "ttl a", "stats", "ready"})
   void refusesTheResponseOfAnotherWebServer(String line) throws IOException {
     String page = "<html><title>Intranet</title></html>";
-    try (CannedServer other = CannedServer.answering(_ -> new Reply(200, page, true))) {
+    try (CannedServer other = CannedServer.responding(_ -> new Reply(200, page, true))) {
       Ended ended = cli(address(other), line.split(" "));
       assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
       assertEquals("", ended.out());
@@ -149,7 +150,7 @@ final class BadServerTest {
   @Test
   void acceptsARaftKvServerWhoseHeadersAProxyRemoves() throws IOException {
     try (CannedServer proxy =
-        CannedServer.answering(
+        CannedServer.responding(
             request -> new Reply(200, request.equals(PROBE) ? READY : "v", true))) {
       assertEquals(new Ended(0, "v\n", ""), cli(address(proxy), "get", "k"));
       assertEquals(0, cli(address(proxy), "delete", "k").code());

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLParameters;
 /** An HTTP server with prepared responses that records its requests. */
 public final class CannedServer implements AutoCloseable {
   private final HttpServer server;
-  private final Function<String, Reply> answers;
+  private final Function<String, Reply> responder;
   private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
 
   /**
@@ -37,24 +37,24 @@ public final class CannedServer implements AutoCloseable {
     }
   }
 
-  private CannedServer(HttpServer server, Function<String, Reply> answers) {
+  private CannedServer(HttpServer server, Function<String, Reply> responder) {
     this.server = server;
-    this.answers = answers;
+    this.responder = responder;
     server.createContext("/", this::serve);
     server.start();
   }
 
-  public static CannedServer http(String host, String answer) throws IOException {
-    return new CannedServer(HttpServer.create(anyPort(host), 0), request -> Reply.ok(answer));
+  public static CannedServer http(String host, String responseBody) throws IOException {
+    return new CannedServer(HttpServer.create(anyPort(host), 0), request -> Reply.ok(responseBody));
   }
 
   /** Creates a server that maps a request, as {@link #requests} returns it, to a response. */
-  public static CannedServer answering(Function<String, Reply> answers) throws IOException {
-    return new CannedServer(HttpServer.create(anyPort("127.0.0.1"), 0), answers);
+  public static CannedServer responding(Function<String, Reply> responder) throws IOException {
+    return new CannedServer(HttpServer.create(anyPort("127.0.0.1"), 0), responder);
   }
 
   /** Creates a TLS server that requires a client certificate. */
-  public static CannedServer https(SSLContext context, String answer) throws IOException {
+  public static CannedServer https(SSLContext context, String responseBody) throws IOException {
     HttpsServer server = HttpsServer.create(anyPort("127.0.0.1"), 0);
     server.setHttpsConfigurator(
         new HttpsConfigurator(context) {
@@ -65,7 +65,7 @@ public final class CannedServer implements AutoCloseable {
             parameters.setSSLParameters(wanted);
           }
         });
-    return new CannedServer(server, request -> Reply.ok(answer));
+    return new CannedServer(server, request -> Reply.ok(responseBody));
   }
 
   private static InetSocketAddress anyPort(String host) {
@@ -76,8 +76,8 @@ public final class CannedServer implements AutoCloseable {
     String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     String request = exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body;
     requests.add(request);
-    Reply reply = answers.apply(request);
-    byte[] answer = reply.body().getBytes(StandardCharsets.UTF_8);
+    Reply reply = responder.apply(request);
+    byte[] responseBody = reply.body().getBytes(StandardCharsets.UTF_8);
     if (!reply.foreign()) {
       exchange.getResponseHeaders().set("X-Request-ID", "r-1");
       exchange.getResponseHeaders().set("X-Raft-State", "standalone");
@@ -85,8 +85,9 @@ public final class CannedServer implements AutoCloseable {
         exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
       }
     }
-    exchange.sendResponseHeaders(reply.status(), answer.length == 0 ? -1 : answer.length);
-    exchange.getResponseBody().write(answer);
+    exchange.sendResponseHeaders(
+        reply.status(), responseBody.length == 0 ? -1 : responseBody.length);
+    exchange.getResponseBody().write(responseBody);
     exchange.close();
   }
 

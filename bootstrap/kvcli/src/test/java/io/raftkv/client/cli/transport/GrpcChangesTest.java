@@ -56,10 +56,10 @@ final class GrpcChangesTest {
     server.compact(3);
     try (server;
         GrpcChanges changes = changes()) {
-      CliException fault =
+      CliException error =
           assertThrows(CliException.class, () -> changes.read(FROM_FIRST_REVISION, (_, _) -> true));
       assertTrue(
-          String.valueOf(fault.getMessage()).contains("--start-revision "), fault.getMessage());
+          String.valueOf(error.getMessage()).contains("--start-revision "), error.getMessage());
     }
   }
 

@@ -55,12 +55,12 @@ final class ServerAddressTest {
         "ftp://host:80     | must be http or https",
       })
   void refusesInvalidAddressesWithAReason(String text, String expected) {
-    CliException fault =
+    CliException error =
         assertThrows(
             CliException.class, () -> ServerAddress.list("RAFTKV_SERVER", text, false, 8080), text);
-    assertEquals(CliException.USAGE, fault.exitCode());
-    assertTrue(fault.text().startsWith("RAFTKV_SERVER must be host:port, not \""), fault.text());
-    assertTrue(fault.text().contains(expected), fault.text());
+    assertEquals(CliException.USAGE, error.exitCode());
+    assertTrue(error.text().startsWith("RAFTKV_SERVER must be host:port, not \""), error.text());
+    assertTrue(error.text().contains(expected), error.text());
   }
 
   @Test

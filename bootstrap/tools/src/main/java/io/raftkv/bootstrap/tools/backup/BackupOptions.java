@@ -103,7 +103,7 @@ final class BackupOptions {
   }
 
   /** Returns the backup store at an address. */
-  BackupStore place(String address) {
+  BackupStore backupStore(String address) {
     try {
       return BackupLocation.parse(address).open(S3Access.of(endpoint, region, s3Key()));
     } catch (IllegalArgumentException e) {
@@ -134,12 +134,12 @@ final class BackupOptions {
       int slash = from.lastIndexOf('/');
       String name = from.substring(slash + 1);
       return Encryption.ofName(name).isPresent() || name.endsWith(".age")
-          ? of(place(from.substring(0, slash)), name)
-          : newest(place(from));
+          ? of(backupStore(from.substring(0, slash)), name)
+          : newest(backupStore(from));
     }
     Path path = Path.of(from);
     if (Files.isDirectory(path)) {
-      return newest(place(from));
+      return newest(backupStore(from));
     }
     if (Files.exists(path) && !Files.isRegularFile(path)) {
       // Reading a pipe could block, and a device might never end.
@@ -151,13 +151,13 @@ final class BackupOptions {
   }
 
   /** Returns whether the backup belongs to the chosen store. */
-  boolean isMeant(BackupName archive) {
-    return store.isEmpty() || store.equals(archive.store());
+  boolean isMeant(BackupName name) {
+    return store.isEmpty() || store.equals(name.store());
   }
 
-  private Backup newest(BackupStore place) throws IOException {
+  private Backup newest(BackupStore backupStore) throws IOException {
     List<BackupName> names =
-        place.list().stream()
+        backupStore.list().stream()
             .map(stored -> BackupName.parse(stored.name()))
             .flatMap(Optional::stream)
             .filter(this::isMeant)
@@ -166,13 +166,13 @@ final class BackupOptions {
     if (stores.size() > 1) {
       throw new ToolException(
           ToolException.FAILED,
-          place.describe()
+          backupStore.describe()
               + " has backups of several stores: "
               + String.join("; ", stores)
               + ". Choose one by --store");
     }
     BackupName newest =
-        names.stream().max(BackupName.BY_AGE).orElseThrow(() -> none(place.describe()));
+        names.stream().max(BackupName.BY_AGE).orElseThrow(() -> none(backupStore.describe()));
     Instant end = Instant.now().plus(BackupName.CLOCKS_APART);
     names.stream()
         .filter(name -> name.takenAt().isBefore(end) && name.contradicts(newest))
@@ -181,17 +181,17 @@ final class BackupOptions {
             latest -> {
               throw new ToolException(
                   ToolException.FAILED,
-                  place.describe()
+                  backupStore.describe()
                       + " has backups of two histories: the latest, "
                       + latest.text()
                       + ", has less in it than "
                       + newest.text()
                       + ". Name the backup that you want: --from "
-                      + place.describe()
+                      + backupStore.describe()
                       + "/"
                       + latest.text());
             });
-    return of(place, newest.text());
+    return of(backupStore, newest.text());
   }
 
   /** Returns a description of each store's newest backup, to help choose a store. */
@@ -211,22 +211,24 @@ final class BackupOptions {
   }
 
   /** Returns the exception for a backup store without backups. */
-  ToolException none(String place) {
+  ToolException none(String location) {
     return new ToolException(
         ToolException.FAILED,
-        place
+        location
             + " has no backup that was taken by a server"
             + (store.isEmpty() ? "" : " of the store " + store));
   }
 
-  private Backup of(BackupStore place, String name) throws IOException {
+  private Backup of(BackupStore backupStore, String name) throws IOException {
     long bytes =
-        place.list().stream()
+        backupStore.list().stream()
             .filter(stored -> stored.name().equals(name))
             .mapToLong(BackupStore.Stored::bytes)
             .findFirst()
-            .orElseThrow(() -> new FileNotFoundException(place.describe() + " has no " + name));
-    return readable(place.describe() + "/" + name, place.read(name), bytes, Optional.empty());
+            .orElseThrow(
+                () -> new FileNotFoundException(backupStore.describe() + " has no " + name));
+    return readable(
+        backupStore.describe() + "/" + name, backupStore.read(name), bytes, Optional.empty());
   }
 
   private Backup readable(String name, InputStream in, long bytes, Optional<Path> file)

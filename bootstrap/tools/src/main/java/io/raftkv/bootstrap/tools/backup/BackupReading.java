@@ -20,13 +20,13 @@ final class BackupReading {
    * @param consequence what to do if the backup is damaged, for the message
    */
   static SnapshotContents of(
-      Backup archive, TerminalProgress progress, SnapshotContents.KeySink keys, String consequence)
+      Backup backup, TerminalProgress progress, SnapshotContents.KeySink keys, String consequence)
       throws IOException {
-    if (archive.bytes() >= 0) {
-      progress.expect(archive.bytes());
+    if (backup.bytes() >= 0) {
+      progress.expect(backup.bytes());
     }
     InputStream counted =
-        new FilterInputStream(archive.contents()) {
+        new FilterInputStream(backup.contents()) {
           @Override
           public int read(byte[] into, int offset, int length) throws IOException {
             int count = super.read(into, offset, length);
@@ -39,7 +39,7 @@ final class BackupReading {
     } catch (MalformedBytesException e) {
       throw new ToolException(
           ToolException.FAILED,
-          archive.name() + " is not a complete backup: " + e.getMessage() + "; " + consequence);
+          backup.name() + " is not a complete backup: " + e.getMessage() + "; " + consequence);
     }
   }
 }

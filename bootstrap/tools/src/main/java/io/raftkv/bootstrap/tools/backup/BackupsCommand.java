@@ -46,7 +46,7 @@ public final class BackupsCommand implements Callable<Integer> {
       description = "the place of the backups: a folder, or s3://bucket/prefix")
   private String at = "";
 
-  @Mixin private BackupOptions archives = new BackupOptions();
+  @Mixin private BackupOptions backupOptions = new BackupOptions();
 
   BackupsCommand(ToolContext tools) {
     this.tools = tools;
@@ -67,14 +67,14 @@ public final class BackupsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    BackupStore place = archives.place(at);
+    BackupStore backupStore = backupOptions.backupStore(at);
     List<Row> rows = new ArrayList<>();
-    for (BackupStore.Stored stored : place.list()) {
-      Optional<BackupName> name = BackupName.parse(stored.name()).filter(archives::isMeant);
+    for (BackupStore.Stored stored : backupStore.list()) {
+      Optional<BackupName> name = BackupName.parse(stored.name()).filter(backupOptions::isMeant);
       name.ifPresent(found -> rows.add(new Row(found, stored.bytes())));
     }
     if (rows.isEmpty()) {
-      throw archives.none(at);
+      throw backupOptions.none(at);
     }
     rows.sort(Comparator.comparing(Row::name, BackupName.BY_AGE));
     List<String> lines = new ArrayList<>();

@@ -62,7 +62,7 @@ public final class DrillCommand implements Callable<Integer> {
               + " system's folder for temporary files")
   private @Nullable Path workDir;
 
-  @Mixin private BackupOptions archives = new BackupOptions();
+  @Mixin private BackupOptions backupOptions = new BackupOptions();
 
   public DrillCommand(ToolContext tools, LocalServer.Source servers) {
     this.tools = tools;
@@ -94,18 +94,18 @@ public final class DrillCommand implements Callable<Integer> {
     String name;
     SnapshotSummary summary;
     Instant taken;
-    try (Backup archive = archives.open(from, tools.in());
+    try (Backup backup = backupOptions.open(from, tools.in());
         TerminalProgress progress = tools.progress("Restoring")) {
-      name = archive.name();
-      if (archive.bytes() >= 0) {
-        progress.expect(archive.bytes());
+      name = backup.name();
+      if (backup.bytes() >= 0) {
+        progress.expect(backup.bytes());
       }
-      BufferedInputStream contents = new BufferedInputStream(archive.contents());
-      DataKeys keys = StoredKeys.create(folder, archives.key().masters());
+      BufferedInputStream contents = new BufferedInputStream(backup.contents());
+      DataKeys keys = StoredKeys.create(folder, backupOptions.key().masters());
       ShardRestorer.Trial trial =
           (restored, expected) -> {
             StoredKeys.copy(folder, restored);
-            serve(archive.name(), restored, expected);
+            serve(backup.name(), restored, expected);
           };
       Restorer.Result result =
           ShardRestorer.isFor(contents)
@@ -121,7 +121,7 @@ public final class DrillCommand implements Callable<Integer> {
             case Restorer.Result.Refused(String reason) ->
                 throw new ToolException(ToolException.FAILED, reason);
           };
-      taken = archive.takenAt(summary.createdAtMillis());
+      taken = backup.takenAt(summary.createdAtMillis());
     }
 
     Duration age = Duration.between(taken, Instant.now()).truncatedTo(ChronoUnit.SECONDS);
@@ -144,7 +144,7 @@ public final class DrillCommand implements Callable<Integer> {
   private void serve(String name, Path data, SnapshotSummary summary) throws IOException {
     long began = System.nanoTime();
     DrilledServer.Seen seen;
-    try (DrilledServer server = DrilledServer.start(data, archives.key().text(), servers)) {
+    try (DrilledServer server = DrilledServer.start(data, backupOptions.key().text(), servers)) {
       seen = server.read();
     }
     DrilledServer.Seen expected =

@@ -81,13 +81,13 @@ final class DrilledServer implements AutoCloseable {
     String cursor = "";
     do {
       Map<String, String> page =
-          ask(
+          get(
               "/keys?limit=0&values=true&cursor="
                   + URLEncoder.encode(cursor, StandardCharsets.UTF_8));
       keys += Long.parseLong(page.getOrDefault("count", "0"));
       cursor = page.getOrDefault("next_cursor", "");
     } while (!cursor.isEmpty());
-    Map<String, String> statistics = ask("/stats");
+    Map<String, String> statistics = get("/stats");
     return new Seen(
         Long.parseLong(statistics.getOrDefault("revision", "-1")),
         keys,
@@ -95,24 +95,24 @@ final class DrilledServer implements AutoCloseable {
   }
 
   /** Sends a request and returns the answer's fields, without nested objects and lists. */
-  private Map<String, String> ask(String path) throws IOException {
+  private Map<String, String> get(String path) throws IOException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + path))
             .header("X-API-Key", key)
             .build();
     try {
-      HttpResponse<byte[]> answer = client.send(request, HttpResponse.BodyHandlers.ofByteArray());
-      if (answer.statusCode() != 200) {
+      HttpResponse<byte[]> response = client.send(request, HttpResponse.BodyHandlers.ofByteArray());
+      if (response.statusCode() != 200) {
         throw new ToolException(
             ToolException.FAILED,
             "the server with the restored data answers "
                 + path
                 + " with "
-                + answer.statusCode()
+                + response.statusCode()
                 + ": "
-                + new String(answer.body(), StandardCharsets.UTF_8));
+                + new String(response.body(), StandardCharsets.UTF_8));
       }
-      return fields(answer.body());
+      return fields(response.body());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

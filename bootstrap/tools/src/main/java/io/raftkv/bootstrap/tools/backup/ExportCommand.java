@@ -55,7 +55,7 @@ public final class ExportCommand implements Callable<Integer> {
       description = "print only keys that begin with this. Default: all keys")
   private String prefix = "";
 
-  @Mixin private BackupOptions archives = new BackupOptions();
+  @Mixin private BackupOptions backupOptions = new BackupOptions();
 
   public ExportCommand(ToolContext tools, InstantSource clock) {
     this.tools = tools;
@@ -66,11 +66,11 @@ public final class ExportCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Lines lines = new Lines(tools.out(), clock.millis());
     byte[] start = prefix.getBytes(StandardCharsets.UTF_8);
-    try (Backup archive = archives.open(from, tools.in());
+    try (Backup backup = backupOptions.open(from, tools.in());
         TerminalProgress progress = tools.progressBesideOutput("Exporting")) {
       SnapshotContents contents =
           BackupReading.of(
-              archive,
+              backup,
               progress,
               (key, value, deadlineMillis, leaseMillis) -> {
                 if (beginsWith(key, start)) {
@@ -78,9 +78,9 @@ public final class ExportCommand implements Callable<Integer> {
                 }
               },
               "do not use the keys that were printed");
-      if (!contents.layout().held().covers(KeyRange.prefix(start))) {
+      if (!contents.layout().ownedRanges().covers(KeyRange.prefix(start))) {
         tools.flush();
-        throw new ToolException(ToolException.FAILED, ShardRestorer.partial(archive.name()));
+        throw new ToolException(ToolException.FAILED, ShardRestorer.partial(backup.name()));
       }
     }
     tools.flush();

@@ -83,7 +83,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Mixin private ClusterOptions nodes = new ClusterOptions();
 
-  @Mixin private BackupOptions archives = new BackupOptions();
+  @Mixin private BackupOptions backupOptions = new BackupOptions();
 
   public RestoreCommand(ToolContext tools) {
     this.tools = tools;
@@ -97,23 +97,23 @@ public final class RestoreCommand implements Callable<Integer> {
           ToolException.USAGE,
           "--data-dir is missing: the folder to create; see raftkv restore --help");
     }
-    if (encrypting == Encrypting.TRUE && archives.key().masters() == null) {
+    if (encrypting == Encrypting.TRUE && backupOptions.key().masters() == null) {
       throw new ToolException(
           ToolException.USAGE, "there is no master key: give " + KeyOptions.NAME);
     }
     NewCluster cluster = nodes.cluster();
-    String objection = folder == null ? null : Restorer.objection(folder);
-    if (objection != null) {
-      throw new ToolException(ToolException.FAILED, objection);
+    String rejectionReason = folder == null ? null : Restorer.rejectionReason(folder);
+    if (rejectionReason != null) {
+      throw new ToolException(ToolException.FAILED, rejectionReason);
     }
-    try (Backup archive = archives.open(from, tools.in())) {
+    try (Backup backup = backupOptions.open(from, tools.in())) {
       if (folder == null || dryRun) {
-        tell(archive);
+        verifyAndPrint(backup);
       } else {
         DataKeys keys =
             StoredKeys.create(
-                folder, encrypting == Encrypting.FALSE ? null : archives.key().masters());
-        restore(archive, folder, keys, cluster);
+                folder, encrypting == Encrypting.FALSE ? null : backupOptions.key().masters());
+        restore(backup, folder, keys, cluster);
         if (keys.encrypts()) {
           tools.print(List.of("The folder is encrypted: the server needs the same encryption.key"));
         }
@@ -132,19 +132,19 @@ public final class RestoreCommand implements Callable<Integer> {
     return 0;
   }
 
-  private void tell(Backup archive) throws IOException {
+  private void verifyAndPrint(Backup backup) throws IOException {
     SnapshotContents contents;
     try (TerminalProgress progress = tools.progress("Verifying")) {
-      contents = BackupReading.of(archive, progress, (_, _, _, _) -> {}, "restore another one");
+      contents = BackupReading.of(backup, progress, (_, _, _, _) -> {}, "restore another one");
     }
-    if (!contents.layout().held().isAll()) {
-      throw new ToolException(ToolException.FAILED, ShardRestorer.partial(archive.name()));
+    if (!contents.layout().ownedRanges().isAll()) {
+      throw new ToolException(ToolException.FAILED, ShardRestorer.partial(backup.name()));
     }
     SnapshotSummary summary = contents.summary();
     tools.print(
         List.of(
-            archive.name() + " is sound: " + ReportText.count(contents.bytes(), "byte"),
-            "taken at " + archive.takenAt(summary.createdAtMillis()),
+            backup.name() + " is sound: " + ReportText.count(contents.bytes(), "byte"),
+            "taken at " + backup.takenAt(summary.createdAtMillis()),
             ReportText.count(summary.keys(), "key")
                 + " at revision "
                 + summary.revision()
@@ -161,22 +161,22 @@ public final class RestoreCommand implements Callable<Integer> {
     tools.print(List.of("Nothing was written"));
   }
 
-  private void restore(Backup archive, Path folder, DataKeys keys, @Nullable NewCluster cluster)
+  private void restore(Backup backup, Path folder, DataKeys keys, @Nullable NewCluster cluster)
       throws IOException {
     Restorer.Result result;
     try (TerminalProgress progress = tools.progress("Restoring")) {
-      BufferedInputStream contents = new BufferedInputStream(archive.contents());
+      BufferedInputStream contents = new BufferedInputStream(backup.contents());
       boolean hasShards = ShardRestorer.isFor(contents);
-      if (!hasShards && archive.plainFile().isPresent()) {
-        result = Restorer.of(archive.plainFile().get(), folder, keys, progress);
+      if (!hasShards && backup.plainFile().isPresent()) {
+        result = Restorer.of(backup.plainFile().get(), folder, keys, progress);
       } else {
-        if (archive.bytes() >= 0) {
-          progress.expect(archive.bytes());
+        if (backup.bytes() >= 0) {
+          progress.expect(backup.bytes());
         }
         result =
             hasShards
-                ? ShardRestorer.of(contents, archive.name(), folder, keys, cluster, progress)
-                : Restorer.of(contents, archive.name(), folder, keys, progress);
+                ? ShardRestorer.of(contents, backup.name(), folder, keys, cluster, progress)
+                : Restorer.of(contents, backup.name(), folder, keys, progress);
       }
     }
     switch (result) {
@@ -184,7 +184,7 @@ public final class RestoreCommand implements Callable<Integer> {
           throw new ToolException(ToolException.FAILED, reason);
       case Restorer.Result.FromShards restored -> {
         tools.print(lines(restored, folder, cluster));
-        tools.print(RevivedApiKeys.lines(restored.directory()));
+        tools.print(RevivedApiKeys.lines(restored.authState()));
       }
       case Restorer.Result.Restored restored -> {
         SnapshotSummary summary = restored.summary();
@@ -201,7 +201,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     + ", "
                     + ReportText.count(restored.bytes(), "byte"),
                 "Start the server with --storage.data-dir=" + folder));
-        tools.print(RevivedApiKeys.lines(restored.directory()));
+        tools.print(RevivedApiKeys.lines(restored.authState()));
       }
     }
   }

@@ -27,18 +27,18 @@ public final class ToolException extends RuntimeException {
   /**
    * Returns the exception for output that cannot be written; without a message for a closed pipe.
    */
-  public static ToolException ofOutput(IOException fault) {
-    String why = IoErrors.describe(fault);
+  public static ToolException ofOutput(IOException error) {
+    String why = IoErrors.describe(error);
     return new ToolException(
         FAILED, why.contains("Broken pipe") ? "" : "the output cannot be written: " + why);
   }
 
   /** Returns the exception for a heap that is too small for the data. */
-  public static ToolException ofMemory(OutOfMemoryError fault) {
+  public static ToolException ofMemory(OutOfMemoryError error) {
     return new ToolException(
         FAILED,
         "out of memory ("
-            + fault.getMessage()
+            + error.getMessage()
             + "): the heap may grow to "
             + Runtime.getRuntime().maxMemory() / MIB
             + " MiB; run the tool again with as large a heap as the data's server has, such as"

@@ -48,7 +48,7 @@ public final class DumpCommand implements Callable<Integer> {
   private final ToolContext tools;
 
   @ArgGroup(multiplicity = "1")
-  private Location place = new Location();
+  private Location location = new Location();
 
   @Option(
       names = "--from-index",
@@ -98,7 +98,7 @@ public final class DumpCommand implements Callable<Integer> {
           ToolException.USAGE,
           "--from-index must be at least 0, and --limit at least 1; see raftkv dump --help");
     }
-    Path file = place.file;
+    Path file = location.file;
     if (file != null
         && Files.exists(file)
         && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
@@ -145,13 +145,13 @@ public final class DumpCommand implements Callable<Integer> {
   private Dump.Result dump(Dump.Range range, DataKeys keys, Writer out, Progress progress)
       throws IOException {
     DumpSink sink = new DumpPrinter(json ? new JsonFormat(out) : new TextFormat(out), values);
-    Path file = place.file;
+    Path file = location.file;
     return file == null
         ? Dump.ofFolder(dataDir(), keys, range, sink, progress)
         : Dump.ofFile(file, keys, range, sink, progress);
   }
 
   private Path dataDir() {
-    return Objects.requireNonNull(place.dataDir, "picocli requires one of the two options");
+    return Objects.requireNonNull(location.dataDir, "picocli requires one of the two options");
   }
 }

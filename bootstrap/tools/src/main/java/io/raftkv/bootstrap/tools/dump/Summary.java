@@ -68,7 +68,7 @@ record Summary(String kind, String object) {
           new Summary(
               "adopt",
               "attempt="
-                  + ingest.attempt()
+                  + ingest.epoch()
                   + " keys="
                   + keys(ingest)
                   + " revision="
@@ -80,9 +80,8 @@ record Summary(String kind, String object) {
           new Summary("adopt_directory", "entries=" + entries.size());
       case ShardCommand.AmendAuthState(_, var removed, var added) ->
           new Summary("amend_directory", "removed=" + removed.size() + " added=" + added.size());
-      case ShardCommand.Append(long attempt, _, int offset, var part) ->
-          new Summary(
-              "append", "attempt=" + attempt + " offset=" + offset + " bytes=" + part.size());
+      case ShardCommand.Append(long epoch, _, int offset, var part) ->
+          new Summary("append", "attempt=" + epoch + " offset=" + offset + " bytes=" + part.size());
       case ShardCommand.RegisterLeases(long shard, var leases) ->
           new Summary("lend", "shard=" + shard + " leases=" + leases.size());
       case ShardCommand.KeepExpired _ -> new Summary("keep_lapsed", "");
@@ -110,31 +109,32 @@ record Summary(String kind, String object) {
               "keep_together", ShardText.range(keys.range()) + " quota=" + keys.quotaBytes());
       case ShardCommand.AllowSplit(var range) -> new Summary("let_split", ShardText.range(range));
       case ShardCommand.Remove(long id) -> new Summary("remove", "shard=" + id);
-      case ShardCommand.Renumber(long id, long attempt) ->
-          new Summary("renumber", "shard=" + id + " attempt=" + attempt);
-      case ShardCommand.Cancel(long id, long attempt) ->
-          new Summary("cancel", "shard=" + id + " attempt=" + attempt);
+      case ShardCommand.Renumber(long id, long epoch) ->
+          new Summary("renumber", "shard=" + id + " attempt=" + epoch);
+      case ShardCommand.Cancel(long id, long epoch) ->
+          new Summary("cancel", "shard=" + id + " attempt=" + epoch);
     };
   }
 
   private static long keys(ShardCommand.Ingest ingest) {
-    return ingest.arrivals().stream().filter(key -> key.content() != null).count();
+    return ingest.transferredKeys().stream().filter(key -> key.content() != null).count();
   }
 
   static Summary of(TwoPhaseCommand step) {
     return switch (step) {
-      case TwoPhaseCommand.Prepare(var id, long home, var keys) ->
-          new Summary("take", "txn=" + id + " home=" + home + " ranges=" + keys.parts().size());
-      case TwoPhaseCommand.Commit(var id, var own, var owed, _) ->
+      case TwoPhaseCommand.Prepare(var id, long primary, var keys) ->
+          new Summary("take", "txn=" + id + " home=" + primary + " ranges=" + keys.parts().size());
+      case TwoPhaseCommand.Commit(var id, var own, var secondaryWrites, _) ->
           new Summary(
-              "commit", "txn=" + id + " edits=" + own.size() + " other_shards=" + owed.size());
+              "commit",
+              "txn=" + id + " edits=" + own.size() + " other_shards=" + secondaryWrites.size());
       case TwoPhaseCommand.Resolve(var id, var edits) ->
           new Summary("settle", "txn=" + id + " edits=" + edits.size());
       case TwoPhaseCommand.Forget(var id) -> new Summary("forget", "txn=" + id);
       case TwoPhaseCommand.PausePrepares(long millis) -> new Summary("pause", "ms=" + millis);
-      case TwoPhaseCommand.RecordOutcome(_, var answer) ->
+      case TwoPhaseCommand.RecordOutcome(_, var outcome) ->
           new Summary(
-              "remember", "request=" + Quoted.line(answer.client()) + "/" + answer.sequence());
+              "remember", "request=" + Quoted.line(outcome.client()) + "/" + outcome.sequence());
     };
   }
 }

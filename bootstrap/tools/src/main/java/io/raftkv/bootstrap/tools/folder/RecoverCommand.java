@@ -112,7 +112,7 @@ public final class RecoverCommand implements Callable<Integer> {
     QuorumRecovery.Kept kept = recovered.kept();
     List<String> lines = new ArrayList<>(found(recovered.report()));
     lines.addAll(kept == null ? List.of("Nothing was changed") : next(kept));
-    lines.addAll(kept == null ? List.of() : RevivedApiKeys.lines(recovered.report().directory()));
+    lines.addAll(kept == null ? List.of() : RevivedApiKeys.lines(recovered.report().authState()));
     print(lines);
     return 0;
   }
@@ -137,9 +137,10 @@ public final class RecoverCommand implements Callable<Integer> {
       List<NodeFolders> groups = new ArrayList<>(List.of(node));
       groups.addAll(node.shards());
       for (NodeFolders group : groups) {
-        String objection = recovery.add(group.shard(), group.data(), group.keys(), group.member());
-        if (objection != null) {
-          throw new ToolException(ToolException.FAILED, objection);
+        String rejectionReason =
+            recovery.add(group.shard(), group.data(), group.keys(), group.member());
+        if (rejectionReason != null) {
+          throw new ToolException(ToolException.FAILED, rejectionReason);
         }
       }
     }

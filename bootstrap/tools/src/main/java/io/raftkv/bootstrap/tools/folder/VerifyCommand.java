@@ -76,17 +76,17 @@ public final class VerifyCommand implements Callable<Integer> {
           List.of("encrypted with the master key " + Quoted.line(stored.status().masterKey())));
     }
     NodeFolders first = new NodeFolders(0, dataDir, raftDir, stored.keys());
-    List<ToolException> faults = new ArrayList<>(verify(first));
-    for (String fault : stored.faults()) {
-      faults.add(
+    List<ToolException> errors = new ArrayList<>(verify(first));
+    for (String error : stored.defects()) {
+      errors.add(
           new ToolException(
-              ToolException.FAILED, fault + "; a start writes it again from the other file"));
+              ToolException.FAILED, error + "; a start writes it again from the other file"));
     }
     for (NodeFolders shard : first.shards()) {
-      faults.addAll(verify(shard));
+      errors.addAll(verify(shard));
     }
-    if (!faults.isEmpty()) {
-      throw faults.getFirst();
+    if (!errors.isEmpty()) {
+      throw errors.getFirst();
     }
     return 0;
   }
@@ -133,7 +133,7 @@ public final class VerifyCommand implements Callable<Integer> {
   /** Returns a line for each shard in the shard map that this node has no files of. */
   private List<String> absentShards(NodeFolders first, String nodeId) throws IOException {
     List<Long> here = first.shards().stream().map(NodeFolders::shard).toList();
-    return StoredShards.table(dataDir, first.keys(), first.member()).live().stream()
+    return StoredShards.shardMap(dataDir, first.keys(), first.member()).live().stream()
         .filter(shard -> !here.contains(shard.id()))
         .map(
             shard ->

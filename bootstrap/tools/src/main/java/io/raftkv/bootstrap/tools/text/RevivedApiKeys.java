@@ -18,13 +18,13 @@ public final class RevivedApiKeys {
   private RevivedApiKeys() {}
 
   /** Returns the lines to print; none if there are no users. */
-  public static List<String> lines(AuthState directory) {
+  public static List<String> lines(AuthState authState) {
     List<String> lines = new ArrayList<>();
-    if (directory.users().isEmpty()) {
+    if (authState.users().isEmpty()) {
       return lines;
     }
     lines.add("All users must log in again: no earlier token is valid");
-    List<ApiKey> keys = directory.keys();
+    List<ApiKey> keys = authState.keys();
     if (keys.isEmpty()) {
       return lines;
     }
@@ -33,7 +33,7 @@ public final class RevivedApiKeys {
             + " will be valid again, even if revoked since the backup; to revoke one once the"
             + " server runs:");
     for (ApiKey key : keys.subList(0, Math.min(SHOWN, keys.size()))) {
-      User owner = directory.user(key.userId());
+      User owner = authState.user(key.userId());
       lines.add(
           "  kvcli apikey revoke "
               + key.id()

@@ -52,10 +52,10 @@ final class RevivedApiKeysTest {
 
   @Test
   void eachKeyIsListedWithTheCommandToRevokeIt() {
-    assertEquals(List.of(), RevivedApiKeys.lines(machine.directory()));
+    assertEquals(List.of(), RevivedApiKeys.lines(machine.authState()));
     apply(new AccessChange.CreateFirstAdmin(ANN, null));
     String tokens = "All users must log in again: no earlier token is valid";
-    assertEquals(List.of(tokens), RevivedApiKeys.lines(machine.directory()));
+    assertEquals(List.of(tokens), RevivedApiKeys.lines(machine.authState()));
     add(1, "ci\nrm");
     assertEquals(
         List.of(
@@ -63,7 +63,7 @@ final class RevivedApiKeysTest {
             "1 API key will be valid again, even if revoked since the backup; to revoke one once"
                 + " the server runs:",
             "  kvcli apikey revoke 00000000-0000-0000-0000-0000000000a1  # ann: ci\\nrm"),
-        RevivedApiKeys.lines(machine.directory()));
+        RevivedApiKeys.lines(machine.authState()));
   }
 
   @Test
@@ -72,7 +72,7 @@ final class RevivedApiKeysTest {
     for (int i = 0; i < 90; i++) {
       add(i, "key " + i);
     }
-    List<String> lines = RevivedApiKeys.lines(machine.directory());
+    List<String> lines = RevivedApiKeys.lines(machine.authState());
     assertEquals(23, lines.size());
     assertEquals("  and 70 more, which kvcli apikey list shows as well", lines.getLast());
   }

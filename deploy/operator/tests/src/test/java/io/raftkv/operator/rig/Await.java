@@ -16,7 +16,7 @@ public final class Await {
   @FunctionalInterface
   public interface Probe<T> {
     /** Returns the value. Until the value exists, returns null or throws an {@link IOException}. */
-    @Nullable T look() throws IOException;
+    @Nullable T poll() throws IOException;
   }
 
   /** Checks a condition. */
@@ -32,12 +32,12 @@ public final class Await {
    * @param what the expected value, for the error message
    * @throws AssertionError if the probe returns no value in time
    */
-  public static <T> T value(Duration patience, String what, Probe<T> probe) {
-    long deadline = System.nanoTime() + patience.toNanos();
+  public static <T> T value(Duration timeout, String what, Probe<T> probe) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     Exception last;
     do {
       try {
-        T value = probe.look();
+        T value = probe.poll();
         if (value != null) {
           return value;
         }
@@ -48,7 +48,7 @@ public final class Await {
       pass(PAUSE);
     } while (System.nanoTime() < deadline);
     String why = last == null ? "" : "; the last look failed by " + last;
-    throw new AssertionError("not within " + patience + ": " + what + why, last);
+    throw new AssertionError("not within " + timeout + ": " + what + why, last);
   }
 
   /**
@@ -56,8 +56,8 @@ public final class Await {
    *
    * @throws AssertionError if the condition does not hold in time
    */
-  public static void until(Duration patience, String what, Condition condition) {
-    value(patience, what, () -> condition.holds() ? Boolean.TRUE : null);
+  public static void until(Duration timeout, String what, Condition condition) {
+    value(timeout, what, () -> condition.holds() ? Boolean.TRUE : null);
   }
 
   /** Lets time pass, as the period of a loop. To wait for a condition, use {@link #until}. */

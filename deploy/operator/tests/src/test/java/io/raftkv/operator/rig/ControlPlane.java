@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ControlPlane implements AutoCloseable {
   static final int PORT = 6443;
   private static final String API_SERVER = "kube-apiserver";
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final Network network;
   private final Path folder;
@@ -113,9 +113,9 @@ final class ControlPlane implements AutoCloseable {
             "--endpoint-reconciler-type=none",
             "--enable-priority-and-fairness=false"));
     // The API server creates its key after its certificate.
-    Await.until(PATIENCE, "a certificate", () -> Files.exists(folder.resolve("apiserver.key")));
+    Await.until(TIMEOUT, "a certificate", () -> Files.exists(folder.resolve("apiserver.key")));
     try (KubernetesClient client = connect()) {
-      Await.until(PATIENCE, "a ready API server", () -> "ok".equals(client.raw("/readyz")));
+      Await.until(TIMEOUT, "a ready API server", () -> "ok".equals(client.raw("/readyz")));
     }
   }
 

@@ -65,8 +65,8 @@ final class Kubelet implements AutoCloseable {
   }
 
   private void schedule(Pod pod) {
-    String obstacle = obstacle(pod);
-    if (obstacle == null) {
+    String unschedulableReason = unschedulableReason(pod);
+    if (unschedulableReason == null) {
       String binding =
           """
           {"apiVersion":"v1","kind":"Binding","metadata":{"name":"%s","uid":"%s"},
@@ -75,13 +75,13 @@ final class Kubelet implements AutoCloseable {
               .formatted(pod.getMetadata().getName(), pod.getMetadata().getUid());
       machine.client().raw(path(pod) + "/binding", "POST", binding);
     } else if (pod.getStatus().getConditions().stream()
-        .noneMatch(condition -> obstacle.equals(condition.getMessage()))) {
+        .noneMatch(condition -> unschedulableReason.equals(condition.getMessage()))) {
       PodCondition condition =
           new PodConditionBuilder()
               .withType("PodScheduled")
               .withStatus("False")
               .withReason("Unschedulable")
-              .withMessage(obstacle)
+              .withMessage(unschedulableReason)
               .withLastTransitionTime(Run.now())
               .build();
       Pod waiting = pod.edit().editStatus().withConditions(condition).endStatus().build();
@@ -90,7 +90,7 @@ final class Kubelet implements AutoCloseable {
   }
 
   /** Returns why the pod cannot be scheduled, or null if it can. */
-  private @Nullable String obstacle(Pod pod) {
+  private @Nullable String unschedulableReason(Pod pod) {
     for (Volume volume : pod.getSpec().getVolumes()) {
       if (volume.getPersistentVolumeClaim() != null) {
         String name = volume.getPersistentVolumeClaim().getClaimName();

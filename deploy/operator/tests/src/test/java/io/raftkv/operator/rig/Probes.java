@@ -72,7 +72,7 @@ final class Probes {
   private static SSLSocketFactory trustEverybody() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {new Credulous()}, null);
+      context.init(null, new TrustManager[] {new TrustAllManager()}, null);
       return context.getSocketFactory();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
@@ -80,7 +80,7 @@ final class Probes {
   }
 
   /** A trust manager that accepts any certificate, as the kubelet's probes do. */
-  private static final class Credulous implements X509TrustManager {
+  private static final class TrustAllManager implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) {}
 

@@ -46,7 +46,7 @@ public final class Rig implements BeforeAllCallback, AfterTestExecutionCallback,
   public static final String FIXED_CLASS = "fixed";
 
   /** The time that a step may take on a busy machine. */
-  public static final Duration PATIENCE =
+  public static final Duration TIMEOUT =
       Duration.ofSeconds(Long.getLong("raftkv.operator.patience", 240));
 
   /** The folder of the clone. */
@@ -144,7 +144,7 @@ public final class Rig implements BeforeAllCallback, AfterTestExecutionCallback,
                 .build())
         .create();
     var account = client().serviceAccounts().inNamespace(name).withName("default");
-    Await.until(PATIENCE, "the default service account", () -> account.get() != null);
+    Await.until(TIMEOUT, "the default service account", () -> account.get() != null);
   }
 
   /** Installs or upgrades a release of the chart, with values in YAML. */
@@ -204,7 +204,7 @@ public final class Rig implements BeforeAllCallback, AfterTestExecutionCallback,
   public String serviceAddress(String namespace, String name) {
     var services = parts().machine.cache().services();
     return Await.value(
-            PATIENCE, "the Service " + name, () -> services.getByKey(namespace + "/" + name))
+            TIMEOUT, "the Service " + name, () -> services.getByKey(namespace + "/" + name))
         .getSpec()
         .getClusterIP();
   }

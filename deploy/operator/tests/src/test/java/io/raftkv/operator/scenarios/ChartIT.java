@@ -23,7 +23,7 @@ final class ChartIT {
   void threeNodesServeThroughTheServiceAndSurviveFaults() throws IOException {
     RIG.createNamespace(NAMESPACE);
     RIG.installChart(NAMESPACE, "raftkv", "");
-    Await.until(Rig.PATIENCE, "three ready pods", ChartIT::allAreReady);
+    Await.until(Rig.TIMEOUT, "three ready pods", ChartIT::allAreReady);
     RIG.step("formed");
     try (StoreClient reader = connect();
         SteadyClient steady = new SteadyClient(connect())) {
@@ -33,7 +33,7 @@ final class ChartIT {
       String leader = reader.leader();
       RIG.faults().kill(pod(leader));
       Await.until(
-          Rig.PATIENCE, "a restart", () -> status(leader).getRestartCount() == 1 && allAreReady());
+          Rig.TIMEOUT, "a restart", () -> status(leader).getRestartCount() == 1 && allAreReady());
       assertEquals(137, status(leader).getLastState().getTerminated().getExitCode());
       RIG.step("the killed leader is back");
 
@@ -41,7 +41,7 @@ final class ChartIT {
       Pod deleted = pod(reader.leader());
       RIG.client().resource(deleted).delete();
       Await.until(
-          Rig.PATIENCE,
+          Rig.TIMEOUT,
           "a pod in place of the deleted one",
           () -> allAreReady() && pods().stream().noneMatch(pod -> isSame(pod, deleted)));
       steady.assertServed();

@@ -120,16 +120,16 @@ record Cluster(Rig rig, String namespace) {
 
   /** Returns the entries of a secret, once it exists. */
   Map<String, String> secret(String name) {
-    Await.until(Rig.PATIENCE, "the secret " + name, () -> !rig.secret(namespace, name).isEmpty());
+    Await.until(Rig.TIMEOUT, "the secret " + name, () -> !rig.secret(namespace, name).isEmpty());
     return rig.secret(namespace, name);
   }
 
   /** Returns a client of the Service, which uses TLS if the cluster has a certificate. */
   StoreClient connect(String credential) {
-    String authorities = rig.secret(namespace, NAME + "-tls").getOrDefault("ca.crt", "");
-    String scheme = authorities.isEmpty() ? "http" : "https";
+    String cas = rig.secret(namespace, NAME + "-tls").getOrDefault("ca.crt", "");
+    String scheme = cas.isEmpty() ? "http" : "https";
     String url = scheme + "://" + NAME + "." + namespace + ".svc:8080";
-    return new StoreClient(rig, url, authorities, credential);
+    return new StoreClient(rig, url, cas, credential);
   }
 
   /** Returns a client that has logged in as the admin. A restore ends its token. */

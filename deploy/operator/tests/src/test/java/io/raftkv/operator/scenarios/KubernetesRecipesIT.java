@@ -62,7 +62,7 @@ final class KubernetesRecipesIT {
   /** Waits for three ready pods, of which this many are not among the earlier ones. */
   private static void awaitNew(int count, List<Pod> earlier, Supplier<List<Pod>> pods) {
     Await.until(
-        Rig.PATIENCE,
+        Rig.TIMEOUT,
         count + " new pods among three ready ones",
         () -> {
           List<String> ready = uids(pods.get().stream().filter(Rig::isReady).toList());
@@ -77,13 +77,13 @@ final class KubernetesRecipesIT {
     RIG.shell(installation[1]);
     awaitNew(3, List.of(), KubernetesRecipesIT::chartPods);
     try (StoreClient plain = new StoreClient(RIG, "http://raftkv.db.svc:8080", "", "")) {
-      assertEquals(201, plain.answer("PUT", "/keys/precious", "saved").statusCode());
+      assertEquals(201, plain.sendUntilAvailable("PUT", "/keys/precious", "saved").statusCode());
     }
 
     List<Pod> first = chartPods();
     run("operations.md", "patch pvc");
     Await.until(
-        Rig.PATIENCE,
+        Rig.TIMEOUT,
         "three larger claims",
         () -> RIG.shell("kubectl -n db get pvc").split("20Gi", -1).length == 4);
     assertEquals(uids(first), uids(chartPods()));
@@ -95,16 +95,16 @@ final class KubernetesRecipesIT {
     List<Pod> secured = chartPods();
     run("operations.md", "controller-revision-hash");
     awaitNew(2, secured, KubernetesRecipesIT::chartPods);
-    String authority = Files.readString(certificates.resolve("ca-cert.pem"));
+    String ca = Files.readString(certificates.resolve("ca-cert.pem"));
     String url = "https://raftkv.db.svc:8080";
-    try (StoreClient anonymous = new StoreClient(RIG, url, authority, "")) {
-      assertEquals(401, anonymous.answer("GET", "/keys/precious", "").statusCode());
+    try (StoreClient anonymous = new StoreClient(RIG, url, ca, "")) {
+      assertEquals(401, anonymous.sendUntilAvailable("GET", "/keys/precious", "").statusCode());
       String login = Cluster.login("admin", "the-password-of-the-admin");
       String token = anonymous.json("POST", "/auth/login", login).path("token").asText();
-      try (StoreClient admin = new StoreClient(RIG, url, authority, token)) {
-        assertEquals("saved", admin.answer("GET", "/keys/precious", "").body());
+      try (StoreClient admin = new StoreClient(RIG, url, ca, token)) {
+        assertEquals("saved", admin.sendUntilAvailable("GET", "/keys/precious", "").body());
         RIG.shell(installation[2]);
-        Await.until(Rig.PATIENCE, "five members", () -> admin.members().size() == 5);
+        Await.until(Rig.TIMEOUT, "five members", () -> admin.members().size() == 5);
       }
     }
     RIG.shell("helm uninstall raftkv --namespace db");
@@ -148,7 +148,7 @@ final class KubernetesRecipesIT {
     apply("kind: RaftKVUser");
     assertTrue(cluster.secret("reports").containsKey("api_key"));
     cluster.resource().delete();
-    Await.until(Rig.PATIENCE, "no pods", () -> cluster.pods().isEmpty());
+    Await.until(Rig.TIMEOUT, "no pods", () -> cluster.pods().isEmpty());
     assertEquals(3, cluster.claims().size());
     run("operator.md", "delete pvc");
     assertEquals(List.of(), cluster.claims());
@@ -158,7 +158,7 @@ final class KubernetesRecipesIT {
 
   private static void releaseAUserWithoutTheOperator() throws IOException {
     RIG.shell("helm uninstall raftkv --namespace operators");
-    Await.until(Rig.PATIENCE, "no operator", () -> RIG.pods("operators", Map.of()).isEmpty());
+    Await.until(Rig.TIMEOUT, "no operator", () -> RIG.pods("operators", Map.of()).isEmpty());
     Resource user = new Resource(RIG, "RaftKVUser", "default", "reports");
     user.delete();
     assertFalse(user.get().isMissingNode(), "its finalizer keeps it");

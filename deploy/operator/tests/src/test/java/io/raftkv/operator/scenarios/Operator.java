@@ -37,7 +37,7 @@ record Operator(Rig rig) {
 
   private Pod readyPod() {
     return Await.value(
-        Rig.PATIENCE,
+        Rig.TIMEOUT,
         "a ready operator",
         () -> rig.pods(NAMESPACE, Map.of()).stream().filter(Rig::isReady).findAny().orElse(null));
   }

@@ -43,7 +43,7 @@ final class OperatorIT {
       upgrade(reader);
       finished("upgraded", 5, reader, steady);
 
-      assertEquals(201, reader.answer("PUT", "/keys/precious", "saved").statusCode());
+      assertEquals(201, reader.sendUntilAvailable("PUT", "/keys/precious", "saved").statusCode());
       int beforeBackup = steady.written();
       String backup = CLUSTER.takeBackup("before-the-mistake");
       assertTrue(backup.endsWith(".rkv.enc"), backup);
@@ -86,13 +86,13 @@ final class OperatorIT {
         backup: {existingClaim: backups, schedule: 1h}
         restore: {keepOldClaims: 0s}
         """);
-    Await.until(Rig.PATIENCE, "the first pod", () -> !CLUSTER.pods().isEmpty());
+    Await.until(Rig.TIMEOUT, "the first pod", () -> !CLUSTER.pods().isEmpty());
     OPERATOR.kill();
     CLUSTER.awaitSettled(3);
     new Resource(RIG, "RaftKVUser", CLUSTER.namespace(), "store-app")
         .await("a ready user", status -> Resource.is(status, "Ready", true));
     try (StoreClient anonymous = CLUSTER.connect("")) {
-      assertEquals(401, anonymous.answer("GET", "/keys/precious", "").statusCode());
+      assertEquals(401, anonymous.sendUntilAvailable("GET", "/keys/precious", "").statusCode());
     }
     Map<String, String> user = CLUSTER.secret("store-app");
     assertEquals("https://store.db.svc:8080", user.get("url"));
@@ -102,7 +102,7 @@ final class OperatorIT {
   private static void scaleUp(StoreClient reader) throws IOException {
     // A change of the owners needs further rights under the rig's admission plugins.
     CLUSTER.edit("{replicas: 5, storage: {whenDeleted: Delete}}");
-    Await.until(Rig.PATIENCE, "a fourth pod", () -> CLUSTER.pods().size() > 3);
+    Await.until(Rig.TIMEOUT, "a fourth pod", () -> CLUSTER.pods().size() > 3);
     RIG.faults().kill(CLUSTER.pod(reader.leader()));
     RIG.faults().killApiServer();
   }
@@ -111,7 +111,7 @@ final class OperatorIT {
   private static void upgrade(StoreClient reader) throws IOException {
     String leader = reader.leader();
     CLUSTER.edit("version: " + Rig.NEXT_VERSION);
-    Await.until(Rig.PATIENCE, "two upgraded nodes", () -> upgraded().size() >= 2);
+    Await.until(Rig.TIMEOUT, "two upgraded nodes", () -> upgraded().size() >= 2);
     OPERATOR.kill();
     JsonNode status = CLUSTER.awaitSettled(5);
     assertEquals(Rig.NEXT_VERSION, status.path("version").asText());
@@ -142,24 +142,24 @@ final class OperatorIT {
   }
 
   private static void restore(StoreClient reader, String backup) throws IOException {
-    assertEquals(204, reader.answer("DELETE", "/keys/precious", "").statusCode());
-    assertEquals(201, reader.answer("PUT", "/keys/mistake", "made").statusCode());
+    assertEquals(204, reader.sendUntilAvailable("DELETE", "/keys/precious", "").statusCode());
+    assertEquals(201, reader.sendUntilAvailable("PUT", "/keys/mistake", "made").statusCode());
     CLUSTER.edit("restore: {from: '" + backup + "'}");
-    Await.until(Rig.PATIENCE, "new nodes beside the old ones", () -> CLUSTER.pods().size() > 6);
+    Await.until(Rig.TIMEOUT, "new nodes beside the old ones", () -> CLUSTER.pods().size() > 6);
     OPERATOR.kill();
     RIG.faults().killApiServer();
     assertEquals(backup, CLUSTER.awaitSettled(5).path("restoredFrom").asText());
-    assertEquals("saved", reader.answer("GET", "/keys/precious", "").body());
-    assertEquals(404, reader.answer("GET", "/keys/mistake", "").statusCode());
+    assertEquals("saved", reader.sendUntilAvailable("GET", "/keys/precious", "").body());
+    assertEquals(404, reader.sendUntilAvailable("GET", "/keys/mistake", "").statusCode());
   }
 
   private static void scaleDown() throws IOException {
     CLUSTER.edit("replicas: 3");
-    Await.until(Rig.PATIENCE, "fewer pods", () -> CLUSTER.pods().size() < 5);
+    Await.until(Rig.TIMEOUT, "fewer pods", () -> CLUSTER.pods().size() < 5);
     RIG.faults().kill(CLUSTER.pods().getFirst());
     OPERATOR.kill();
     JsonNode status = CLUSTER.awaitSettled(3);
     assertTrue(CLUSTER.podNames().contains(status.path("leader").asText()), status.toString());
-    Await.until(Rig.PATIENCE, "only three claims", () -> CLUSTER.claims().size() == 3);
+    Await.until(Rig.TIMEOUT, "only three claims", () -> CLUSTER.claims().size() == 3);
   }
 }

@@ -34,7 +34,7 @@ final class OperatorRecoveryIT extends Scenarios {
       for (String prefix : List.of("steady-", "other-")) {
         client.json("POST", "/cluster/shards", "{\"prefix\":\"" + prefix + "\"}");
         Await.until(
-            Rig.PATIENCE,
+            Rig.TIMEOUT,
             "the shard " + prefix,
             () ->
                 shards(client).stream()
@@ -93,7 +93,7 @@ final class OperatorRecoveryIT extends Scenarios {
 
   private static int status(Map<String, String> user) {
     try (StoreClient client = StoreClient.ofUser(RIG, user)) {
-      return client.answer("GET", "/auth/me", "").statusCode();
+      return client.sendUntilAvailable("GET", "/auth/me", "").statusCode();
     }
   }
 
@@ -124,7 +124,7 @@ final class OperatorRecoveryIT extends Scenarios {
     var client = RIG.client();
     try (StoreClient reader = cluster.connect("");
         SteadyClient steady = new SteadyClient(cluster.connect(""))) {
-      assertEquals(201, reader.answer("PUT", "/keys/precious", "saved").statusCode());
+      assertEquals(201, reader.sendUntilAvailable("PUT", "/keys/precious", "saved").statusCode());
       List<String> before = claimUids();
       client.configMaps().inNamespace(cluster.namespace()).withName("store-state").delete();
       client
@@ -139,7 +139,7 @@ final class OperatorRecoveryIT extends Scenarios {
               PatchContext.of(PatchType.JSON_MERGE),
               "{\"metadata\":{\"annotations\":{\"raftkv.io/replace\":\"true\"}}}");
       Await.until(
-          Rig.PATIENCE,
+          Rig.TIMEOUT,
           "two new claims",
           () -> claimUids().stream().filter(uid -> !before.contains(uid)).count() == 2);
       cluster.awaitSettled(3);
@@ -150,17 +150,17 @@ final class OperatorRecoveryIT extends Scenarios {
       SteadyClient.assertKept(reader, 1, steady.written());
     }
     cluster.resource().delete();
-    Await.until(Rig.PATIENCE, "the end of all pods", () -> cluster.pods().isEmpty());
+    Await.until(Rig.TIMEOUT, "the end of all pods", () -> cluster.pods().isEmpty());
     cluster
         .resource()
         .create(
             "{version: " + Rig.VERSION + ", preStopSeconds: 0, storage: {whenDeleted: Delete}}");
     cluster.awaitSettled(3);
     try (StoreClient reader = cluster.connect("")) {
-      assertEquals("saved", reader.answer("GET", "/keys/precious", "").body());
+      assertEquals("saved", reader.sendUntilAvailable("GET", "/keys/precious", "").body());
     }
     cluster.resource().delete();
-    Await.until(Rig.PATIENCE, "the end of all claims", () -> cluster.claims().isEmpty());
+    Await.until(Rig.TIMEOUT, "the end of all claims", () -> cluster.claims().isEmpty());
   }
 
   @Test
@@ -208,7 +208,7 @@ final class OperatorRecoveryIT extends Scenarios {
     cluster.awaitSettled(3);
     String first = Objects.requireNonNull(cluster.secret("store-tls").get("ca.crt"));
     Await.until(
-        Rig.PATIENCE,
+        Rig.TIMEOUT,
         "the end of the first authority",
         () -> !String.valueOf(cluster.secret("store-tls").get("ca.crt")).contains(first));
     // Restarted nodes must open new connections to each other.

@@ -32,7 +32,7 @@ final class OperatorScenariosIT extends Scenarios {
       String pem = Objects.requireNonNull(cluster.secret("store-tls").get("tls.crt"));
       var first = (X509Certificate) StoreClient.certificates(pem).getFirst();
       Instant end = first.getNotAfter().toInstant();
-      Await.until(Rig.PATIENCE, "the certificate's end", () -> Instant.now().isAfter(end));
+      Await.until(Rig.TIMEOUT, "the certificate's end", () -> Instant.now().isAfter(end));
       // This client has had no session yet, so it checks the certificate that is served now.
       assertEquals(201, client.send("PUT", "/keys/late", "served").statusCode());
       steady.assertServed();
@@ -79,7 +79,7 @@ final class OperatorScenariosIT extends Scenarios {
       int starts = RIG.starts().size();
       RIG.faults().kill(cluster.pods().getLast());
       cluster.resource().awaitCause("Degraded", true, "MasterKeyUnusable: .*master key local:");
-      Await.until(Rig.PATIENCE, "four failed starts", () -> RIG.starts().size() >= starts + 4);
+      Await.until(Rig.TIMEOUT, "four failed starts", () -> RIG.starts().size() >= starts + 4);
       cluster.setMasterKeys("1");
       cluster.awaitSettled(3);
       steady.assertServed();
@@ -150,14 +150,14 @@ final class OperatorScenariosIT extends Scenarios {
     cluster.create("backup: {existingClaim: backups}");
     cluster.awaitSettled(3);
     try (StoreClient client = cluster.connect("")) {
-      assertEquals(201, client.answer("PUT", "/keys/precious", "saved").statusCode());
+      assertEquals(201, client.sendUntilAvailable("PUT", "/keys/precious", "saved").statusCode());
       String backup = cluster.takeBackup("now");
       var claims = cluster.claims().stream().map(claim -> claim.getMetadata().getUid()).toList();
       RIG.faults().damageVolume(cluster.pods().get(0));
       RIG.faults().wipeVolume(cluster.pods().get(1));
       cluster.resource().awaitCause("Ready", false, "Quorum");
       Await.until(
-          Rig.PATIENCE,
+          Rig.TIMEOUT,
           "repeated crashes of the damaged node",
           () ->
               cluster.pods().getFirst().getStatus().getContainerStatuses().stream()
@@ -168,7 +168,7 @@ final class OperatorScenariosIT extends Scenarios {
           "without a quorum, the operator must delete no volume");
       cluster.edit("restore: {from: '" + backup + "'}");
       cluster.awaitSettled(3);
-      assertEquals("saved", client.answer("GET", "/keys/precious", "").body());
+      assertEquals("saved", client.sendUntilAvailable("GET", "/keys/precious", "").body());
     }
   }
 
@@ -186,21 +186,21 @@ final class OperatorScenariosIT extends Scenarios {
         StoreClient anonymous = cluster.connect("");
         StoreClient admin = cluster.connectAsAdmin()) {
       String login = Cluster.login("ann", Objects.requireNonNull(secret.get("password")));
-      assertEquals(200, anonymous.answer("POST", "/auth/login", login).statusCode());
-      assertEquals(404, ann.answer("GET", "/keys/a-1", "").statusCode());
-      assertEquals(403, ann.answer("PUT", "/keys/a-1", "x").statusCode());
+      assertEquals(200, anonymous.sendUntilAvailable("POST", "/auth/login", login).statusCode());
+      assertEquals(404, ann.sendUntilAvailable("GET", "/keys/a-1", "").statusCode());
+      assertEquals(403, ann.sendUntilAvailable("PUT", "/keys/a-1", "x").statusCode());
 
       user.edit("role: write");
       user.await("the new role", status -> Resource.is(status, "Ready", true));
-      assertEquals(201, ann.answer("PUT", "/keys/a-1", "x").statusCode());
-      assertEquals(403, ann.answer("PUT", "/keys/b-1", "x").statusCode());
+      assertEquals(201, ann.sendUntilAvailable("PUT", "/keys/a-1", "x").statusCode());
+      assertEquals(403, ann.sendUntilAvailable("PUT", "/keys/b-1", "x").statusCode());
 
       user.delete();
-      Await.until(Rig.PATIENCE, "the resource's end", () -> user.get().isMissingNode());
-      assertEquals(401, ann.answer("GET", "/keys/a-1", "").statusCode());
+      Await.until(Rig.TIMEOUT, "the resource's end", () -> user.get().isMissingNode());
+      assertEquals(401, ann.sendUntilAvailable("GET", "/keys/a-1", "").statusCode());
       assertFalse(admin.json("GET", "/auth/users", "").toString().contains("\"ann\""));
       Await.until(
-          Rig.PATIENCE,
+          Rig.TIMEOUT,
           "the secret's end",
           () -> RIG.secret(cluster.namespace(), "access").isEmpty());
     }

@@ -66,7 +66,7 @@ record Resource(Rig rig, String kind, String namespace, String name) {
   /** Waits for a status that describes the current spec and passes the check, and returns it. */
   JsonNode await(String what, Predicate<JsonNode> check) {
     return Await.value(
-        Rig.PATIENCE,
+        Rig.TIMEOUT,
         what,
         () -> {
           JsonNode resource = get();

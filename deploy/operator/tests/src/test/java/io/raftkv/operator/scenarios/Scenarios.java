@@ -35,6 +35,6 @@ abstract class Scenarios {
   @AfterEach
   void deleteNamespace() {
     RIG.client().namespaces().withName(cluster.namespace()).delete();
-    Await.until(Rig.PATIENCE, "the end of all pods", () -> cluster.pods().isEmpty());
+    Await.until(Rig.TIMEOUT, "the end of all pods", () -> cluster.pods().isEmpty());
   }
 }

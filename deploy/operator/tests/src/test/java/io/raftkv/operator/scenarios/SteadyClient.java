@@ -96,7 +96,7 @@ final class SteadyClient implements AutoCloseable {
   /** Waits for some more writes, and asserts that no request has failed so far. */
   void assertServed() {
     int wanted = written() + 3;
-    Await.until(Rig.PATIENCE, "more writes", () -> written() >= wanted || writing.isDone());
+    Await.until(Rig.TIMEOUT, "more writes", () -> written() >= wanted || writing.isDone());
     if (writing.isDone()) {
       writing.join();
     }
@@ -109,7 +109,7 @@ final class SteadyClient implements AutoCloseable {
   static void assertKept(StoreClient reader, int first, int last) throws IOException {
     List<String> wrong = new ArrayList<>();
     for (int number = first; number <= last; number++) {
-      String body = reader.answer("GET", path(number) + "/version", "").body();
+      String body = reader.sendUntilAvailable("GET", path(number) + "/version", "").body();
       var key = StoreClient.JSON.readTree(body);
       if (!key.path("value").asText().equals("v" + number) || key.path("version").asInt() != 1) {
         wrong.add(number + ": " + body);

@@ -42,19 +42,19 @@ final class StoreClient implements AutoCloseable {
   /**
    * Creates a client of a URL such as https://NAME.NAMESPACE.svc:8080.
    *
-   * @param authorities the trusted certificates as PEM, or an empty text without TLS
+   * @param cas the trusted certificates as PEM, or an empty text without TLS
    * @param credential an API key, a token, or an empty text
    */
-  StoreClient(Rig rig, String url, String authorities, String credential) {
+  StoreClient(Rig rig, String url, String cas, String credential) {
     URI uri = URI.create(url);
     String[] names = uri.getHost().split("\\.", -1);
     base = uri.getScheme() + "://" + rig.serviceAddress(names[1], names[0]) + ":" + uri.getPort();
     this.credential = credential;
-    if (!authorities.isEmpty()) {
+    if (!cas.isEmpty()) {
       // This process cannot resolve the Service's name. The certificate is checked against it here.
       SSLParameters parameters = new SSLParameters();
       parameters.setServerNames(List.of(new SNIHostName(uri.getHost())));
-      builder.sslContext(trust(authorities)).sslParameters(parameters);
+      builder.sslContext(trust(cas)).sslParameters(parameters);
     }
     http = builder.build();
   }
@@ -78,11 +78,11 @@ final class StoreClient implements AutoCloseable {
     }
   }
 
-  private static SSLContext trust(String authorities) {
+  private static SSLContext trust(String cas) {
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
-      for (Certificate certificate : certificates(authorities)) {
+      for (Certificate certificate : certificates(cas)) {
         store.setCertificateEntry("authority" + store.size(), certificate);
       }
       TrustManagerFactory managers = TrustManagerFactory.getInstance("PKIX");
@@ -117,9 +117,9 @@ final class StoreClient implements AutoCloseable {
   }
 
   /** Repeats a request until a node answers with another status than 503. */
-  HttpResponse<String> answer(String method, String path, String body) {
+  HttpResponse<String> sendUntilAvailable(String method, String path, String body) {
     return Await.value(
-        Rig.PATIENCE,
+        Rig.TIMEOUT,
         "an answer to " + method + " " + path,
         () -> {
           HttpResponse<String> response = send(method, path, body);
@@ -133,7 +133,7 @@ final class StoreClient implements AutoCloseable {
 
   /** Returns the JSON of a successful response. */
   JsonNode json(String method, String path, String body) throws IOException {
-    HttpResponse<String> response = answer(method, path, body);
+    HttpResponse<String> response = sendUntilAvailable(method, path, body);
     if (response.statusCode() >= 300) {
       throw new IOException(path + ": " + response.statusCode() + " " + response.body());
     }
@@ -149,7 +149,7 @@ final class StoreClient implements AutoCloseable {
   /** Returns the name of the leader, once there is one. */
   String leader() {
     return Await.value(
-        Rig.PATIENCE,
+        Rig.TIMEOUT,
         "a leader",
         () ->
             json("GET", "/cluster/nodes", "")

@@ -150,12 +150,12 @@ final class BoltWriter {
           writeHeader(out, id, LEAF, elements.size(), covered);
           int at = HEADER + ELEMENT * elements.size();
           for (int i = 0; i < elements.size(); i++) {
-            int place = HEADER + ELEMENT * i;
+            int offset = HEADER + ELEMENT * i;
             Element element = elements.get(i);
             ByteString key = element.key();
             ByteString value = element.value();
-            out.position(place);
-            out.putInt(flags).putInt(at - place).putInt(key.size()).putInt(value.size());
+            out.position(offset);
+            out.putInt(flags).putInt(at - offset).putInt(key.size()).putInt(value.size());
             out.position(at);
             key.copyTo(out);
             value.copyTo(out);
@@ -173,10 +173,10 @@ final class BoltWriter {
           writeHeader(out, id, BRANCH, children.size(), covered);
           int at = HEADER + ELEMENT * children.size();
           for (int i = 0; i < children.size(); i++) {
-            int place = HEADER + ELEMENT * i;
+            int offset = HEADER + ELEMENT * i;
             ByteString key = children.get(i).firstKey();
-            out.position(place);
-            out.putInt(at - place).putInt(key.size()).putLong(children.get(i).id());
+            out.position(offset);
+            out.putInt(at - offset).putInt(key.size()).putLong(children.get(i).id());
             out.position(at);
             key.copyTo(out);
             at = out.position();

@@ -34,11 +34,11 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
   /** The name under which nodes advertise the address of this API. */
   public static final String API = "etcd";
 
-  private final ResponseHeaders heads;
+  private final ResponseHeaders responseHeaders;
   private final Cluster cluster;
 
-  public EtcdClusterService(ResponseHeaders heads, Cluster cluster) {
-    this.heads = heads;
+  public EtcdClusterService(ResponseHeaders responseHeaders, Cluster cluster) {
+    this.responseHeaders = responseHeaders;
     this.cluster = cluster;
   }
 
@@ -52,7 +52,7 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
                 .thenApply(
                     members ->
                         MemberListResponse.newBuilder()
-                            .setHeader(heads.bare())
+                            .setHeader(responseHeaders.bare())
                             .addAllMembers(members)
                             .build()));
   }
@@ -129,7 +129,7 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
                 .thenApply(
                     members ->
                         MemberRemoveResponse.newBuilder()
-                            .setHeader(heads.bare())
+                            .setHeader(responseHeaders.bare())
                             .addAllMembers(members)
                             .build()));
   }

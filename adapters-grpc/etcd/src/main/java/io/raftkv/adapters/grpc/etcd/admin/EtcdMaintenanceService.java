@@ -45,12 +45,13 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
   /** The compaction of a hash that covers only the newest version of each key. */
   private static final long NO_COMPACTION = -1;
 
-  private final ResponseHeaders heads;
+  private final ResponseHeaders responseHeaders;
   private final UseCases useCases;
   private final FullScan store;
 
-  public EtcdMaintenanceService(ResponseHeaders heads, UseCases useCases, FullScan store) {
-    this.heads = heads;
+  public EtcdMaintenanceService(
+      ResponseHeaders responseHeaders, UseCases useCases, FullScan store) {
+    this.responseHeaders = responseHeaders;
     this.useCases = useCases;
     this.store = store;
   }
@@ -59,25 +60,25 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
   public void status(StatusRequest request, StreamObserver<StatusResponse> client) {
     EtcdResponder.of(
         client,
-        heads.atHome(
+        responseHeaders.inCallerShard(
             ReadConsistency.STALE,
             caller -> CompletableFuture.completedFuture(status(caller.figures()))));
   }
 
-  private StatusResponse status(StatusFilter figures) {
-    Leadership leadership = figures.of(useCases.cluster().leadership());
-    StatusFilter.Memory memory = figures.memory(useCases.node().statistics(), useCases.shards());
+  private StatusResponse status(StatusFilter filter) {
+    Leadership leadership = filter.of(useCases.cluster().leadership());
+    StatusFilter.Memory memory = filter.memory(useCases.node().statistics(), useCases.shards());
     long bytes = Math.max(1, memory.bytes());
     StatusResponse.Builder status =
         StatusResponse.newBuilder()
-            .setHeader(heads.now())
+            .setHeader(responseHeaders.now())
             .setVersion(EtcdVersion.API)
             .setStorageVersion(EtcdVersion.API)
             .setDbSize(bytes)
             .setDbSizeInUse(bytes)
             .setDbSizeQuota(memory.quotaBytes())
             .setRaftIndex(shownIndex(leadership.commitIndex()))
-            .setRaftTerm(heads.term())
+            .setRaftTerm(responseHeaders.term())
             .setRaftAppliedIndex(shownIndex(leadership.appliedIndex()));
     String leader = leadership.leaderId();
     if (leader == null) {
@@ -85,7 +86,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
     } else {
       status.setLeader(ResponseHeaders.id(leader));
     }
-    NodeCondition condition = figures.of(useCases.node().condition());
+    NodeCondition condition = filter.of(useCases.node().condition());
     if (condition != null) {
       condition.alarms().forEach(alarm -> status.addErrors(alarm.message()));
     }
@@ -106,26 +107,26 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
     // An alarm ends as soon as its reason is gone, so there is nothing to do for DEACTIVATE.
     EtcdResponder.of(
         client,
-        heads.atHome(
+        responseHeaders.inCallerShard(
             ReadConsistency.STALE,
             _ -> CompletableFuture.completedFuture(alarms(request.getAlarm()))));
   }
 
-  private AlarmResponse alarms(AlarmType asked) {
-    AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(heads.now());
+  private AlarmResponse alarms(AlarmType requested) {
+    AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(responseHeaders.now());
     List<Cluster.Member> members = useCases.cluster().lastReported();
     for (Cluster.Member member : members) {
-      add(response, asked, ResponseHeaders.id(member.id()), member.condition());
+      add(response, requested, ResponseHeaders.id(member.id()), member.condition());
     }
     if (members.isEmpty()) { // the node runs alone
-      add(response, asked, heads.memberId(), useCases.node().condition());
+      add(response, requested, responseHeaders.memberId(), useCases.node().condition());
     }
     return response.build();
   }
 
   private static void add(
       AlarmResponse.Builder response,
-      AlarmType asked,
+      AlarmType requested,
       long member,
       @org.jspecify.annotations.Nullable NodeCondition condition) {
     if (condition == null) {
@@ -138,7 +139,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
             case "state_differs" -> AlarmType.CORRUPT;
             default -> AlarmType.NONE; // etcd has no such alarm
           };
-      if (type != AlarmType.NONE && (asked == AlarmType.NONE || asked == type)) {
+      if (type != AlarmType.NONE && (requested == AlarmType.NONE || requested == type)) {
         response.addAlarms(AlarmMember.newBuilder().setMemberID(member).setAlarm(type));
       }
     }
@@ -175,7 +176,8 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
                 .thenApply(
                     page ->
                         HashResponse.newBuilder()
-                            .setHeader(heads.of(caller, KeyRange.ALL).at(page.currentRevision()))
+                            .setHeader(
+                                responseHeaders.of(caller, KeyRange.ALL).at(page.currentRevision()))
                             .setHash(FullScan.hash(page))
                             .build()));
   }
@@ -190,9 +192,10 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
                 .thenApply(
                     page ->
                         HashKVResponse.newBuilder()
-                            .setHeader(heads.of(caller, KeyRange.ALL).at(page.currentRevision()))
+                            .setHeader(
+                                responseHeaders.of(caller, KeyRange.ALL).at(page.currentRevision()))
                             .setHash(FullScan.hash(page))
-                            .setHashRevision(ResponseHeaders.shown(page.storeRevision()))
+                            .setHashRevision(ResponseHeaders.toEtcd(page.storeRevision()))
                             .setCompactRevision(NO_COMPACTION)
                             .build()));
   }
@@ -212,7 +215,8 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
                     request.getTargetID(),
                     EtcdErrors.BAD_TRANSFEREE,
                     Cluster::transfer)
-                .thenApply(_ -> MoveLeaderResponse.newBuilder().setHeader(heads.now()).build()));
+                .thenApply(
+                    _ -> MoveLeaderResponse.newBuilder().setHeader(responseHeaders.now()).build()));
   }
 
   @Override

@@ -34,11 +34,11 @@ import java.util.zip.CRC32C;
  * Reads of all keys at one revision, for the hashes and snapshots of etcd's Maintenance service.
  */
 public final class FullScan {
-  private final ResponseHeaders heads;
+  private final ResponseHeaders responseHeaders;
   private final Executor scans;
 
-  public FullScan(ResponseHeaders heads, Executor scans) {
-    this.heads = heads;
+  public FullScan(ResponseHeaders responseHeaders, Executor scans) {
+    this.responseHeaders = responseHeaders;
     this.scans = scans;
   }
 
@@ -51,7 +51,7 @@ public final class FullScan {
     PageQuery query =
         new PageQuery(
             List.of(KeyRange.ALL),
-            revision <= 1 ? 0 : ResponseHeaders.ours(revision),
+            revision <= 1 ? 0 : ResponseHeaders.fromEtcd(revision),
             false,
             Integer.MAX_VALUE,
             Long.MAX_VALUE,
@@ -124,8 +124,8 @@ public final class FullScan {
                                     page,
                                     leasesOf(
                                         page.entries(), before, after, caller.reachesAllKeys()),
-                                    heads.term()),
-                                heads.of(caller, KeyRange.ALL).at(page.storeRevision())),
+                                    responseHeaders.term()),
+                                responseHeaders.of(caller, KeyRange.ALL).at(page.storeRevision())),
                         scans));
   }
 
@@ -144,8 +144,8 @@ public final class FullScan {
                   EtcdLeaseService.all(caller.store().leases())
                       .thenCompose(before -> start(stream, caller, before))
                       .exceptionally(
-                          fault -> {
-                            client.onError(EtcdResponder.statusOf(fault).asRuntimeException());
+                          error -> {
+                            client.onError(EtcdResponder.statusOf(error).asRuntimeException());
                             return null;
                           });
             },

@@ -42,7 +42,7 @@ final class SnapshotFile {
         .sorted(Comparator.comparingLong(Leases.Held::id))
         .forEach(lease -> granted.add(element(lease)));
     buckets.put("lease", granted);
-    ByteString revision = revision(ResponseHeaders.shown(page.storeRevision()), 0);
+    ByteString revision = revision(ResponseHeaders.toEtcd(page.storeRevision()), 0);
     buckets.put(
         "meta",
         List.of(
@@ -98,7 +98,7 @@ final class SnapshotFile {
     public BoltWriter.Element get(int index) {
       KeyEntry entry = entries.get(index);
       return new Version(
-          revision(ResponseHeaders.shown(entry.versioned().modRevision()), positions[index]),
+          revision(ResponseHeaders.toEtcd(entry.versioned().modRevision()), positions[index]),
           EtcdMessages.keyValue(entry, true));
     }
 

@@ -15,7 +15,7 @@ final class EtcdAuthErrors {
   /** The error for changes that etcd never allows, such as the deletion of the user root. */
   static final Status INVALID_MANAGEMENT = invalid("invalid auth management");
 
-  static final Status NOT_PERMITTED = fault("permission is not granted to the role");
+  static final Status NOT_PERMITTED = failedPrecondition("permission is not granted to the role");
 
   private EtcdAuthErrors() {}
 
@@ -23,7 +23,7 @@ final class EtcdAuthErrors {
     return Status.INVALID_ARGUMENT.withDescription("etcdserver: " + text);
   }
 
-  private static Status fault(String text) {
+  private static Status failedPrecondition(String text) {
     return Status.FAILED_PRECONDITION.withDescription("etcdserver: " + text);
   }
 
@@ -43,14 +43,14 @@ final class EtcdAuthErrors {
 
   private static Status of(AccessRefusal why) {
     return switch (why) {
-      case NAME_TAKEN -> fault("user name already exists");
-      case NO_SUCH_USER -> fault("user name not found");
-      case ROLE_TAKEN -> fault("role name already exists");
-      case NO_SUCH_ROLE -> fault("role name not found");
-      case ROLE_NOT_GIVEN -> fault("role is not granted to the user");
+      case NAME_TAKEN -> failedPrecondition("user name already exists");
+      case NO_SUCH_USER -> failedPrecondition("user name not found");
+      case ROLE_TAKEN -> failedPrecondition("role name already exists");
+      case NO_SUCH_ROLE -> failedPrecondition("role name not found");
+      case ROLE_NOT_GIVEN -> failedPrecondition("role is not granted to the user");
       case NO_SUCH_PERMISSION -> NOT_PERMITTED;
-      case NO_ROOT_USER -> fault("root user does not exist");
-      case ROOT_IS_NO_ADMIN -> fault("root user does not have root role");
+      case NO_ROOT_USER -> failedPrecondition("root user does not exist");
+      case ROOT_IS_NO_ADMIN -> failedPrecondition("root user does not have root role");
       case ROOT_IS_NEEDED -> INVALID_MANAGEMENT;
       case NO_SUCH_KEY,
           KEY_TAKEN,

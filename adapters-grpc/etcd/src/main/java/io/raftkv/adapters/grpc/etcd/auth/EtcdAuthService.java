@@ -69,13 +69,13 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
           .setRangeEnd(AuthMessages.TO_THE_END)
           .build();
 
-  private final ResponseHeaders heads;
+  private final ResponseHeaders responseHeaders;
   private final Sessions sessions;
   private final Accounts accounts;
   private final Roles roles;
 
-  public EtcdAuthService(ResponseHeaders heads, UseCases useCases) {
-    this.heads = heads;
+  public EtcdAuthService(ResponseHeaders responseHeaders, UseCases useCases) {
+    this.responseHeaders = responseHeaders;
     this.sessions = useCases.sessions();
     this.accounts = useCases.accounts().withAnyPassword();
     this.roles = useCases.roles();
@@ -92,7 +92,7 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
                 .thenApply(
                     status ->
                         AuthStatusResponse.newBuilder()
-                            .setHeader(heads.now())
+                            .setHeader(responseHeaders.now())
                             .setEnabled(status.demanded())
                             .setAuthRevision(1 + status.revision()) // etcd begins with 1
                             .build()));
@@ -101,31 +101,34 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
   @Override
   public void authenticate(
       AuthenticateRequest request, StreamObserver<AuthenticateResponse> client) {
-    CallContext visit = CallContext.CURRENT.get();
+    CallContext callContext = CallContext.CURRENT.get();
     EtcdResponder.send(
         client,
         sessions
-            .login(visit.origin(), request.getName(), request.getPassword())
-            .thenCompose(reply -> loggedIn(visit, EtcdAuthErrors.done(reply).token())));
+            .login(callContext.origin(), request.getName(), request.getPassword())
+            .thenCompose(reply -> loggedIn(callContext, EtcdAuthErrors.done(reply).token())));
   }
 
-  private CompletableFuture<AuthenticateResponse> loggedIn(CallContext visit, String token) {
+  private CompletableFuture<AuthenticateResponse> loggedIn(CallContext callContext, String token) {
     CompletableFuture<AuthenticateResponse> response =
         CompletableFuture.completedFuture(
-            AuthenticateResponse.newBuilder().setHeader(heads.now()).setToken(token).build());
-    return visit.holderOf(token) instanceof Admission.Granted caller
-        ? heads.atHome(ReadConsistency.STALE, _ -> response).apply(caller)
+            AuthenticateResponse.newBuilder()
+                .setHeader(responseHeaders.now())
+                .setToken(token)
+                .build());
+    return callContext.holderOf(token) instanceof Admission.Granted caller
+        ? responseHeaders.inCallerShard(ReadConsistency.STALE, _ -> response).apply(caller)
         : response;
   }
 
   /** Sends the response, or the error of the reply. */
-  private <T, R extends Message> void answer(
+  private <T, R extends Message> void respond(
       StreamObserver<R> client,
       Function<Caller, CompletableFuture<AccountReply<T>>> request,
       Function<T, R> response) {
     EtcdResponder.of(
         client,
-        heads.atHome(
+        responseHeaders.inCallerShard(
             ReadConsistency.STALE,
             granted ->
                 request
@@ -143,23 +146,23 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
 
   @Override
   public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> client) {
-    answer(
+    respond(
         client,
         roles::demandCredentials,
-        _ -> AuthEnableResponse.newBuilder().setHeader(heads.now()).build());
+        _ -> AuthEnableResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
   @Override
   public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> client) {
-    answer(
+    respond(
         client,
         roles::endDemand,
-        _ -> AuthDisableResponse.newBuilder().setHeader(heads.now()).build());
+        _ -> AuthDisableResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
   @Override
   public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> client) {
-    answer(
+    respond(
         client,
         caller -> {
           if (request.getName().isEmpty()) {
@@ -169,29 +172,29 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
           return accounts.addUser(
               caller, new Accounts.NewUser(request.getName(), password, Role.READ, Scope.NONE));
         },
-        _ -> AuthUserAddResponse.newBuilder().setHeader(heads.now()).build());
+        _ -> AuthUserAddResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
   @Override
   public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> client) {
-    answer(
+    respond(
         client,
         caller -> accounts.user(caller, request.getName()),
         user ->
             AuthUserGetResponse.newBuilder()
-                .setHeader(heads.now())
+                .setHeader(responseHeaders.now())
                 .addAllRoles(user.roles())
                 .build());
   }
 
   @Override
   public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> client) {
-    answer(
+    respond(
         client,
         accounts::users,
         users ->
             AuthUserListResponse.newBuilder()
-                .setHeader(heads.now())
+                .setHeader(responseHeaders.now())
                 .addAllUsers(users.stream().map(User::name).toList())
                 .build());
   }
@@ -199,11 +202,11 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
   @Override
   public void userDelete(
       AuthUserDeleteRequest request, StreamObserver<AuthUserDeleteResponse> client) {
-    answer(
+    respond(
         client,
         caller ->
             withUser(caller, request.getName(), user -> accounts.deleteUser(caller, user.id())),
-        _ -> AuthUserDeleteResponse.newBuilder().setHeader(heads.now()).build());
+        _ -> AuthUserDeleteResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
   /** Changes a password. A user who was added without one keeps none, as in etcd. */
@@ -212,7 +215,7 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
       AuthUserChangePasswordRequest request,
       StreamObserver<AuthUserChangePasswordResponse> client) {
     String password = request.getPassword().isEmpty() ? null : request.getPassword();
-    answer(
+    respond(
         client,
         caller ->
             withUser(
@@ -221,38 +224,38 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
                 user ->
                     accounts.setPassword(
                         caller, user.id(), user.passwordHash().isEmpty() ? null : password)),
-        _ -> AuthUserChangePasswordResponse.newBuilder().setHeader(heads.now()).build());
+        _ -> AuthUserChangePasswordResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
   @Override
   public void userGrantRole(
       AuthUserGrantRoleRequest request, StreamObserver<AuthUserGrantRoleResponse> client) {
-    answer(
+    respond(
         client,
         caller ->
             withUser(
                 caller,
                 request.getUser(),
                 user -> roles.grantRole(caller, user.id(), request.getRole())),
-        _ -> AuthUserGrantRoleResponse.newBuilder().setHeader(heads.now()).build());
+        _ -> AuthUserGrantRoleResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
   @Override
   public void userRevokeRole(
       AuthUserRevokeRoleRequest request, StreamObserver<AuthUserRevokeRoleResponse> client) {
-    answer(
+    respond(
         client,
         caller ->
             withUser(
                 caller,
                 request.getName(),
                 user -> roles.revokeRole(caller, user.id(), request.getRole())),
-        _ -> AuthUserRevokeRoleResponse.newBuilder().setHeader(heads.now()).build());
+        _ -> AuthUserRevokeRoleResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
   @Override
   public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> client) {
-    answer(
+    respond(
         client,
         caller -> {
           if (request.getName().isEmpty()) {
@@ -260,17 +263,17 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
           }
           return roles.add(caller, request.getName(), List.of());
         },
-        _ -> AuthRoleAddResponse.newBuilder().setHeader(heads.now()).build());
+        _ -> AuthRoleAddResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
   @Override
   public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> client) {
-    answer(
+    respond(
         client,
         caller -> roles.role(caller, request.getRole()),
         role -> {
           AuthRoleGetResponse.Builder response =
-              AuthRoleGetResponse.newBuilder().setHeader(heads.now());
+              AuthRoleGetResponse.newBuilder().setHeader(responseHeaders.now());
           if (role.name().equals(NamedRole.ROOT)) {
             return response.addPerm(EVERYTHING).build();
           }
@@ -281,12 +284,12 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
 
   @Override
   public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> client) {
-    answer(
+    respond(
         client,
         roles::roles,
         all ->
             AuthRoleListResponse.newBuilder()
-                .setHeader(heads.now())
+                .setHeader(responseHeaders.now())
                 .addAllRoles(all.stream().map(NamedRole::name).toList())
                 .build());
   }
@@ -294,17 +297,17 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
   @Override
   public void roleDelete(
       AuthRoleDeleteRequest request, StreamObserver<AuthRoleDeleteResponse> client) {
-    answer(
+    respond(
         client,
         caller -> roles.delete(caller, request.getRole()),
-        _ -> AuthRoleDeleteResponse.newBuilder().setHeader(heads.now()).build());
+        _ -> AuthRoleDeleteResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
   @Override
   public void roleGrantPermission(
       AuthRoleGrantPermissionRequest request,
       StreamObserver<AuthRoleGrantPermissionResponse> client) {
-    answer(
+    respond(
         client,
         caller -> {
           if (!request.hasPerm()) {
@@ -313,14 +316,14 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
           return roles.grantPermission(
               caller, request.getName(), AuthMessages.permission(request.getPerm()));
         },
-        _ -> AuthRoleGrantPermissionResponse.newBuilder().setHeader(heads.now()).build());
+        _ -> AuthRoleGrantPermissionResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
   @Override
   public void roleRevokePermission(
       AuthRoleRevokePermissionRequest request,
       StreamObserver<AuthRoleRevokePermissionResponse> client) {
-    answer(
+    respond(
         client,
         caller -> {
           KeyRange range = AuthMessages.range(request.getKey(), request.getRangeEnd());
@@ -329,6 +332,7 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
           }
           return roles.revokePermission(caller, request.getRole(), range);
         },
-        _ -> AuthRoleRevokePermissionResponse.newBuilder().setHeader(heads.now()).build());
+        _ ->
+            AuthRoleRevokePermissionResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 }

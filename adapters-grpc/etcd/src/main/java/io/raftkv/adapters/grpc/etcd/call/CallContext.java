@@ -28,7 +28,7 @@ public final class CallContext {
    */
   public static final Context.Key<Boolean> OVER_TLS = Context.keyWithDefault("over TLS", false);
 
-  private final AdmissionControl entrance;
+  private final AdmissionControl admissionControl;
   private final Credentials credentials;
   private final CallOrigin origin;
   private final Action action;
@@ -43,14 +43,14 @@ public final class CallContext {
    *     authorized separately
    */
   CallContext(
-      AdmissionControl entrance,
+      AdmissionControl admissionControl,
       Credentials credentials,
       CallOrigin origin,
       Action action,
       String method,
       boolean needsLeader,
       Admission.@Nullable Granted known) {
-    this.entrance = entrance;
+    this.admissionControl = admissionControl;
     this.credentials = credentials;
     this.origin = origin;
     this.action = action;
@@ -60,9 +60,10 @@ public final class CallContext {
   }
 
   CallContext with(Admission.Granted granted) {
-    Admission.Granted asked =
+    Admission.Granted effective =
         EtcdMethodRules.isCopying(method) ? granted.copyingOwnStore() : granted;
-    return new CallContext(entrance, credentials, origin, action, method, needsLeader, asked);
+    return new CallContext(
+        admissionControl, credentials, origin, action, method, needsLeader, effective);
   }
 
   /** Returns whether the client wants an error rather than silence while there is no leader. */
@@ -76,13 +77,15 @@ public final class CallContext {
 
   /** Identifies the caller by the headers of a call. */
   Admission identify() {
-    return entrance.identify(credentials, origin, action, method);
+    return admissionControl.identify(credentials, origin, action, method);
   }
 
   /** Identifies the user who has just got this token; null if the store has no shards. */
   public @Nullable Admission holderOf(String token) {
-    return entrance.hasShards()
-        ? entrance.unlimited().identify(new Credentials.Bearer(token), origin, action, method)
+    return admissionControl.hasShards()
+        ? admissionControl
+            .unlimited()
+            .identify(new Credentials.Bearer(token), origin, action, method)
         : null;
   }
 
@@ -91,27 +94,29 @@ public final class CallContext {
    * thread.
    */
   public void enter(Consumer<Admission.Granted> granted, Consumer<Status> refused) {
-    answer(
-        known == null ? entrance.admit(credentials, origin, action, method) : known.confirm(),
+    dispatch(
+        known == null
+            ? admissionControl.admit(credentials, origin, action, method)
+            : known.confirm(),
         granted,
         refused);
   }
 
-  private void answer(
+  private void dispatch(
       Admission admission, Consumer<Admission.Granted> granted, Consumer<Status> refused) {
     switch (admission) {
       case Admission.Granted now -> granted.accept(now);
-      case Admission.Refused(Problem why) -> refused.accept(fault(why));
+      case Admission.Refused(Problem why) -> refused.accept(statusOf(why));
       case Admission.Later(var reply, var next) -> {
         Context context = Context.current();
         var _ =
             reply.thenAccept(
-                settled -> context.run(() -> answer(next.apply(settled), granted, refused)));
+                decided -> context.run(() -> dispatch(next.apply(decided), granted, refused)));
       }
     }
   }
 
-  Status fault(Problem why) {
+  Status statusOf(Problem why) {
     return switch (why.kind()) {
       case UNAUTHENTICATED ->
           credentials.equals(Credentials.NONE) ? EtcdErrors.NO_USER : EtcdErrors.INVALID_TOKEN;

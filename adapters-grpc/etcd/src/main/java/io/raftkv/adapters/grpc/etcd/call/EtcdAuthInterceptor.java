@@ -36,14 +36,15 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
 
   private static final Metadata.Key<String> NEEDS_LEADER = text("hasleader");
 
-  private final AdmissionControl entrance;
+  private final AdmissionControl admissionControl;
   private final Cluster cluster;
   private final NodeStatusProvider node;
   private volatile boolean hasCaughtUp;
 
-  public EtcdAuthInterceptor(AdmissionControl entrance, Cluster cluster, NodeStatusProvider node) {
+  public EtcdAuthInterceptor(
+      AdmissionControl admissionControl, Cluster cluster, NodeStatusProvider node) {
     this.node = node;
-    this.entrance = entrance;
+    this.admissionControl = admissionControl;
     this.cluster = cluster;
   }
 
@@ -99,29 +100,33 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
         open
             ? Action.OWN_ACCOUNT
             : Objects.requireNonNull(EtcdMethodRules.TABLE.action(name), name);
-    CallContext visit =
+    CallContext callContext =
         new CallContext(
-            entrance, credentials(call, headers), origin, action, name, needsLeader, null);
+            admissionControl, credentials(call, headers), origin, action, name, needsLeader, null);
     if (open) {
-      Problem excess = entrance.count(origin);
+      Problem excess = admissionControl.count(origin);
       return excess == null
-          ? start(visit, call, headers, next)
+          ? start(callContext, call, headers, next)
           : refuse(call, EtcdErrors.TOO_MANY_REQUESTS);
     }
     return method.getType().clientSendsOneMessage()
         ? CallAdmission.whenDecided(
-            visit.identify(),
+            callContext.identify(),
             call,
-            granted -> start(visit.with(granted), call, headers, next),
-            why -> refuse(call, visit.fault(why)))
-        : start(visit, call, headers, next);
+            granted -> start(callContext.with(granted), call, headers, next),
+            why -> refuse(call, callContext.statusOf(why)))
+        : start(callContext, call, headers, next);
   }
 
   private static <Q, R> ServerCall.Listener<Q> start(
-      CallContext visit, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      CallContext callContext,
+      ServerCall<Q, R> call,
+      Metadata headers,
+      ServerCallHandler<Q, R> next) {
     boolean overTls = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null;
     return Contexts.interceptCall(
-        Context.current().withValues(CallContext.CURRENT, visit, CallContext.OVER_TLS, overTls),
+        Context.current()
+            .withValues(CallContext.CURRENT, callContext, CallContext.OVER_TLS, overTls),
         call,
         headers,
         next);

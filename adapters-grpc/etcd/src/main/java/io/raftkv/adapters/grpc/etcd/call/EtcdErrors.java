@@ -12,51 +12,51 @@ import io.raftkv.domain.command.Outcome;
 /** The errors of etcd's API. Clients recognize many of them by their exact texts. */
 public final class EtcdErrors {
   public static final Status COMPACTED =
-      fault(Status.OUT_OF_RANGE, "mvcc: required revision has been compacted");
+      error(Status.OUT_OF_RANGE, "mvcc: required revision has been compacted");
   static final Status FUTURE_REVISION =
-      fault(Status.OUT_OF_RANGE, "mvcc: required revision is a future revision");
-  static final Status NO_KEY = fault(Status.INVALID_ARGUMENT, "key is not provided");
-  public static final Status KEY_NOT_FOUND = fault(Status.INVALID_ARGUMENT, "key not found");
-  public static final Status VALUE_PROVIDED = fault(Status.INVALID_ARGUMENT, "value is provided");
-  public static final Status LEASE_PROVIDED = fault(Status.INVALID_ARGUMENT, "lease is provided");
+      error(Status.OUT_OF_RANGE, "mvcc: required revision is a future revision");
+  static final Status NO_KEY = error(Status.INVALID_ARGUMENT, "key is not provided");
+  public static final Status KEY_NOT_FOUND = error(Status.INVALID_ARGUMENT, "key not found");
+  public static final Status VALUE_PROVIDED = error(Status.INVALID_ARGUMENT, "value is provided");
+  public static final Status LEASE_PROVIDED = error(Status.INVALID_ARGUMENT, "lease is provided");
   public static final Status TOO_MANY_OPERATIONS =
-      fault(Status.INVALID_ARGUMENT, "too many operations in txn request");
+      error(Status.INVALID_ARGUMENT, "too many operations in txn request");
   public static final Status DUPLICATE_KEY =
-      fault(Status.INVALID_ARGUMENT, "duplicate key given in txn request");
-  public static final Status TOO_LARGE = fault(Status.INVALID_ARGUMENT, "request is too large");
-  public static final Status INVALID_SORT = fault(Status.INVALID_ARGUMENT, "invalid sort option");
-  public static final Status NO_USER = fault(Status.INVALID_ARGUMENT, "user name is empty");
+      error(Status.INVALID_ARGUMENT, "duplicate key given in txn request");
+  public static final Status TOO_LARGE = error(Status.INVALID_ARGUMENT, "request is too large");
+  public static final Status INVALID_SORT = error(Status.INVALID_ARGUMENT, "invalid sort option");
+  public static final Status NO_USER = error(Status.INVALID_ARGUMENT, "user name is empty");
   public static final Status WRONG_PASSWORD =
-      fault(Status.INVALID_ARGUMENT, "authentication failed, invalid user ID or password");
-  public static final Status LEASE_NOT_FOUND = fault(Status.NOT_FOUND, "requested lease not found");
-  static final Status LEASE_EXISTS = fault(Status.FAILED_PRECONDITION, "lease already exists");
-  public static final Status LEASE_TOO_LONG = fault(Status.OUT_OF_RANGE, "too large lease TTL");
+      error(Status.INVALID_ARGUMENT, "authentication failed, invalid user ID or password");
+  public static final Status LEASE_NOT_FOUND = error(Status.NOT_FOUND, "requested lease not found");
+  static final Status LEASE_EXISTS = error(Status.FAILED_PRECONDITION, "lease already exists");
+  public static final Status LEASE_TOO_LONG = error(Status.OUT_OF_RANGE, "too large lease TTL");
   public static final Status AUTH_DISABLED =
-      fault(Status.FAILED_PRECONDITION, "authentication is not enabled");
-  public static final Status INVALID_TOKEN = fault(Status.UNAUTHENTICATED, "invalid auth token");
-  public static final Status DENIED = fault(Status.PERMISSION_DENIED, "permission denied");
-  public static final Status NO_LEADER = fault(Status.UNAVAILABLE, "no leader");
+      error(Status.FAILED_PRECONDITION, "authentication is not enabled");
+  public static final Status INVALID_TOKEN = error(Status.UNAUTHENTICATED, "invalid auth token");
+  public static final Status DENIED = error(Status.PERMISSION_DENIED, "permission denied");
+  public static final Status NO_LEADER = error(Status.UNAVAILABLE, "no leader");
   static final Status NOT_CAUGHT_UP =
-      fault(Status.UNAVAILABLE, "this node has not caught up since its start; retry later");
-  public static final Status TIMED_OUT = fault(Status.UNAVAILABLE, "request timed out");
-  public static final Status STOPPED = fault(Status.UNAVAILABLE, "server stopped");
-  static final Status TOO_MANY_REQUESTS = fault(Status.RESOURCE_EXHAUSTED, "too many requests");
-  static final Status NO_SPACE = fault(Status.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
+      error(Status.UNAVAILABLE, "this node has not caught up since its start; retry later");
+  public static final Status TIMED_OUT = error(Status.UNAVAILABLE, "request timed out");
+  public static final Status STOPPED = error(Status.UNAVAILABLE, "server stopped");
+  static final Status TOO_MANY_REQUESTS = error(Status.RESOURCE_EXHAUSTED, "too many requests");
+  static final Status NO_SPACE = error(Status.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
   public static final Status BAD_TRANSFEREE =
-      fault(Status.FAILED_PRECONDITION, "bad leader transferee");
-  public static final Status MEMBER_NOT_FOUND = fault(Status.NOT_FOUND, "member not found");
+      error(Status.FAILED_PRECONDITION, "bad leader transferee");
+  public static final Status MEMBER_NOT_FOUND = error(Status.NOT_FOUND, "member not found");
 
   private static final String START = "etcdserver: ";
 
   private EtcdErrors() {}
 
-  private static Status fault(Status code, String text) {
+  private static Status error(Status code, String text) {
     return code.withDescription(START + text);
   }
 
   /** Returns the error of a request that this server does not support, or that is not valid. */
   public static EtcdException unsupported(String text) {
-    return new EtcdException(fault(Status.FAILED_PRECONDITION, text));
+    return new EtcdException(error(Status.FAILED_PRECONDITION, text));
   }
 
   public static Status of(ReadFailure failure) {
@@ -125,6 +125,6 @@ public final class EtcdErrors {
           case UNAVAILABLE, OUTCOME_UNKNOWN -> Status.UNAVAILABLE;
           case INTERNAL -> Status.INTERNAL;
         };
-    return fault(code, problem.message());
+    return error(code, problem.message());
   }
 }

@@ -55,8 +55,8 @@ public final class EtcdMessages {
     KeyValue.Builder message =
         KeyValue.newBuilder()
             .setKey(bytes(key))
-            .setCreateRevision(ResponseHeaders.shown(versioned.createRevision()))
-            .setModRevision(ResponseHeaders.shown(versioned.modRevision()))
+            .setCreateRevision(ResponseHeaders.toEtcd(versioned.createRevision()))
+            .setModRevision(ResponseHeaders.toEtcd(versioned.modRevision()))
             .setVersion(versioned.version())
             .setLease(versioned.lease());
     if (withValue && versioned.value().size() > 0) {

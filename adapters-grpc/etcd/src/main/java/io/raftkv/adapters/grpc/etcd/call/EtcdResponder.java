@@ -44,8 +44,8 @@ public final class EtcdResponder {
       java.util.function.Supplier<CompletableFuture<R>> work) {
     try {
       return work.get();
-    } catch (RuntimeException | Error fault) {
-      return CompletableFuture.failedFuture(fault);
+    } catch (RuntimeException | Error error) {
+      return CompletableFuture.failedFuture(error);
     }
   }
 
@@ -57,20 +57,20 @@ public final class EtcdResponder {
   public static <R> void send(StreamObserver<R> client, CompletableFuture<R> response) {
     var _ =
         response.whenComplete(
-            (made, fault) -> {
-              if (fault == null) {
+            (made, error) -> {
+              if (error == null) {
                 client.onNext(made);
                 client.onCompleted();
               } else {
-                client.onError(statusOf(fault).asRuntimeException());
+                client.onError(statusOf(error).asRuntimeException());
               }
             });
   }
 
   /** Returns the status for an error; logs it unless it is meant for the client. */
-  public static Status statusOf(Throwable fault) {
-    return InternalErrors.unwrap(fault) instanceof EtcdException known
+  public static Status statusOf(Throwable error) {
+    return InternalErrors.unwrap(error) instanceof EtcdException known
         ? known.status()
-        : InternalErrors.statusOf(fault);
+        : InternalErrors.statusOf(error);
   }
 }

@@ -24,11 +24,11 @@ public final class ReadYourWrites {
   private static final Key FIRST = Key.wrap(new byte[1]);
 
   /** The longest wait. The read that follows finds out by itself whether the state is too old. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final LongSupplier applied;
   private final AtomicLong acknowledged = new AtomicLong();
-  private volatile long settled; // the last revision that needs no more waiting
+  private volatile long appliedUpTo; // the last revision that needs no more waiting
   private volatile boolean isKnown; // whether the group has reported its revision since the start
 
   /**
@@ -60,14 +60,14 @@ public final class ReadYourWrites {
    */
   public CompletableFuture<Void> whenApplied(KeyValueStore store, KeyRange range) {
     long awaited = acknowledged.get();
-    if (settled >= awaited) {
+    if (appliedUpTo >= awaited) {
       return APPLIED;
     }
     if (applied.getAsLong() >= awaited) {
-      settled = awaited;
+      appliedUpTo = awaited;
       return APPLIED;
     }
-    return whenCurrent(store, range).thenRun(() -> settled = awaited);
+    return whenCurrent(store, range).thenRun(() -> appliedUpTo = awaited);
   }
 
   /** Requests the revision of the range's group. Without a response, the last revision stays. */
@@ -76,7 +76,7 @@ public final class ReadYourWrites {
     return store
         .get(anyKey(range), consistency)
         .thenAccept(this::note)
-        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .handle((_, _) -> null);
   }
 
@@ -113,7 +113,7 @@ public final class ReadYourWrites {
   private static CompletableFuture<Void> whenCurrent(KeyValueStore store, KeyRange range) {
     return store
         .get(anyKey(range), ReadConsistency.LINEARIZABLE)
-        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .handle((_, _) -> null);
   }
 

@@ -34,7 +34,7 @@ public final class ResponseHeaders {
   private final Map<Long, ResponseHeaders> shards =
       new ConcurrentHashMap<>(); // only the first group has any
   private final boolean isOfOneGroup;
-  private final ReadYourWrites ownWrites;
+  private final ReadYourWrites readYourWrites;
   private final long memberId;
   private final AtomicLong term = new AtomicLong(1); // never 0, and never goes back
   private volatile long termReadNanos = System.nanoTime() - TERM_NANOS;
@@ -49,49 +49,51 @@ public final class ResponseHeaders {
   private ResponseHeaders(Cluster cluster, LongSupplier applied, boolean isOfOneGroup) {
     this.cluster = cluster;
     this.isOfOneGroup = isOfOneGroup;
-    this.ownWrites = new ReadYourWrites(applied);
+    this.readYourWrites = new ReadYourWrites(applied);
     this.memberId = id(cluster.leadership().nodeId());
   }
 
   /** Returns the headers of the group that has the range. */
   public ResponseHeaders of(Admission.Granted caller, KeyRange range) {
-    CallerShards tenancy = caller.tenancy();
-    return of(tenancy, tenancy.groupOf(range));
+    CallerShards callerShards = caller.tenancy();
+    return of(callerShards, callerShards.groupOf(range));
   }
 
   /** Returns the headers of the group that has all keys of the transaction. */
   public ResponseHeaders of(Admission.Granted caller, OrderedTransaction transaction) {
-    CallerShards tenancy = caller.tenancy();
-    return tenancy.map().live().isEmpty()
+    CallerShards callerShards = caller.tenancy();
+    return callerShards.map().live().isEmpty()
         ? this
         : of(
-            tenancy,
+            callerShards,
             transaction
                 .needs()
                 .map(KeyAccess::range)
                 .filter(range -> !range.isEmpty())
-                .mapToLong(tenancy::groupOf)
+                .mapToLong(callerShards::groupOf)
                 .reduce((one, other) -> one == other ? one : CallerShards.SEVERAL)
                 .orElse(CallerShards.FIRST));
   }
 
   /** Returns the headers for responses to the caller that are about no key. */
   public ResponseHeaders of(Admission.Granted caller) {
-    CallerShards tenancy = caller.tenancy();
-    return of(tenancy, tenancy.home());
+    CallerShards callerShards = caller.tenancy();
+    return of(callerShards, callerShards.home());
   }
 
-  private ResponseHeaders of(CallerShards tenancy, long group) {
+  private ResponseHeaders of(CallerShards callerShards, long group) {
     ResponseHeaders known = group == CallerShards.FIRST ? this : shards.get(group);
     if (known != null) {
       return known;
     }
-    shards.keySet().removeIf(id -> id != CallerShards.SEVERAL && tenancy.map().find(id) == null);
+    shards
+        .keySet()
+        .removeIf(id -> id != CallerShards.SEVERAL && callerShards.map().find(id) == null);
     return shards.computeIfAbsent(
         group,
         _ ->
             group == CallerShards.SEVERAL
-                ? new ResponseHeaders(cluster, ownWrites::last, false)
+                ? new ResponseHeaders(cluster, readYourWrites::last, false)
                 : new ResponseHeaders(cluster, () -> 0, true));
   }
 
@@ -99,7 +101,7 @@ public final class ResponseHeaders {
    * Returns work whose response has the current revision of the caller's shard, if the caller's
    * keys are all in one. This is for requests that the first group serves.
    */
-  public <R extends Message> EtcdResponder.Work<R> atHome(
+  public <R extends Message> EtcdResponder.Work<R> inCallerShard(
       ReadConsistency consistency, EtcdResponder.Work<R> work) {
     return caller -> {
       List<KeyRange> readable =
@@ -109,17 +111,19 @@ public final class ResponseHeaders {
       if (readable.isEmpty()) {
         return work.apply(caller);
       }
-      KeyRange home = readable.getFirst();
-      ResponseHeaders there = of(caller, home);
+      KeyRange callerRange = readable.getFirst();
+      ResponseHeaders there = of(caller, callerRange);
       // Before the work, so that no write is carried out and then refused.
       CompletableFuture<Void> known =
           there == this || !there.isOfOneGroup
               ? CompletableFuture.completedFuture(null)
-              : there.ownWrites.whenKnown(caller.store(), home);
+              : there.readYourWrites.whenKnown(caller.store(), callerRange);
       return known
           .thenCompose(_ -> work.apply(caller))
           .thenCompose(
-              made -> current(caller, home, consistency).thenApply(header -> with(made, header)));
+              made ->
+                  current(caller, callerRange, consistency)
+                      .thenApply(header -> with(made, header)));
     };
   }
 
@@ -129,7 +133,10 @@ public final class ResponseHeaders {
     ResponseHeaders there = of(caller, range);
     return there == this || !there.isOfOneGroup
         ? CompletableFuture.completedFuture(now())
-        : there.ownWrites.refresh(caller.store(), range, consistency).thenApply(_ -> there.now());
+        : there
+            .readYourWrites
+            .refresh(caller.store(), range, consistency)
+            .thenApply(_ -> there.now());
   }
 
   /** Returns work whose response has the current revision of the shard in which a lock is. */
@@ -166,12 +173,12 @@ public final class ResponseHeaders {
   }
 
   /** Returns a revision in the numbering of etcd. */
-  public static long shown(long revision) {
+  public static long toEtcd(long revision) {
     return revision + 1;
   }
 
   /** Returns one of our revisions for one of etcd's. */
-  public static long ours(long revision) {
+  public static long fromEtcd(long revision) {
     return revision - 1;
   }
 
@@ -181,22 +188,22 @@ public final class ResponseHeaders {
    */
   public ResponseHeader at(long revision) {
     if (isOfOneGroup) {
-      ownWrites.acknowledged(revision);
+      readYourWrites.acknowledged(revision);
     }
     ResponseHeader known = last;
-    if (known.getRevision() == shown(revision)
+    if (known.getRevision() == toEtcd(revision)
         && known.getRaftTerm() == term()
         && known.getClusterId() == clusterId()) {
       return known;
     }
-    ResponseHeader made = builder().setRevision(shown(revision)).build();
+    ResponseHeader made = builder().setRevision(toEtcd(revision)).build();
     last = made;
     return made;
   }
 
   /** Returns the writes that the headers have acknowledged. */
-  public ReadYourWrites ownWrites() {
-    return ownWrites;
+  public ReadYourWrites readYourWrites() {
+    return readYourWrites;
   }
 
   /**
@@ -204,7 +211,7 @@ public final class ResponseHeaders {
    * below that of an earlier response.
    */
   public ResponseHeader now() {
-    return at(ownWrites.last());
+    return at(readYourWrites.last());
   }
 
   /** Returns a header without a revision. */

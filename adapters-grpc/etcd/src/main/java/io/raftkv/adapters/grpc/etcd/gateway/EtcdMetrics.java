@@ -19,22 +19,23 @@ final class EtcdMetrics {
   static String of(UseCases useCases) {
     Leadership leadership = useCases.cluster().leadership();
     StoreStatistics store = useCases.node().statistics();
-    EtcdMetrics series = new EtcdMetrics();
-    series.add("server_has_leader", "gauge", leadership.leaderId() == null ? 0 : 1);
-    series.add("server_is_leader", "gauge", leadership.isLeader() ? 1 : 0);
-    series.add("server_leader_changes_seen_total", "counter", leadership.leaderChanges());
-    series.add("server_proposals_committed_total", "gauge", leadership.commitIndex());
-    series.add("server_proposals_applied_total", "gauge", leadership.appliedIndex());
-    series.add("server_quota_backend_bytes", "gauge", store.quotaBytes());
-    series.add("mvcc_db_total_size_in_bytes", "gauge", store.memoryBytes());
-    series.add("mvcc_db_total_size_in_use_in_bytes", "gauge", store.memoryBytes());
-    series.add("debugging_mvcc_keys_total", "gauge", store.keyCount());
-    series.add("debugging_mvcc_current_revision", "gauge", ResponseHeaders.shown(store.revision()));
+    EtcdMetrics metrics = new EtcdMetrics();
+    metrics.add("server_has_leader", "gauge", leadership.leaderId() == null ? 0 : 1);
+    metrics.add("server_is_leader", "gauge", leadership.isLeader() ? 1 : 0);
+    metrics.add("server_leader_changes_seen_total", "counter", leadership.leaderChanges());
+    metrics.add("server_proposals_committed_total", "gauge", leadership.commitIndex());
+    metrics.add("server_proposals_applied_total", "gauge", leadership.appliedIndex());
+    metrics.add("server_quota_backend_bytes", "gauge", store.quotaBytes());
+    metrics.add("mvcc_db_total_size_in_bytes", "gauge", store.memoryBytes());
+    metrics.add("mvcc_db_total_size_in_use_in_bytes", "gauge", store.memoryBytes());
+    metrics.add("debugging_mvcc_keys_total", "gauge", store.keyCount());
+    metrics.add(
+        "debugging_mvcc_current_revision", "gauge", ResponseHeaders.toEtcd(store.revision()));
     String id = String.format(Locale.ROOT, "%x", ResponseHeaders.id(leadership.nodeId()));
-    series.add("server_id", "server_id", id);
-    series.add("server_version", "server_version", EtcdVersion.API);
-    series.add("cluster_version", "cluster_version", EtcdVersion.CLUSTER);
-    return series.text.toString();
+    metrics.add("server_id", "server_id", id);
+    metrics.add("server_version", "server_version", EtcdVersion.API);
+    metrics.add("cluster_version", "cluster_version", EtcdVersion.CLUSTER);
+    return metrics.text.toString();
   }
 
   private void add(String name, String type, long value) {

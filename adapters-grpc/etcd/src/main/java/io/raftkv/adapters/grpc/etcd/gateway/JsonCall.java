@@ -89,11 +89,11 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
   }
 
   /** Notifies the listener of an event. An exception ends the call. */
-  private void tell(Consumer<ServerCall.Listener<Q>> event) {
+  private void notifyListener(Consumer<ServerCall.Listener<Q>> event) {
     try {
       event.accept(listener);
-    } catch (RuntimeException fault) {
-      close(InternalErrors.statusOf(fault), new Metadata());
+    } catch (RuntimeException error) {
+      close(InternalErrors.statusOf(error), new Metadata());
     }
   }
 
@@ -102,18 +102,18 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
     while (wanted > 0 && !requests.isEmpty() && !ended) {
       wanted--;
       Q message = requests.remove();
-      tell(known -> known.onMessage(message));
+      notifyListener(known -> known.onMessage(message));
     }
     if (requests.isEmpty() && !halfClosed && !ended) {
       halfClosed = true;
-      tell(ServerCall.Listener::onHalfClose);
+      notifyListener(ServerCall.Listener::onHalfClose);
     }
   }
 
   /** Notes that the client can take more. */
   void ready() {
     if (!ended) {
-      tell(ServerCall.Listener::onReady);
+      notifyListener(ServerCall.Listener::onReady);
     }
   }
 
@@ -122,7 +122,7 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
     cancelled = true;
     if (!ended) {
       ended = true;
-      tell(ServerCall.Listener::onCancel);
+      notifyListener(ServerCall.Listener::onCancel);
       context.cancel(null);
     }
   }
@@ -176,7 +176,7 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
         () -> {
           if (!ended) {
             ended = true;
-            response.end(status, () -> tell(ServerCall.Listener::onComplete));
+            response.end(status, () -> notifyListener(ServerCall.Listener::onComplete));
             context.cancel(null);
           }
         });

@@ -117,16 +117,16 @@ public final class JsonConnection extends ChannelDuplexHandler {
     String path = new QueryStringDecoder(request.uri()).path();
     MethodDescriptor<?, ?> method = JsonRoutes.method(path);
     if (request.decoderResult().cause() instanceof EtcdException refusal) {
-      answer(context, keepsAlive, 503, EtcdJson.error(refusal.status()));
+      respond(context, keepsAlive, 503, EtcdJson.error(refusal.status()));
     } else if (request.decoderResult().isFailure()) {
-      answer(
+      respond(
           context,
           false,
           400,
           EtcdJson.error(Status.INVALID_ARGUMENT.withDescription("bad request")));
     } else if (request.headers().contains(HttpHeaderNames.ORIGIN)) {
       // A page of any site could otherwise make a browser write to a store without credentials.
-      answer(
+      respond(
           context,
           keepsAlive,
           403,
@@ -134,9 +134,9 @@ public final class JsonConnection extends ChannelDuplexHandler {
               Status.PERMISSION_DENIED.withDescription("browsers may not call this API")));
     } else if (method == null) {
       JsonServer.Page page = request.method().equals(HttpMethod.GET) ? server.page(path) : null;
-      answer(context, keepsAlive, page == null ? JsonServer.NOT_FOUND : page);
+      respond(context, keepsAlive, page == null ? JsonServer.NOT_FOUND : page);
     } else if (!request.method().equals(HttpMethod.POST)) {
-      answer(
+      respond(
           context,
           keepsAlive,
           405,
@@ -147,11 +147,11 @@ public final class JsonConnection extends ChannelDuplexHandler {
     return current;
   }
 
-  private void answer(ChannelHandlerContext context, boolean keepsAlive, int status, String json) {
-    answer(context, keepsAlive, new JsonServer.Page(status, JsonServer.JSON, json));
+  private void respond(ChannelHandlerContext context, boolean keepsAlive, int status, String json) {
+    respond(context, keepsAlive, new JsonServer.Page(status, JsonServer.JSON, json));
   }
 
-  private void answer(ChannelHandlerContext context, boolean keepsAlive, JsonServer.Page page) {
+  private void respond(ChannelHandlerContext context, boolean keepsAlive, JsonServer.Page page) {
     DefaultFullHttpResponse response =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(page.status()), bytes(page.content()));
@@ -265,8 +265,8 @@ public final class JsonConnection extends ChannelDuplexHandler {
                 !method.getType().clientSendsOneMessage());
         ServerMethodDefinition<?, ?> handler = server.handler(method.getFullMethodName());
         call.start(handler, headers, messages);
-      } catch (EtcdException fault) {
-        end(fault.status(), () -> {});
+      } catch (EtcdException error) {
+        end(error.status(), () -> {});
       }
     }
 

@@ -29,10 +29,10 @@ final class JsonRoutes {
     routes.put("watch", WatchGrpc.getWatchMethod());
     routes.put("lease/grant", LeaseGrpc.getLeaseGrantMethod());
     routes.put("lease/keepalive", LeaseGrpc.getLeaseKeepAliveMethod());
-    for (String place : new String[] {"lease/", "kv/lease/"}) { // both are in use
-      routes.put(place + "revoke", LeaseGrpc.getLeaseRevokeMethod());
-      routes.put(place + "timetolive", LeaseGrpc.getLeaseTimeToLiveMethod());
-      routes.put(place + "leases", LeaseGrpc.getLeaseLeasesMethod());
+    for (String prefix : new String[] {"lease/", "kv/lease/"}) { // both are in use
+      routes.put(prefix + "revoke", LeaseGrpc.getLeaseRevokeMethod());
+      routes.put(prefix + "timetolive", LeaseGrpc.getLeaseTimeToLiveMethod());
+      routes.put(prefix + "leases", LeaseGrpc.getLeaseLeasesMethod());
     }
     routes.put("cluster/member/add", ClusterGrpc.getMemberAddMethod());
     routes.put("cluster/member/remove", ClusterGrpc.getMemberRemoveMethod());

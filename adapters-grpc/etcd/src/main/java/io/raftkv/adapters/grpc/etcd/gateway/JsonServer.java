@@ -68,12 +68,12 @@ public final class JsonServer {
   @Nullable Page page(String path) {
     NodeStatus status = useCases.node().status();
     String notReady = status.notReady() == null ? null : status.notReady().message();
-    String ailment = status.ailment() == null ? null : status.ailment().message();
+    String fatalCondition = status.ailment() == null ? null : status.ailment().message();
     return switch (path) {
       case "/version" -> new Page(200, JSON, VERSION);
       case "/health" -> new Page(notReady == null ? 200 : 503, JSON, health(notReady));
       case "/readyz" -> probe(notReady);
-      case "/livez" -> probe(ailment);
+      case "/livez" -> probe(fatalCondition);
       case "/metrics" -> hasMetrics ? new Page(200, TEXT, EtcdMetrics.of(useCases)) : null;
       default -> null;
     };

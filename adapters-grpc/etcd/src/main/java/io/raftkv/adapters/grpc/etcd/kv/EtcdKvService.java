@@ -51,11 +51,11 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
    */
   private static final int DELETED_AT_ONCE = 100_000;
 
-  private final ResponseHeaders heads;
+  private final ResponseHeaders responseHeaders;
   private final RangeReads reads;
 
-  public EtcdKvService(ResponseHeaders heads, RangeReads reads) {
-    this.heads = heads;
+  public EtcdKvService(ResponseHeaders responseHeaders, RangeReads reads) {
+    this.responseHeaders = responseHeaders;
     this.reads = reads;
   }
 
@@ -98,7 +98,7 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
             reply -> {
               if (reply instanceof WriteReply.Applied(Outcome.Written(long revision, long _))) {
                 return PutResponse.newBuilder()
-                    .setHeader(heads.of(caller, KeyRange.of(key)).at(revision))
+                    .setHeader(responseHeaders.of(caller, KeyRange.of(key)).at(revision))
                     .build();
               }
               throw new EtcdException(EtcdErrors.of(reply));
@@ -146,17 +146,18 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
             .deleteRange(
                 new RangeDeletion(range.isEmpty() ? List.of() : List.of(range), DELETED_AT_ONCE, 0),
                 null)
-            .thenApply(reply -> response(heads.of(caller, range), reply));
+            .thenApply(reply -> response(responseHeaders.of(caller, range), reply));
     return range.isEmpty()
-        ? heads.atHome(ReadConsistency.LINEARIZABLE, _ -> response).apply(caller)
+        ? responseHeaders.inCallerShard(ReadConsistency.LINEARIZABLE, _ -> response).apply(caller)
         : response;
   }
 
-  private static DeleteRangeResponse response(ResponseHeaders heads, RangeDeletionReply reply) {
+  private static DeleteRangeResponse response(
+      ResponseHeaders responseHeaders, RangeDeletionReply reply) {
     return switch (reply) {
       case RangeDeletionReply.Done done ->
           DeleteRangeResponse.newBuilder()
-              .setHeader(heads.at(done.revision()))
+              .setHeader(responseHeaders.at(done.revision()))
               .setDeleted(done.keys())
               .build();
       case RangeDeletionReply.Stopped(long _, WriteReply why) ->
@@ -173,12 +174,13 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
   private CompletableFuture<TxnResponse> run(
       Admission.Granted caller, TxnRequest request, Reservation memory) {
     checkSize(request.getSerializedSize());
-    return new TxnCall(heads, reads, caller, request, atHome(caller, TxnRequests.of(request)))
+    return new TxnCall(
+            responseHeaders, reads, caller, request, inCallerShard(caller, TxnRequests.of(request)))
         .run(memory);
   }
 
   /** Routes a transaction without keys to the caller's shard, by a condition that always holds. */
-  private static OrderedTransaction atHome(
+  private static OrderedTransaction inCallerShard(
       Admission.Granted caller, OrderedTransaction transaction) {
     if (caller.tenancy().home() == CallerShards.FIRST
         || transaction.needs().anyMatch(need -> !need.range().isEmpty())) {
@@ -202,7 +204,7 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
   public void compact(CompactionRequest request, StreamObserver<CompactionResponse> client) {
     EtcdResponder.of(
         client,
-        heads.atHome(
+        responseHeaders.inCallerShard(
             ReadConsistency.STALE,
             caller -> {
               if (request.getRevision() < 1) {
@@ -210,14 +212,14 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
               }
               return caller
                   .store()
-                  .compact(ResponseHeaders.ours(request.getRevision()))
+                  .compact(ResponseHeaders.fromEtcd(request.getRevision()))
                   .thenApply(this::compacted);
             }));
   }
 
   private CompactionResponse compacted(WriteReply reply) {
     if (reply instanceof WriteReply.Applied(Outcome.Compacted _)) {
-      return CompactionResponse.newBuilder().setHeader(heads.now()).build();
+      return CompactionResponse.newBuilder().setHeader(responseHeaders.now()).build();
     }
     throw new EtcdException(EtcdErrors.of(reply));
   }

@@ -136,11 +136,11 @@ public record RangePlan(RangeRequest request, KeyRange range) {
 
   private boolean passes(VersionedValue versioned) {
     return isWithin(
-            ResponseHeaders.shown(versioned.modRevision()),
+            ResponseHeaders.toEtcd(versioned.modRevision()),
             request.getMinModRevision(),
             request.getMaxModRevision())
         && isWithin(
-            ResponseHeaders.shown(versioned.createRevision()),
+            ResponseHeaders.toEtcd(versioned.createRevision()),
             request.getMinCreateRevision(),
             request.getMaxCreateRevision());
   }

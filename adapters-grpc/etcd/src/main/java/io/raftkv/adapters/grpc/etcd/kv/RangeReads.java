@@ -52,7 +52,7 @@ public final class RangeReads {
   private static final CompletableFuture<ReadConsistency> LINEARIZABLE =
       CompletableFuture.completedFuture(ReadConsistency.LINEARIZABLE);
 
-  private final ResponseHeaders heads;
+  private final ResponseHeaders responseHeaders;
   private final Executor scans;
   private final ResponseBudget budget;
   private final BooleanSupplier hasShards;
@@ -64,13 +64,13 @@ public final class RangeReads {
    * @param scans runs scans, which may take long
    */
   public RangeReads(
-      ResponseHeaders heads,
+      ResponseHeaders responseHeaders,
       Executor scans,
       ResponseBudget budget,
       BooleanSupplier hasShards,
       Supplier<StoreStatistics> statistics) {
     this.statistics = statistics;
-    this.heads = heads;
+    this.responseHeaders = responseHeaders;
     this.scans = scans;
     this.budget = budget;
     this.hasShards = hasShards;
@@ -130,9 +130,9 @@ public final class RangeReads {
   private CompletableFuture<ReadConsistency> whenReadable(
       Admission.Granted caller, KeyValueStore store, RangePlan plan) {
     return plan.request().getSerializable()
-        ? heads
+        ? responseHeaders
             .of(caller, plan.range())
-            .ownWrites()
+            .readYourWrites()
             .whenApplied(store, plan.range())
             .thenApply(_ -> ReadConsistency.STALE)
         : LINEARIZABLE;
@@ -151,9 +151,10 @@ public final class RangeReads {
           () ->
               (revision == 0
                       ? store.get(sole, consistency)
-                      : store.getAt(sole, ResponseHeaders.ours(revision), consistency))
+                      : store.getAt(sole, ResponseHeaders.fromEtcd(revision), consistency))
                   .thenApply(
-                      reply -> result(heads.of(caller, KeyRange.of(sole)), plan, sole, reply));
+                      reply ->
+                          result(responseHeaders.of(caller, KeyRange.of(sole)), plan, sole, reply));
       return memory == null
           ? get.get()
           : memory.read(get, RangeResult::bytes).thenApply(EtcdResponder::granted);
@@ -161,7 +162,7 @@ public final class RangeReads {
     long room = plan.request().getLimit() > 0 ? budget.pageBytes() : budget.largestBytes();
     PageQuery query = query(plan, consistency, plan.needsAll() ? Long.MAX_VALUE : room);
     Function<PageReply.Page, RangeResult> result =
-        page -> result(heads.of(caller, plan.range()), plan, page);
+        page -> result(responseHeaders.of(caller, plan.range()), plan, page);
     if (memory == null) {
       return scan(store, query).thenApply(result);
     }
@@ -228,8 +229,8 @@ public final class RangeReads {
               var _ =
                   EtcdResponder.begun(() -> start(stream, caller, RangePlan.of(request), memory))
                       .exceptionally(
-                          fault -> {
-                            client.onError(EtcdResponder.statusOf(fault).asRuntimeException());
+                          error -> {
+                            client.onError(EtcdResponder.statusOf(error).asRuntimeException());
                             return null;
                           });
             },
@@ -285,7 +286,7 @@ public final class RangeReads {
 
     private CompletableFuture<Void> send(PageQuery query, PageReply.Page page) {
       if (sent == 0) {
-        end.setHeader(heads.of(caller, plan.range()).at(page.currentRevision()))
+        end.setHeader(responseHeaders.of(caller, plan.range()).at(page.currentRevision()))
             .setCount(page.total());
       }
       memory.startSending();
@@ -324,10 +325,10 @@ public final class RangeReads {
             ? Integer.MAX_VALUE - 1 // with a limit, the store gives a short page and no refusal
             : Math.clamp(bytes / ResponseBudget.KEY_BYTES, 1, ResponseBudget.KEYS_MAX);
     KeyRange range = plan.range();
-    long asked = plan.request().getRevision();
+    long requested = plan.request().getRevision();
     return new PageQuery(
         range.isEmpty() ? List.of() : List.of(range),
-        asked == 0 ? 0 : ResponseHeaders.ours(asked),
+        requested == 0 ? 0 : ResponseHeaders.fromEtcd(requested),
         plan.reverse(),
         Math.min(plan.limit(), keys),
         plan.request().getKeysOnly() ? Long.MAX_VALUE : bytes,
@@ -335,28 +336,33 @@ public final class RangeReads {
         plan.counts());
   }
 
-  private RangeResult result(ResponseHeaders heads, RangePlan plan, Key key, ReadReply reply) {
+  private RangeResult result(
+      ResponseHeaders responseHeaders, RangePlan plan, Key key, ReadReply reply) {
     return switch (reply) {
       case ReadReply.Found(var versioned, long revision) ->
           plan.result(
-              heads.at(revision),
+              responseHeaders.at(revision),
               plan.range().isEmpty() ? List.of() : List.of(new KeyEntry(key, versioned)),
               false,
               plan.range().isEmpty() ? 0 : 1,
               budget);
       case ReadReply.NotFound(long revision) ->
-          plan.result(heads.at(revision), List.of(), false, 0, budget);
+          plan.result(responseHeaders.at(revision), List.of(), false, 0, budget);
       case ReadFailure failure -> throw new EtcdException(EtcdErrors.of(failure));
     };
   }
 
-  private RangeResult result(ResponseHeaders heads, RangePlan plan, PageReply.Page page) {
+  private RangeResult result(ResponseHeaders responseHeaders, RangePlan plan, PageReply.Page page) {
     if (page.hasMore() && plan.limit() == Integer.MAX_VALUE) {
       throw tooLarge();
     }
     RangeResult result =
         plan.result(
-            heads.at(page.currentRevision()), page.entries(), page.hasMore(), page.total(), budget);
+            responseHeaders.at(page.currentRevision()),
+            page.entries(),
+            page.hasMore(),
+            page.total(),
+            budget);
     checkSize(result.bytes(), result.entries().size());
     return result;
   }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** The execution of one Txn request of etcd, from its reads of past revisions to its response. */
 record TxnCall(
-    ResponseHeaders heads,
+    ResponseHeaders responseHeaders,
     RangeReads reads,
     Admission.Granted caller,
     TxnRequest request,
@@ -126,12 +126,12 @@ record TxnCall(
                       new TxnResponses(
                           request,
                           done,
-                          heads.of(caller, transaction).at(done.revision()),
+                          responseHeaders.of(caller, transaction).at(done.revision()),
                           past.results,
                           reads.budget());
-                  case OrderedTxnReply.Invalid(var fault) ->
+                  case OrderedTxnReply.Invalid(var reason) ->
                       throw new EtcdException(
-                          fault == OrderedTxnReply.Fault.DUPLICATE_KEY
+                          reason == OrderedTxnReply.Fault.DUPLICATE_KEY
                               ? EtcdErrors.DUPLICATE_KEY
                               : EtcdErrors.TOO_MANY_OPERATIONS);
                   case OrderedTxnReply.Failed(WriteReply why) ->

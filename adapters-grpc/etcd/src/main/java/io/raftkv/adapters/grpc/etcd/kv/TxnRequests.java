@@ -153,10 +153,12 @@ final class TxnRequests {
           new Condition(
               range,
               relation,
-              new Operand.CreateRevision(ours(relation, compare.getCreateRevision())));
+              new Operand.CreateRevision(fromEtcd(relation, compare.getCreateRevision())));
       case MOD ->
           new Condition(
-              range, relation, new Operand.ModRevision(ours(relation, compare.getModRevision())));
+              range,
+              relation,
+              new Operand.ModRevision(fromEtcd(relation, compare.getModRevision())));
       case VALUE -> {
         ByteString value = compare.getValue();
         yield new Condition(range, relation, new Operand.Content(EtcdMessages.value(value)));
@@ -171,9 +173,9 @@ final class TxnRequests {
    * the first revision of a key is 2 in that of etcd. So no key has etcd's revision 1, and only its
    * order counts.
    */
-  private static long ours(Relation relation, long revision) {
+  private static long fromEtcd(Relation relation, long revision) {
     if (revision != 1) {
-      return revision <= 0 ? revision : ResponseHeaders.ours(revision);
+      return revision <= 0 ? revision : ResponseHeaders.fromEtcd(revision);
     }
     return switch (relation) {
       case LESS -> 1;

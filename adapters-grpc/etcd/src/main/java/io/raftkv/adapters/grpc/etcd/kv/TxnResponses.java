@@ -117,7 +117,7 @@ final class TxnResponses {
   /** Returns the header of a part, which has only the revision that the part has seen. */
   private ResponseHeader header(boolean changes) {
     long seen = changes && !changed ? revision - 1 : revision;
-    return ResponseHeader.newBuilder().setRevision(ResponseHeaders.shown(seen)).build();
+    return ResponseHeader.newBuilder().setRevision(ResponseHeaders.toEtcd(seen)).build();
   }
 
   private Consumer<ResponseOp.Builder> range(RangeRequest request, Result result, boolean changes) {

@@ -28,10 +28,10 @@ record ElectionTerm(ByteString name, long lease, long token) {
     if (leader.getKey().isEmpty() && leader.getRev() == 0) {
       return new ElectionTerm(leader.getName(), leader.getLease(), Locks.ANY_TOKEN);
     }
-    if (leader.getRev() <= ResponseHeaders.shown(0)) {
+    if (leader.getRev() <= ResponseHeaders.toEtcd(0)) {
       return null;
     }
-    long token = ResponseHeaders.ours(leader.getRev());
+    long token = ResponseHeaders.fromEtcd(leader.getRev());
     if (leader.getKey().isEmpty()) {
       return new ElectionTerm(leader.getName(), leader.getLease(), token);
     }

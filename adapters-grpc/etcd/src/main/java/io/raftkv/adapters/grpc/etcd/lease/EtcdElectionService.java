@@ -39,11 +39,11 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
   private static final Status NO_LEADER_KEY =
       Status.UNKNOWN.withDescription("\"leader\" field must be provided");
 
-  private final ResponseHeaders heads;
+  private final ResponseHeaders responseHeaders;
   private final RangeReads reads;
 
-  public EtcdElectionService(ResponseHeaders heads, RangeReads reads) {
-    this.heads = heads;
+  public EtcdElectionService(ResponseHeaders responseHeaders, RangeReads reads) {
+    this.responseHeaders = responseHeaders;
     this.reads = reads;
   }
 
@@ -51,7 +51,7 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
   public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> client) {
     EtcdResponder.of(
         client,
-        heads.atLock(
+        responseHeaders.atLock(
             request.getName(),
             caller ->
                 EtcdLockService.acquired(
@@ -72,7 +72,7 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
                                     LeaderKey.newBuilder()
                                         .setName(request.getName())
                                         .setKey(EtcdMessages.bytes(leader.key()))
-                                        .setRev(ResponseHeaders.shown(leader.token()))
+                                        .setRev(ResponseHeaders.toEtcd(leader.token()))
                                         .setLease(leader.lease()))
                                 .build())));
   }
@@ -98,7 +98,9 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
                     Locks.Contender now = EtcdLockService.done(reply, NOT_LEADER);
                     return ProclaimResponse.newBuilder()
                         .setHeader(
-                            heads.of(caller, ResponseHeaders.queue(term.name())).at(now.revision()))
+                            responseHeaders
+                                .of(caller, ResponseHeaders.queue(term.name()))
+                                .at(now.revision()))
                         .build();
                   });
         });
@@ -120,8 +122,8 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
           ElectionTerm term = term(request.hasLeader(), request.getLeader());
           return term == null
               ? CompletableFuture.completedFuture(
-                  ResignResponse.newBuilder().setHeader(heads.of(caller).now()).build())
-              : heads.atLock(term.name(), _ -> resign(caller, term)).apply(caller);
+                  ResignResponse.newBuilder().setHeader(responseHeaders.of(caller).now()).build())
+              : responseHeaders.atLock(term.name(), _ -> resign(caller, term)).apply(caller);
         });
   }
 
@@ -199,7 +201,7 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
     void next(Admission.Granted caller, long seen) {
       waiting.set(
           () -> {
-            var _ = EtcdResponder.begun(() -> tell(caller, seen)).exceptionally(this::fail);
+            var _ = EtcdResponder.begun(() -> sendLeader(caller, seen)).exceptionally(this::fail);
           });
       proceed();
     }
@@ -211,19 +213,19 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
       }
     }
 
-    private @Nullable Void fail(Throwable fault) {
-      client.onError(EtcdResponder.statusOf(fault).asRuntimeException());
+    private @Nullable Void fail(Throwable error) {
+      client.onError(EtcdResponder.statusOf(error).asRuntimeException());
       return null;
     }
 
-    private CompletableFuture<Void> tell(Admission.Granted caller, long seen) {
+    private CompletableFuture<Void> sendLeader(Admission.Granted caller, long seen) {
       return first(caller, request)
           .thenCompose(
               first -> {
                 long now =
                     first.getKvsCount() == 0
                         ? 0
-                        : ResponseHeaders.ours(first.getKvs(0).getModRevision());
+                        : ResponseHeaders.fromEtcd(first.getKvs(0).getModRevision());
                 if (now != 0 && now != seen) {
                   client.onNext(response(first));
                 }

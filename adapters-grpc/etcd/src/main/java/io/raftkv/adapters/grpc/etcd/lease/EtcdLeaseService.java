@@ -47,17 +47,17 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
   /** The most renewals of a stream that are read before the client has taken their responses. */
   private static final int UNANSWERED_MAX = 1_024;
 
-  private final ResponseHeaders heads;
+  private final ResponseHeaders responseHeaders;
 
-  public EtcdLeaseService(ResponseHeaders heads) {
-    this.heads = heads;
+  public EtcdLeaseService(ResponseHeaders responseHeaders) {
+    this.responseHeaders = responseHeaders;
   }
 
   @Override
   public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> client) {
     EtcdResponder.of(
         client,
-        heads.atHome(
+        responseHeaders.inCallerShard(
             ReadConsistency.STALE,
             caller -> {
               if (request.getTTL() > SECONDS_MAX) {
@@ -75,7 +75,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
                       reply -> {
                         Leases.Held lease = done(reply);
                         return LeaseGrantResponse.newBuilder()
-                            .setHeader(heads.now())
+                            .setHeader(responseHeaders.now())
                             .setID(lease.id())
                             .setTTL(lease.timeToLive().toSeconds())
                             .build();
@@ -120,7 +120,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
   public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> client) {
     EtcdResponder.of(
         client,
-        heads.atHome(
+        responseHeaders.inCallerShard(
             ReadConsistency.LINEARIZABLE,
             caller -> {
               requirePositive(request.getID());
@@ -131,7 +131,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
                   .thenApply(
                       reply ->
                           LeaseRevokeResponse.newBuilder()
-                              .setHeader(heads.at(done(reply).revision()))
+                              .setHeader(responseHeaders.at(done(reply).revision()))
                               .build());
             }));
   }
@@ -152,14 +152,14 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
   /** A stream of renewals, which are answered in their order. gRPC calls it on one thread. */
   private final class Renewals implements StreamObserver<LeaseKeepAliveRequest> {
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
-    private final CallContext visit;
+    private final CallContext callContext;
     private final AtomicInteger answered =
         new AtomicInteger(); // since the stream last asked for requests
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
-    Renewals(ServerCallStreamObserver<LeaseKeepAliveResponse> client, CallContext visit) {
+    Renewals(ServerCallStreamObserver<LeaseKeepAliveResponse> client, CallContext callContext) {
       this.client = client;
-      this.visit = visit;
+      this.callContext = callContext;
       client.setOnCancelHandler(() -> {});
       client.setOnReadyHandler(this::requestMore);
       client.disableAutoRequest();
@@ -182,14 +182,14 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void onNext(LeaseKeepAliveRequest request) {
       CompletableFuture<LeaseKeepAliveResponse> response = new CompletableFuture<>();
-      visit.enter(
+      callContext.enter(
           caller -> renew(caller, request.getID(), response),
           why -> response.completeExceptionally(new EtcdException(why)));
       last = last.thenCombine(response, (_, made) -> made).thenAccept(this::send);
       var _ =
           last.exceptionally(
-              fault -> {
-                fail(fault);
+              error -> {
+                fail(error);
                 return null;
               });
     }
@@ -197,24 +197,24 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     private void renew(
         Admission.Granted caller, long id, CompletableFuture<LeaseKeepAliveResponse> response) {
       var _ =
-          heads
-              .atHome(
+          responseHeaders
+              .inCallerShard(
                   ReadConsistency.STALE,
                   _ -> caller.store().leases().renew(id).thenApply(reply -> response(id, reply)))
               .apply(caller)
               .whenComplete(
-                  (made, fault) -> {
-                    if (fault == null) {
+                  (made, error) -> {
+                    if (error == null) {
                       response.complete(made);
                     } else {
-                      response.completeExceptionally(fault);
+                      response.completeExceptionally(error);
                     }
                   });
     }
 
-    private void fail(Throwable fault) {
+    private void fail(Throwable error) {
       try {
-        client.onError(EtcdResponder.statusOf(fault).asRuntimeException());
+        client.onError(EtcdResponder.statusOf(error).asRuntimeException());
       } catch (IllegalStateException closed) {
         // An earlier renewal has ended the stream with an error.
       }
@@ -222,7 +222,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
 
     private LeaseKeepAliveResponse response(long id, LeaseReply<Leases.Held> reply) {
       return LeaseKeepAliveResponse.newBuilder()
-          .setHeader(heads.now())
+          .setHeader(responseHeaders.now())
           .setID(id)
           .setTTL(isGone(reply) ? 0 : done(reply).timeToLive().toSeconds())
           .build();
@@ -244,7 +244,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
       LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> client) {
     EtcdResponder.of(
         client,
-        heads.atHome(
+        responseHeaders.inCallerShard(
             ReadConsistency.STALE,
             caller ->
                 (request.getKeys()
@@ -259,7 +259,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
 
   private LeaseTimeToLiveResponse remaining(long id, LeaseReply<Leases.LeaseDetails> reply) {
     LeaseTimeToLiveResponse.Builder response =
-        LeaseTimeToLiveResponse.newBuilder().setHeader(heads.now()).setID(id);
+        LeaseTimeToLiveResponse.newBuilder().setHeader(responseHeaders.now()).setID(id);
     if (isGone(reply)) {
       return response.setTTL(-1).build();
     }
@@ -277,7 +277,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
   public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> client) {
     EtcdResponder.of(
         client,
-        heads.atHome(
+        responseHeaders.inCallerShard(
             ReadConsistency.STALE,
             caller ->
                 whole(caller, Leases.ANY_ID)
@@ -285,7 +285,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
                     .thenApply(
                         leases -> {
                           LeaseLeasesResponse.Builder response =
-                              LeaseLeasesResponse.newBuilder().setHeader(heads.now());
+                              LeaseLeasesResponse.newBuilder().setHeader(responseHeaders.now());
                           leases.forEach(
                               lease ->
                                   response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));

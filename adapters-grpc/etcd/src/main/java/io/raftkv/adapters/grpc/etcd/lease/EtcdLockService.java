@@ -34,17 +34,17 @@ public final class EtcdLockService extends LockGrpc.LockImplBase {
       Status.FAILED_PRECONDITION.withDescription(
           "etcdserver: a border between shards cuts this lock's queue; choose another name");
 
-  private final ResponseHeaders heads;
+  private final ResponseHeaders responseHeaders;
 
-  public EtcdLockService(ResponseHeaders heads) {
-    this.heads = heads;
+  public EtcdLockService(ResponseHeaders responseHeaders) {
+    this.responseHeaders = responseHeaders;
   }
 
   @Override
   public void lock(LockRequest request, StreamObserver<LockResponse> client) {
     EtcdResponder.of(
         client,
-        heads.atLock(
+        responseHeaders.atLock(
             request.getName(),
             caller ->
                 acquired(
@@ -108,7 +108,7 @@ public final class EtcdLockService extends LockGrpc.LockImplBase {
                     if (reply
                         instanceof WriteReply.Applied(Outcome.Deleted(long revision, boolean _))) {
                       return UnlockResponse.newBuilder()
-                          .setHeader(heads.of(caller, KeyRange.of(key)).at(revision))
+                          .setHeader(responseHeaders.of(caller, KeyRange.of(key)).at(revision))
                           .build();
                     }
                     throw new EtcdException(EtcdErrors.of(reply));

@@ -46,7 +46,7 @@ final class ChangeEvents {
           .setKv(
               KeyValue.newBuilder()
                   .setKey(EtcdMessages.bytes(change.key()))
-                  .setModRevision(ResponseHeaders.shown(revision)));
+                  .setModRevision(ResponseHeaders.toEtcd(revision)));
     } else {
       event.setKv(EtcdMessages.keyValue(change.key(), change.now(), true));
     }

@@ -18,20 +18,20 @@ import java.util.function.LongSupplier;
 /** etcd's Watch service, on RaftKV's watches. Each stream can have any number of watches. */
 public final class EtcdWatchService extends WatchGrpc.WatchImplBase {
   /** The time without a leader after which the streams that require a leader end. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration NO_LEADER_TIMEOUT = Duration.ofSeconds(5);
 
-  private final ResponseHeaders heads;
+  private final ResponseHeaders responseHeaders;
   private final ChangeEvents events = new ChangeEvents();
   private final Cluster cluster;
   private final LongSupplier nanoTime;
   private final Set<EtcdWatchStream> streams = ConcurrentHashMap.newKeySet();
-  private volatile long ledNanos;
+  private volatile long leaderSeenNanos;
 
-  public EtcdWatchService(ResponseHeaders heads, Cluster cluster, LongSupplier nanoTime) {
-    this.heads = heads;
+  public EtcdWatchService(ResponseHeaders responseHeaders, Cluster cluster, LongSupplier nanoTime) {
+    this.responseHeaders = responseHeaders;
     this.cluster = cluster;
     this.nanoTime = nanoTime;
-    this.ledNanos = nanoTime.getAsLong();
+    this.leaderSeenNanos = nanoTime.getAsLong();
   }
 
   @Override
@@ -40,7 +40,7 @@ public final class EtcdWatchService extends WatchGrpc.WatchImplBase {
         (ServerCallStreamObserver<WatchResponse>) observer;
     WatchBuffer buffer = CallMemory.RESERVATION.get().forWatches(client::isReady);
     EtcdWatchStream stream =
-        new EtcdWatchStream(client, buffer, CallContext.CURRENT.get(), heads, events);
+        new EtcdWatchStream(client, buffer, CallContext.CURRENT.get(), responseHeaders, events);
     streams.add(stream);
     client.setOnReadyHandler(stream::ready);
     client.setOnCancelHandler(() -> end(stream));
@@ -55,11 +55,11 @@ public final class EtcdWatchService extends WatchGrpc.WatchImplBase {
   }
 
   /** Ends the streams that need a leader, if there has been none for long. Called regularly. */
-  public void look() {
+  public void tick() {
     long now = nanoTime.getAsLong();
     if (cluster.leadership().leaderId() != null) {
-      ledNanos = now;
-    } else if (now - ledNanos > PATIENCE.toNanos()) {
+      leaderSeenNanos = now;
+    } else if (now - leaderSeenNanos > NO_LEADER_TIMEOUT.toNanos()) {
       streams.forEach(EtcdWatchStream::lostLeader);
     }
   }

@@ -41,8 +41,8 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
 
   private final ServerCallStreamObserver<WatchResponse> client;
   private final WatchBuffer buffer;
-  private final CallContext visit;
-  private final ResponseHeaders heads;
+  private final CallContext callContext;
+  private final ResponseHeaders responseHeaders;
   private final ChangeEvents events;
   private final AtomicInteger collectedBytes = new AtomicInteger();
   // Guarded by this.
@@ -70,13 +70,13 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   EtcdWatchStream(
       ServerCallStreamObserver<WatchResponse> client,
       WatchBuffer buffer,
-      CallContext visit,
-      ResponseHeaders heads,
+      CallContext callContext,
+      ResponseHeaders responseHeaders,
       ChangeEvents events) {
     this.client = client;
     this.buffer = buffer;
-    this.visit = visit;
-    this.heads = heads;
+    this.callContext = callContext;
+    this.responseHeaders = responseHeaders;
     this.events = events;
   }
 
@@ -138,17 +138,17 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
 
   private void create(WatchCreateRequest request) {
     Reply reply = nextReply();
-    visit.enter(
+    callContext.enter(
         caller -> {
           try {
             open(request, caller, reply);
-          } catch (EtcdException fault) {
-            refuse(reply, heads.of(caller), reason(fault.status()));
+          } catch (EtcdException error) {
+            refuse(reply, responseHeaders.of(caller), reason(error.status()));
           }
           handled();
         },
         why -> {
-          refuse(reply, heads, reason(why));
+          refuse(reply, responseHeaders, reason(why));
           handled();
         });
   }
@@ -158,18 +158,21 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     if (range == null || request.getStartRevision() < 0) {
       refuse(
           reply,
-          heads.of(caller),
+          responseHeaders.of(caller),
           range == null ? "mvcc: watcher range is empty" : "mvcc: the start revision is negative");
       return;
     }
-    KeyWatch watch = new KeyWatch(this, reply, request, caller, range, heads, events);
+    KeyWatch watch = new KeyWatch(this, reply, request, caller, range, responseHeaders, events);
     long id = request.getWatchId();
     synchronized (this) {
       if (ended) {
         return;
       }
       if (id != 0 && watches.containsKey(id)) {
-        refuse(reply, heads.of(caller), "mvcc: duplicate watch ID provided on the WatchStream");
+        refuse(
+            reply,
+            responseHeaders.of(caller),
+            "mvcc: duplicate watch ID provided on the WatchStream");
         return;
       }
       while (id == 0 && watches.containsKey(nextId)) {
@@ -194,7 +197,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   }
 
   private void refuse(Reply reply, ResponseHeaders from, String reason) {
-    answer(
+    respond(
         reply,
         WatchResponse.newBuilder()
             .setHeader(from.now())
@@ -206,7 +209,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   }
 
   /** Sends a response that belongs to a request, once all earlier requests are answered. */
-  private synchronized void answer(Reply reply, WatchResponse response) {
+  private synchronized void respond(Reply reply, WatchResponse response) {
     if (reply.isSent) {
       send(response);
       return;
@@ -239,7 +242,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     if (isOpen(watch)) {
       watch.sent(revision);
       progress.sent(revision);
-      answer(watch.reply(), response);
+      respond(watch.reply(), response);
     }
   }
 
@@ -248,15 +251,16 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
    * stream had a higher one. It goes no higher than needed, since some clients resume after it.
    */
   synchronized void sendEvents(KeyWatch watch, WatchResponse.Builder events, long revision) {
-    ResponseHeaders group = watch.heads();
+    ResponseHeaders group = watch.responseHeaders();
     // The earlier header may have been that of another shard.
-    long earlier = newestHeader > revision ? Math.min(newestHeader, group.ownWrites().last()) : 0;
+    long earlier =
+        newestHeader > revision ? Math.min(newestHeader, group.readYourWrites().last()) : 0;
     send(watch, events.setHeader(group.at(Math.max(revision, earlier))).build(), revision);
   }
 
   private void send(WatchResponse response) {
     if (!ended) {
-      long revision = ResponseHeaders.ours(response.getHeader().getRevision());
+      long revision = ResponseHeaders.fromEtcd(response.getHeader().getRevision());
       newestHeader = Math.max(newestHeader, revision);
       progress.sent(revision);
       client.onNext(response);
@@ -277,7 +281,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
         waiting.add(watch);
       }
     }
-    progress.excuseRound();
+    progress.resetRounds();
     return true;
   }
 
@@ -303,11 +307,11 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     KeyWatch watch = watches.get(id);
     if (watch != null) {
       WatchResponse.Builder response =
-          WatchResponse.newBuilder().setHeader(watch.heads().now()).setWatchId(id);
+          WatchResponse.newBuilder().setHeader(watch.responseHeaders().now()).setWatchId(id);
       if (!watch.reply().isSent && watch.reply().responses.isEmpty()) {
-        answer(watch.reply(), response.clone().setCreated(true).build());
+        respond(watch.reply(), response.clone().setCreated(true).build());
       }
-      answer(nextReply(), response.setCanceled(true).build());
+      respond(nextReply(), response.setCanceled(true).build());
       watch.cancel();
       remove(watch);
     }
@@ -340,7 +344,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     if (isOwn) {
       watch.sendProgress(revision);
     }
-    if (!progress.answer(watch, revision) && !isOwn && isPeriodic) {
+    if (!progress.report(watch, revision) && !isOwn && isPeriodic) {
       watch.sendProgress(revision);
     }
     proceed();
@@ -368,7 +372,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   }
 
   void lostLeader() {
-    if (visit.needsLeader()) {
+    if (callContext.needsLeader()) {
       fail(EtcdErrors.NO_LEADER);
     }
   }

@@ -108,7 +108,7 @@ final class KeyWatch implements Watcher {
   }
 
   /** Returns the headers of the group that has the keys now. */
-  ResponseHeaders heads() {
+  ResponseHeaders responseHeaders() {
     return first.of(caller, range);
   }
 
@@ -146,7 +146,7 @@ final class KeyWatch implements Watcher {
   }
 
   private CompletableFuture<Void> whenApplied() {
-    return heads().ownWrites().whenApplied(store, range);
+    return responseHeaders().readYourWrites().whenApplied(store, range);
   }
 
   /** Opens the watch. Its first response says that it was created. */
@@ -155,7 +155,7 @@ final class KeyWatch implements Watcher {
         new WatchQuery(
             range,
             kinds(),
-            inPast ? Math.max(1, ResponseHeaders.ours(request.getStartRevision())) : 0,
+            inPast ? Math.max(1, ResponseHeaders.fromEtcd(request.getStartRevision())) : 0,
             0,
             false,
             request.getProgressNotify() ? PROGRESS_INTERVAL : NEVER);
@@ -170,8 +170,8 @@ final class KeyWatch implements Watcher {
                   }
                 })
             .exceptionally(
-                fault -> { // all later requests of the stream would wait for the response
-                  stream.fail(InternalErrors.statusOf(fault));
+                error -> { // all later requests of the stream would wait for the response
+                  stream.fail(InternalErrors.statusOf(error));
                   return null;
                 });
   }
@@ -213,7 +213,7 @@ final class KeyWatch implements Watcher {
    *
    * @param awaitsWrites whether to wait first for the writes that this node has acknowledged
    */
-  void askProgress(boolean awaitsWrites) {
+  void requestProgress(boolean awaitsWrites) {
     if (awaitsWrites) {
       var _ = whenApplied().thenRun(() -> then(Watch::askProgress));
     } else {
@@ -234,7 +234,7 @@ final class KeyWatch implements Watcher {
   }
 
   void sendProgress(long revision) {
-    stream.send(this, response(heads().at(revision)).build(), revision);
+    stream.send(this, response(responseHeaders().at(revision)).build(), revision);
   }
 
   void ready() {
@@ -258,7 +258,7 @@ final class KeyWatch implements Watcher {
   public void next(WatchSignal signal) {
     switch (signal) {
       case WatchSignal.Opened(long revision) ->
-          created(inPast ? heads().now() : heads().at(revision), revision);
+          created(inPast ? responseHeaders().now() : responseHeaders().at(revision), revision);
       case WatchSignal.Changed(Changes changes, var shown) -> {
         if (!silent) { // no kind at all stands for every kind in the query
           collect(changes.revision(), shown);
@@ -347,12 +347,12 @@ final class KeyWatch implements Watcher {
     switch (why) {
       case WatchSignal.Compacted compacted -> {
         if (!opened) {
-          created(heads().now(), 0);
+          created(responseHeaders().now(), 0);
         }
         sendEnd(
-            response(heads().bare())
+            response(responseHeaders().bare())
                 .setCanceled(true)
-                .setCompactRevision(ResponseHeaders.shown(compacted.oldestRevision()))
+                .setCompactRevision(ResponseHeaders.toEtcd(compacted.oldestRevision()))
                 .build());
       }
       case WatchSignal.Denied(Denial denial) -> refused(EtcdErrors.of(denial));
@@ -373,7 +373,7 @@ final class KeyWatch implements Watcher {
   private void refused(Status why) {
     sendEnd(
         WatchResponse.newBuilder()
-            .setHeader(heads().now())
+            .setHeader(responseHeaders().now())
             .setWatchId(opened ? id : EtcdWatchStream.NO_WATCH)
             .setCreated(!opened)
             .setCanceled(true)

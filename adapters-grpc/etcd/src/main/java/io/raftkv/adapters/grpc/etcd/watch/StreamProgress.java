@@ -36,7 +36,7 @@ final class StreamProgress {
   private int waitingRequests;
   private int requests; // those that the current round is for; 0 between rounds
   private int rounds;
-  private long leastAnswer;
+  private long leastRevision;
   private long newestSent;
 
   /**
@@ -60,13 +60,13 @@ final class StreamProgress {
       requests = waitingRequests;
       waitingRequests = 0;
       rounds = 0;
-      ask(true);
+      startRound(true);
     }
   }
 
-  private void ask(boolean isFirst) {
+  private void startRound(boolean isFirst) {
     boolean isOneByOne = rounds++ >= ROUNDS_MAX || !shareRevisions();
-    leastAnswer = Long.MAX_VALUE;
+    leastRevision = Long.MAX_VALUE;
     newestSent = watches.stream().mapToLong(KeyWatch::sent).max().orElse(0);
     if (isOneByOne) {
       requests = 0;
@@ -74,7 +74,7 @@ final class StreamProgress {
     } else {
       missing.addAll(watches);
     }
-    List.copyOf(watches).forEach(watch -> watch.askProgress(isFirst));
+    List.copyOf(watches).forEach(watch -> watch.requestProgress(isFirst));
   }
 
   /** Returns whether there are watches, and one revision can stand for all of them. */
@@ -86,16 +86,16 @@ final class StreamProgress {
   /** Includes a new watch in the current round. */
   void add(KeyWatch watch) {
     if (requests > 0) {
-      excuseRound();
+      resetRounds();
       missing.add(watch);
-      watch.askProgress(false);
+      watch.requestProgress(false);
     }
   }
 
   /**
    * Notes that a new watch or a slow client delays the round. The count of failed rounds restarts.
    */
-  void excuseRound() {
+  void resetRounds() {
     rounds = 0;
   }
 
@@ -105,11 +105,11 @@ final class StreamProgress {
   }
 
   /** Takes the progress of a watch, and returns whether the round has waited for it. */
-  boolean answer(KeyWatch watch, long revision) {
+  boolean report(KeyWatch watch, long revision) {
     if (!missing.contains(watch)) {
       return false;
     }
-    leastAnswer = Math.min(leastAnswer, revision);
+    leastRevision = Math.min(leastRevision, revision);
     remove(watch);
     return true;
   }
@@ -125,20 +125,20 @@ final class StreamProgress {
     KeyWatch any = watches.stream().findAny().orElse(null);
     if (any == null) {
       requests = 0;
-    } else if (leastAnswer < Long.MAX_VALUE
+    } else if (leastRevision < Long.MAX_VALUE
         // A watch over several shards reports the shard that is furthest back.
-        && (leastAnswer >= newestSent
+        && (leastRevision >= newestSent
             || (watches.size() == 1 && any.group() == CallerShards.SEVERAL))) {
-      WatchResponse answer =
+      WatchResponse response =
           WatchResponse.newBuilder()
-              .setHeader(any.heads().at(leastAnswer))
+              .setHeader(any.responseHeaders().at(leastRevision))
               .setWatchId(EtcdWatchStream.NO_WATCH)
               .build();
       for (; requests > 0; requests--) {
-        client.accept(answer);
+        client.accept(response);
       }
     } else {
-      ask(false);
+      startRound(false);
     }
   }
 }

@@ -53,9 +53,9 @@ final class AuthTest {
     return ByteString.copyFromUtf8(text);
   }
 
-  private static String fault(Executable call) {
-    StatusRuntimeException fault = assertThrows(StatusRuntimeException.class, call);
-    return fault.getStatus().getCode() + " " + fault.getStatus().getDescription();
+  private static String error(Executable call) {
+    StatusRuntimeException error = assertThrows(StatusRuntimeException.class, call);
+    return error.getStatus().getCode() + " " + error.getStatus().getDescription();
   }
 
   private static <S extends AbstractStub<S>> S as(S stub, String token) {
@@ -83,7 +83,7 @@ final class AuthTest {
     try (ServedEtcd open = new ServedEtcd()) {
       assertEquals(
           "FAILED_PRECONDITION etcdserver: authentication is not enabled",
-          fault(() -> login(open, "admin", PASSWORD)));
+          error(() -> login(open, "admin", PASSWORD)));
     }
   }
 
@@ -93,7 +93,7 @@ final class AuthTest {
     assertEquals(0, rangeWithApiKeys("wrong", AccessUseCases.ADMIN_KEY));
     assertEquals(
         "UNAUTHENTICATED etcdserver: invalid auth token",
-        fault(() -> rangeWithApiKeys(AccessUseCases.ADMIN_KEY, "wrong")));
+        error(() -> rangeWithApiKeys(AccessUseCases.ADMIN_KEY, "wrong")));
   }
 
   private long rangeWithApiKeys(String... keys) {
@@ -114,7 +114,7 @@ final class AuthTest {
     var _ = admin.userAdd(AuthUserAddRequest.newBuilder().setName("ann").setPassword("pw").build());
     KVGrpc.KVBlockingStub ann = as(KVGrpc.newBlockingStub(served.channel), login("ann", "pw"));
     RangeRequest own = RangeRequest.newBuilder().setKey(bytes("app/1")).build();
-    assertEquals("PERMISSION_DENIED etcdserver: permission denied", fault(() -> ann.range(own)));
+    assertEquals("PERMISSION_DENIED etcdserver: permission denied", error(() -> ann.range(own)));
     var _ = admin.roleAdd(AuthRoleAddRequest.newBuilder().setName("app").build());
     Permission app =
         Permission.newBuilder()
@@ -130,16 +130,16 @@ final class AuthTest {
             AuthUserGrantRoleRequest.newBuilder().setUser("ann").setRole("app").build());
     PutRequest.Builder put = PutRequest.newBuilder().setKey(bytes("app/1"));
     var _ = ann.put(put.build());
-    assertEquals("PERMISSION_DENIED etcdserver: permission denied", fault(() -> ann.range(own)));
+    assertEquals("PERMISSION_DENIED etcdserver: permission denied", error(() -> ann.range(own)));
     assertEquals(
         "PERMISSION_DENIED etcdserver: permission denied",
-        fault(() -> ann.put(put.setPrevKv(true).build())));
+        error(() -> ann.put(put.setPrevKv(true).build())));
     var _ =
         admin.roleGrantPermission(
             permit.setPerm(app.toBuilder().setPermType(Permission.Type.READWRITE)).build());
     assertEquals(1, ann.range(own).getCount());
     RangeRequest wider = own.toBuilder().setRangeEnd(bytes("b")).build();
-    assertEquals("PERMISSION_DENIED etcdserver: permission denied", fault(() -> ann.range(wider)));
+    assertEquals("PERMISSION_DENIED etcdserver: permission denied", error(() -> ann.range(wider)));
     AuthGrpc.AuthBlockingStub byAnn =
         as(AuthGrpc.newBlockingStub(served.channel), login("ann", "pw"));
     assertEquals(
@@ -151,9 +151,9 @@ final class AuthTest {
             .toStringUtf8());
     assertEquals(
         "PERMISSION_DENIED etcdserver: permission denied",
-        fault(() -> byAnn.userList(AuthUserListRequest.getDefaultInstance())));
+        error(() -> byAnn.userList(AuthUserListRequest.getDefaultInstance())));
     var _ = admin.roleDelete(AuthRoleDeleteRequest.newBuilder().setRole("app").build());
-    assertEquals("PERMISSION_DENIED etcdserver: permission denied", fault(() -> ann.range(own)));
+    assertEquals("PERMISSION_DENIED etcdserver: permission denied", error(() -> ann.range(own)));
   }
 
   @Test
@@ -164,25 +164,25 @@ final class AuthTest {
       AuthEnableRequest enable = AuthEnableRequest.getDefaultInstance();
       assertEquals(
           "FAILED_PRECONDITION etcdserver: root user does not exist",
-          fault(() -> anyone.authEnable(enable)));
+          error(() -> anyone.authEnable(enable)));
       var _ =
           anyone.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("r").build());
       assertEquals(
           "FAILED_PRECONDITION etcdserver: root user does not have root role",
-          fault(() -> anyone.authEnable(enable)));
+          error(() -> anyone.authEnable(enable)));
       var _ =
           anyone.userGrantRole(
               AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
       RangeRequest range = RangeRequest.newBuilder().setKey(bytes("a")).build();
       assertEquals(0, kv.range(range).getCount());
       var _ = anyone.authEnable(enable);
-      assertEquals("INVALID_ARGUMENT etcdserver: user name is empty", fault(() -> kv.range(range)));
+      assertEquals("INVALID_ARGUMENT etcdserver: user name is empty", error(() -> kv.range(range)));
       String token = login(open, "root", "r");
       assertEquals(0, as(kv, token).range(range).getCount());
       AuthGrpc.AuthBlockingStub root = as(anyone, token);
       assertEquals(
           "INVALID_ARGUMENT etcdserver: invalid auth management",
-          fault(() -> root.userDelete(AuthUserDeleteRequest.newBuilder().setName("root").build())));
+          error(() -> root.userDelete(AuthUserDeleteRequest.newBuilder().setName("root").build())));
       assertEquals(true, root.authStatus(AuthStatusRequest.getDefaultInstance()).getEnabled());
       var _ = root.authDisable(AuthDisableRequest.getDefaultInstance());
       assertEquals(0, kv.range(range).getCount());
@@ -195,19 +195,19 @@ final class AuthTest {
     AuthGrpc.AuthBlockingStub admin =
         as(AuthGrpc.newBlockingStub(served.channel), login("admin", AccessUseCases.ADMIN_PASSWORD));
     var _ = admin.authEnable(AuthEnableRequest.getDefaultInstance());
-    String fault = fault(() -> admin.authDisable(AuthDisableRequest.getDefaultInstance()));
-    assertEquals(true, fault.contains("only a start without auth.enabled ends that"), fault);
+    String error = error(() -> admin.authDisable(AuthDisableRequest.getDefaultInstance()));
+    assertEquals(true, error.contains("only a start without auth.enabled ends that"), error);
   }
 
   @Test
   void callersWithoutAValidTokenAreRefused() {
     RangeRequest range = RangeRequest.newBuilder().setKey(bytes("a")).build();
     KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(served.channel);
-    assertEquals("INVALID_ARGUMENT etcdserver: user name is empty", fault(() -> kv.range(range)));
+    assertEquals("INVALID_ARGUMENT etcdserver: user name is empty", error(() -> kv.range(range)));
     assertEquals(
-        "UNAUTHENTICATED etcdserver: invalid auth token", fault(() -> as(kv, "no").range(range)));
+        "UNAUTHENTICATED etcdserver: invalid auth token", error(() -> as(kv, "no").range(range)));
     assertEquals(
         "INVALID_ARGUMENT etcdserver: authentication failed, invalid user ID or password",
-        fault(() -> login("nobody")));
+        error(() -> login("nobody")));
   }
 }

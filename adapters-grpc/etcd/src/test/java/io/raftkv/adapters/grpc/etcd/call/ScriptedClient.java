@@ -51,7 +51,7 @@ public class ScriptedClient<Q, R> extends ServerCallStreamObserver<R> {
   }
 
   private static Context context(ServedEtcd served) {
-    CallContext visit =
+    CallContext callContext =
         new CallContext(
             served.useCases.entrance(),
             Credentials.NONE,
@@ -63,7 +63,7 @@ public class ScriptedClient<Q, R> extends ServerCallStreamObserver<R> {
             null);
     return Context.ROOT.withValues(
         CallContext.CURRENT,
-        visit,
+        callContext,
         CallMemory.RESERVATION,
         served.useCases.answers().open(() -> {}));
   }
@@ -162,7 +162,7 @@ public class ScriptedClient<Q, R> extends ServerCallStreamObserver<R> {
   public void setMessageCompression(boolean enable) {}
 
   @Override
-  public void onError(Throwable fault) {}
+  public void onError(Throwable error) {}
 
   @Override
   public void onCompleted() {}

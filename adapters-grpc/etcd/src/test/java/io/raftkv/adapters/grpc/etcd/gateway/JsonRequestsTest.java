@@ -64,7 +64,7 @@ final class JsonRequestsTest {
     var _ = channel.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
   }
 
-  private void answer() {
+  private void response() {
     ServerCall<PutRequest, PutResponse> call = calls.remove();
     call.sendMessage(PutResponse.getDefaultInstance());
     call.close(Status.OK, new Metadata());
@@ -93,7 +93,7 @@ final class JsonRequestsTest {
 
     send(PUT.substring(15_000) + PUT);
     waitForTheTimeout(); // which does not concern a whole request
-    answer();
+    response();
     assertEquals(List.of("503", "200"), statuses());
   }
 
@@ -102,11 +102,11 @@ final class JsonRequestsTest {
     send(PUT);
     for (int i = 0; i < 5; i++) {
       send(PUT);
-      answer();
+      response();
       assertEquals(BODY.length(), budget.taken());
     }
     send(PUT.substring(0, PUT.length() - 1));
-    answer();
+    response();
     assertEquals(BODY.length() - 1, budget.taken());
   }
 
@@ -119,9 +119,9 @@ final class JsonRequestsTest {
     budget.give(rest);
     send("GET /absent HTTP/1.1\r\n\r\n" + PUT);
 
-    answer();
+    response();
     assertEquals(List.of("200", "503", "404"), statuses());
-    answer();
+    response();
     assertEquals(0, budget.taken());
   }
 }

@@ -25,15 +25,15 @@ final class JoinedPagesTest {
   private static final List<KeyEntry> STORED =
       IntStream.range(0, 10).mapToObj(i -> new KeyEntry(Key.of("k" + i), VALUE)).toList();
 
-  private final List<Long> askedRevisions = new ArrayList<>();
+  private final List<Long> requestedRevisions = new ArrayList<>();
 
   private CompletableFuture<Page> scan(PageQuery query) {
-    askedRevisions.add(query.revision());
+    requestedRevisions.add(query.revision());
     List<KeyEntry> left =
         STORED.stream().filter(entry -> query.ranges().getFirst().contains(entry.key())).toList();
     List<KeyEntry> page = left.stream().limit(3).toList();
     return CompletableFuture.completedFuture(
-        new Page(page, left.size() > 3, 7, 0, 6 + askedRevisions.size()));
+        new Page(page, left.size() > 3, 7, 0, 6 + requestedRevisions.size()));
   }
 
   private Page join(boolean keepsValues, long roomBytes) {
@@ -45,7 +45,7 @@ final class JoinedPagesTest {
   @Test
   void allPagesHaveTheRevisionOfTheFirst() {
     assertEquals(new Page(STORED, false, 7, 0, 7), join(true, 1_000_000));
-    assertEquals(List.of(0L, 7L, 7L, 7L), askedRevisions);
+    assertEquals(List.of(0L, 7L, 7L, 7L), requestedRevisions);
   }
 
   @Test

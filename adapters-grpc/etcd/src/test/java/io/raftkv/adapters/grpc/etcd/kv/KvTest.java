@@ -79,9 +79,9 @@ final class KvTest {
         .collect(Collectors.joining(" "));
   }
 
-  private static String fault(org.junit.jupiter.api.function.Executable call) {
-    StatusRuntimeException fault = assertThrows(StatusRuntimeException.class, call);
-    return fault.getStatus().getCode() + " " + fault.getStatus().getDescription();
+  private static String error(org.junit.jupiter.api.function.Executable call) {
+    StatusRuntimeException error = assertThrows(StatusRuntimeException.class, call);
+    return error.getStatus().getCode() + " " + error.getStatus().getDescription();
   }
 
   @Test
@@ -159,8 +159,8 @@ final class KvTest {
     assertEquals(kv.range(empty), merged(parts(empty)));
     assertEquals(
         "OUT_OF_RANGE etcdserver: mvcc: required revision is a future revision",
-        fault(() -> parts(range.toBuilder().setRevision(9).build())));
-    String unsorted = fault(() -> parts(range.toBuilder().setSortTarget(SortTarget.MOD).build()));
+        error(() -> parts(range.toBuilder().setRevision(9).build())));
+    String unsorted = error(() -> parts(range.toBuilder().setSortTarget(SortTarget.MOD).build()));
     assertTrue(unsorted.startsWith("UNIMPLEMENTED"), unsorted);
   }
 
@@ -349,23 +349,23 @@ final class KvTest {
     RangeRequest.Builder range = RangeRequest.newBuilder().setKey(bytes("a"));
     assertEquals(
         "OUT_OF_RANGE etcdserver: mvcc: required revision has been compacted",
-        fault(() -> kv.range(range.setRevision(2).build())));
+        error(() -> kv.range(range.setRevision(2).build())));
     assertEquals(
         "OUT_OF_RANGE etcdserver: mvcc: required revision is a future revision",
-        fault(() -> kv.range(range.setRevision(9).build())));
+        error(() -> kv.range(range.setRevision(9).build())));
     assertEquals(
         "INVALID_ARGUMENT etcdserver: key is not provided",
-        fault(() -> kv.put(PutRequest.getDefaultInstance())));
+        error(() -> kv.put(PutRequest.getDefaultInstance())));
     assertEquals(
         "INVALID_ARGUMENT etcdserver: key not found",
-        fault(
+        error(
             () -> kv.put(PutRequest.newBuilder().setKey(bytes("b")).setIgnoreValue(true).build())));
     assertEquals(
         "NOT_FOUND etcdserver: requested lease not found",
-        fault(() -> kv.put(PutRequest.newBuilder().setKey(bytes("b")).setLease(7).build())));
+        error(() -> kv.put(PutRequest.newBuilder().setKey(bytes("b")).setLease(7).build())));
     assertEquals(
         "INVALID_ARGUMENT etcdserver: duplicate key given in txn request",
-        fault(
+        error(
             () ->
                 kv.txn(
                     TxnRequest.newBuilder()

@@ -80,7 +80,7 @@ final class EtcdWatchStreamTest {
         WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
   }
 
-  private void askProgress() {
+  private void requestProgress() {
     client.send(
         WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()));
   }
@@ -110,7 +110,7 @@ final class EtcdWatchStreamTest {
     SplittableRandom random = new SplittableRandom(seed);
     create(watch(1, "a").setStartRevision(2));
     long lastId = 1;
-    int asked = 0;
+    int requested = 0;
     for (int i = 0; i < 400; i++) {
       String key = KEYS.get(random.nextInt(KEYS.size()));
       switch (random.nextInt(12)) {
@@ -121,8 +121,8 @@ final class EtcdWatchStreamTest {
                     .setFragment(random.nextBoolean()));
         case 1 -> cancel(random.nextLong(2, lastId + 3)); // the first watch stays
         case 2 -> {
-          asked++;
-          askProgress();
+          requested++;
+          requestProgress();
         }
         case 3, 4 -> client.take(random.nextBoolean() ? random.nextInt(3) : 50);
         default -> put(key, random.nextInt(8) == 0 ? 40_000 : 1);
@@ -131,8 +131,8 @@ final class EtcdWatchStreamTest {
     for (int i = 0; i < 3; i++) {
       put("z", 1); // reaches the start of all watches
     }
-    askProgress();
-    int all = asked + 1;
+    requestProgress();
+    int all = requested + 1;
     client.await("all answers", ALL, () -> count(EtcdWatchStreamTest::isProgress) >= all);
     assertEquals(all, count(one -> one.getWatchId() == EtcdWatchStream.NO_WATCH));
     assertEquals(revision, client.responses().getLast().getHeader().getRevision());
@@ -201,14 +201,14 @@ final class EtcdWatchStreamTest {
       create(watch(id, id == 1 ? "a" : "idle"));
     }
     for (int i = 1; i <= 20; i++) {
-      askProgress();
-      int asked = i;
+      requestProgress();
+      int requested = i;
       client.await(
           "an answer",
           ALL,
           () -> {
             put("a", 1);
-            return count(EtcdWatchStreamTest::isProgress) >= asked;
+            return count(EtcdWatchStreamTest::isProgress) >= requested;
           });
     }
     assertEquals(20, count(one -> one.getWatchId() == EtcdWatchStream.NO_WATCH));
@@ -256,7 +256,7 @@ final class EtcdWatchStreamTest {
     client.await("all are created", ALL, () -> count(WatchResponse::getCreated) == 100);
     client.take(1);
     put("a", 1 << 20);
-    askProgress();
+    requestProgress();
     while (client.refusals.get() < 90 && client.responses().size() < 200) {
       Thread.onSpinWait();
     }

@@ -55,7 +55,7 @@ final class WatchTest {
                   }
 
                   @Override
-                  public void onError(Throwable fault) {}
+                  public void onError(Throwable error) {}
 
                   @Override
                   public void onCompleted() {}
@@ -233,7 +233,7 @@ final class WatchTest {
     assertEquals(0, next().getWatchId());
     assertEquals(1, next().getWatchId());
     put("c");
-    askProgress();
+    requestProgress();
     WatchResponse progress = next();
     assertEquals(EtcdWatchStream.NO_WATCH, progress.getWatchId());
     assertEquals(2, progress.getHeader().getRevision());
@@ -241,7 +241,7 @@ final class WatchTest {
     assertEquals("PUT a", events(next()), "no second progress came");
   }
 
-  private void askProgress() {
+  private void requestProgress() {
     stream.onNext(
         WatchRequest.newBuilder()
             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
@@ -256,7 +256,7 @@ final class WatchTest {
   void progressIsNotReportedBeforeTheStart() throws InterruptedException {
     create(WatchCreateRequest.newBuilder().setKey(bytes("a")).setStartRevision(4));
     assertTrue(next().getCreated());
-    askProgress();
+    requestProgress();
     create(WatchCreateRequest.newBuilder().setKey(bytes("b")));
     assertTrue(next().getCreated(), "the request before this one is read, and not answered");
     put("a");

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
     })
 final class BalanceCommand implements Runnable {
   /** The seconds without progress after which the command gives up. */
-  private static final int PATIENCE = 300;
+  private static final int IDLE_SECONDS_MAX = 300;
 
   private final CliContext cli;
 
@@ -46,11 +46,10 @@ final class BalanceCommand implements Runnable {
     byte[] body = JsonText.of(drain == null ? Map.of() : Map.of("drain", drain));
     try (HttpTransport server = cli.connect()) {
       int idle = 0;
-      while (idle < PATIENCE) {
-        JsonNode answer =
-            server.call("POST", ShardCommands.PATH + "/balance", body).orFail().json();
-        JsonNode moves = answer.path("moves");
-        int waiting = answer.path("waiting").asInt();
+      while (idle < IDLE_SECONDS_MAX) {
+        JsonNode reply = server.call("POST", ShardCommands.PATH + "/balance", body).orFail().json();
+        JsonNode moves = reply.path("moves");
+        int waiting = reply.path("waiting").asInt();
         if (moves.isEmpty() && waiting == 0) {
           ShardCommands.print(
               cli,
@@ -60,7 +59,7 @@ final class BalanceCommand implements Runnable {
         }
         for (JsonNode move : moves) {
           all.add(move);
-          tell(
+          report(
               "Shard "
                   + move.path("id").asText()
                   + " moves from "
@@ -70,7 +69,7 @@ final class BalanceCommand implements Runnable {
         }
         idle = moves.isEmpty() ? idle + 1 : 0;
         if (idle % 30 == 10) {
-          tell("Waiting for shards that move or lack a leader: " + waiting);
+          report("Waiting for shards that move or lack a leader: " + waiting);
         }
         Thread.sleep(1000);
       }
@@ -82,7 +81,7 @@ final class BalanceCommand implements Runnable {
         "some shards still move or lack a leader; see kvcli shard list, and run this again");
   }
 
-  private void tell(String line) {
+  private void report(String line) {
     if (!cli.json()) {
       cli.out().println(TerminalText.printable(line));
       cli.out().flush();

@@ -74,14 +74,14 @@ public final class ClusterCommands {
 
     @Override
     public void run() {
-      JsonNode answer = read(cli, "/cluster/nodes");
+      JsonNode reply = read(cli, "/cluster/nodes");
       if (cli.json()) {
-        cli.out().println(answer);
+        cli.out().println(reply);
         return;
       }
       TextTable table = new TextTable();
       table.add("NODE", "STATE", "VOTE", "ADDRESS", "HTTP", "VERSION", "APPLIED", "LAG", "NOTE");
-      for (JsonNode node : answer.path("nodes")) {
+      for (JsonNode node : reply.path("nodes")) {
         table.add(
             node.path("id").asText(),
             node.path("state").asText(),
@@ -107,23 +107,23 @@ public final class ClusterCommands {
 
     @Override
     public void run() {
-      JsonNode answer = read(cli, "/cluster/leader");
-      String leader = answer.path("leader_id").asText();
+      JsonNode reply = read(cli, "/cluster/leader");
+      String leader = reply.path("leader_id").asText();
       if (leader.isEmpty()) {
         throw new CliException(
             CliException.REFUSED,
             "no leader is known to the server; see kvcli cluster nodes, and try again");
       }
       if (cli.json()) {
-        cli.out().println(answer);
+        cli.out().println(reply);
         return;
       }
       TextTable table = new TextTable();
       table.add("LEADER", "ADDRESS", "HTTP");
       table.add(
           leader,
-          orDash(answer.path("leader_address").asText()),
-          orDash(answer.path("leader").asText()));
+          orDash(reply.path("leader_address").asText()),
+          orDash(reply.path("leader").asText()));
       table.print(cli.out());
     }
   }
@@ -145,19 +145,19 @@ public final class ClusterCommands {
 
     @Override
     public void run() {
-      JsonNode answer;
+      JsonNode reply;
       JsonNode nodes;
       try (HttpTransport server = cli.connect()) {
-        answer = server.call("GET", "/cluster/leadership", NOTHING).orFail().json();
+        reply = server.call("GET", "/cluster/leadership", NOTHING).orFail().json();
         nodes = server.call("GET", "/cluster/nodes", NOTHING).orFail().json().withArray("/nodes");
       }
       if (cli.json()) {
-        ((ObjectNode) answer).putArray("nodes").addAll((ArrayNode) nodes);
-        cli.out().println(answer);
+        ((ObjectNode) reply).putArray("nodes").addAll((ArrayNode) nodes);
+        cli.out().println(reply);
         return;
       }
       TextTable table = new TextTable();
-      for (var field : answer.properties()) {
+      for (var field : reply.properties()) {
         if (!field.getValue().isContainerNode()) {
           table.add(field.getKey(), orDash(field.getValue().asText()));
         }
@@ -236,14 +236,14 @@ public final class ClusterCommands {
 
     @Override
     public void run() {
-      JsonNode answer =
+      JsonNode reply =
           node == null
               ? change(cli, "/cluster/leadership/stepdown", Map.of())
               : change(cli, "/cluster/leadership/transfer", PlainJson.fields(TARGET, node));
       if (cli.json()) {
-        cli.out().println(answer);
+        cli.out().println(reply);
       } else {
-        cli.out().println("Node '" + answer.path(TARGET).asText() + "' leads");
+        cli.out().println("Node '" + reply.path(TARGET).asText() + "' leads");
       }
     }
   }
@@ -278,10 +278,10 @@ public final class ClusterCommands {
 
     @Override
     public void run() {
-      JsonNode answer =
+      JsonNode reply =
           change(cli, "/cluster/join", PlainJson.fields(NODE_ID, node, "addr", address));
       if (cli.json()) {
-        cli.out().println(answer);
+        cli.out().println(reply);
       } else {
         cli.out().println("Added node '" + node + "' at " + address);
       }
@@ -307,9 +307,9 @@ public final class ClusterCommands {
 
     @Override
     public void run() {
-      JsonNode answer = change(cli, "/cluster/remove", PlainJson.fields(NODE_ID, node));
+      JsonNode reply = change(cli, "/cluster/remove", PlainJson.fields(NODE_ID, node));
       if (cli.json()) {
-        cli.out().println(answer);
+        cli.out().println(reply);
       } else {
         cli.out().println("Removed node '" + node + "'");
       }

@@ -60,12 +60,12 @@ final class KeepTogetherCommand implements Runnable {
       long limit = quota == null ? 0 : bytes(quota);
       fields.put("quota_bytes", limit);
       fields.put("own_shard", ownShard);
-      JsonNode answer = ShardCommands.call(cli, "POST", PATH, JsonText.of(fields));
+      JsonNode reply = ShardCommands.call(cli, "POST", PATH, JsonText.of(fields));
       ShardCommands.print(
           cli,
-          answer,
+          reply,
           "The keys stay together in shard "
-              + answer.path("id").asText()
+              + reply.path("id").asText()
               + (limit == 0
                   ? ", without a quota"
                   : ", with a quota of " + ShardCommands.size(limit)));
@@ -87,20 +87,20 @@ final class KeepTogetherCommand implements Runnable {
   }
 
   private void list() {
-    JsonNode answer = ShardCommands.call(cli, "GET", PATH, ShardCommands.NOTHING);
+    JsonNode reply = ShardCommands.call(cli, "GET", PATH, ShardCommands.NOTHING);
     if (cli.json()) {
-      cli.out().println(answer);
+      cli.out().println(reply);
       return;
     }
     TextTable table = new TextTable();
     table.add("SHARD", "ALONE", "QUOTA", "RANGE");
-    for (JsonNode kept : answer.path("ranges")) {
-      long limit = kept.path("quota_bytes").asLong();
+    for (JsonNode noSplitRange : reply.path("ranges")) {
+      long limit = noSplitRange.path("quota_bytes").asLong();
       table.add(
-          kept.path("shard").asText(),
-          kept.path("own_shard").asBoolean() ? "yes" : "no",
+          noSplitRange.path("shard").asText(),
+          noSplitRange.path("own_shard").asBoolean() ? "yes" : "no",
           limit == 0 ? "-" : ShardCommands.size(limit),
-          ShardRange.text(kept));
+          ShardRange.text(noSplitRange));
     }
     table.print(cli.out());
   }

@@ -19,10 +19,10 @@ public final class NodeCommands {
 
   private static void show(CliContext cli, String path, Consumer<ObjectNode> text) {
     try (HttpTransport server = cli.connect()) {
-      JsonNode answer = server.call("GET", path, NOTHING).orFail().json();
+      JsonNode reply = server.call("GET", path, NOTHING).orFail().json();
       if (cli.json()) {
-        cli.out().println(answer);
-      } else if (answer instanceof ObjectNode fields) {
+        cli.out().println(reply);
+      } else if (reply instanceof ObjectNode fields) {
         text.accept(fields);
       } else {
         throw new CliException(
@@ -129,11 +129,11 @@ public final class NodeCommands {
     @Override
     public void run() {
       try (HttpTransport server = cli.connect()) {
-        JsonNode answer = server.call("POST", "/admin/snapshot", NOTHING).orFail().json();
+        JsonNode reply = server.call("POST", "/admin/snapshot", NOTHING).orFail().json();
         if (cli.json()) {
-          cli.out().println(answer);
+          cli.out().println(reply);
         } else {
-          cli.out().println("Snapshot created: " + answer.path("snapshot").asText());
+          cli.out().println("Snapshot created: " + reply.path("snapshot").asText());
         }
       }
     }

@@ -53,10 +53,10 @@ public final class ShardCommands {
     }
   }
 
-  static void print(CliContext cli, JsonNode answer, String text) {
+  static void print(CliContext cli, JsonNode reply, String text) {
     if (cli.json()) {
-      cli.out().println(answer);
-    } else if (answer.path("pending").asBoolean()) {
+      cli.out().println(reply);
+    } else if (reply.path("pending").asBoolean()) {
       cli.out()
           .println(
               "The cancellation waits for a quorum in the group that has the keys. Watch kvcli"
@@ -86,18 +86,18 @@ public final class ShardCommands {
 
     @Override
     public void run() {
-      JsonNode answer = call(cli, "GET", PATH, NOTHING);
+      JsonNode reply = call(cli, "GET", PATH, NOTHING);
       if (cli.json()) {
-        cli.out().println(answer);
+        cli.out().println(reply);
       } else {
-        (byNode ? nodes(answer) : shards(answer)).print(cli.out());
+        (byNode ? nodes(reply) : shards(reply)).print(cli.out());
       }
     }
 
-    private static TextTable nodes(JsonNode answer) {
+    private static TextTable nodes(JsonNode reply) {
       TextTable table = new TextTable();
       table.add("NODE", "ZONE", "ANSWERS", "REPLICAS", "LEADS", "SIZE");
-      for (JsonNode node : answer.path("nodes")) {
+      for (JsonNode node : reply.path("nodes")) {
         table.add(
             cell(node.path("id").asText()),
             cell(node.path("zone").asText()),
@@ -109,16 +109,16 @@ public final class ShardCommands {
       return table;
     }
 
-    private static TextTable shards(JsonNode answer) {
+    private static TextTable shards(JsonNode reply) {
       Set<String> silent = new HashSet<>();
-      for (JsonNode node : answer.path("nodes")) {
+      for (JsonNode node : reply.path("nodes")) {
         if (!node.path("answers").asBoolean()) {
           silent.add(node.path("id").asText());
         }
       }
       TextTable table = new TextTable();
       table.add("SHARD", "STAGE", "KEYS", "SIZE", "REQ/S", "LEADER", "NODES", "RANGE");
-      for (JsonNode shard : answer.path("shards")) {
+      for (JsonNode shard : reply.path("shards")) {
         boolean isFirst = shard.path("id").asLong() == 0;
         long quota = shard.path("quota_bytes").asLong();
         table.add(
@@ -184,11 +184,11 @@ public final class ShardCommands {
       if (halve != null && range.isGiven()) {
         throw new CliException(CliException.USAGE, "give a range or --halve, not both");
       }
-      JsonNode answer =
+      JsonNode reply =
           halve == null
               ? call(cli, "POST", PATH, JsonText.of(range.fields()))
               : call(cli, "POST", PATH + "/" + halve + "/split", NOTHING);
-      print(cli, answer, "The keys move to shard " + answer.path("id").asText());
+      print(cli, reply, "The keys move to shard " + reply.path("id").asText());
     }
   }
 
@@ -213,10 +213,10 @@ public final class ShardCommands {
 
     @Override
     public void run() {
-      JsonNode answer = call(cli, "DELETE", PATH + "/" + shard + "?into=" + into, NOTHING);
+      JsonNode reply = call(cli, "DELETE", PATH + "/" + shard + "?into=" + into, NOTHING);
       print(
           cli,
-          answer,
+          reply,
           "The keys of shard "
               + shard
               + (into == 0 ? " return to the first group" : " move to shard " + into));
@@ -281,8 +281,8 @@ public final class ShardCommands {
 
     @Override
     public void run() {
-      JsonNode answer = call(cli, "POST", PATH + "/" + shard + "/cancel", NOTHING);
-      print(cli, answer, "The move of shard " + shard + " is cancelled");
+      JsonNode reply = call(cli, "POST", PATH + "/" + shard + "/cancel", NOTHING);
+      print(cli, reply, "The move of shard " + shard + " is cancelled");
     }
   }
 }

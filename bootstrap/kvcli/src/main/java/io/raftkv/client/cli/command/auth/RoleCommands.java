@@ -185,9 +185,9 @@ public final class RoleCommands {
       List<JsonNode> wanted = permissions();
       try (HttpTransport server = cli.connect()) {
         byte[] body = JsonText.of(PlainJson.fields("name", name, PERMISSIONS, wanted));
-        HttpReply answer = server.call("POST", ROLES, body);
-        if (!answer.json().path("code").asText().equals("role_taken")) {
-          answer.orFail();
+        HttpReply reply = server.call("POST", ROLES, body);
+        if (!reply.json().path("code").asText().equals("role_taken")) {
+          reply.orFail();
           printDone(cli, name, "Added role '" + name + "'");
         } else if (replaces) {
           replace(server, wanted); // the server has found the permissions valid

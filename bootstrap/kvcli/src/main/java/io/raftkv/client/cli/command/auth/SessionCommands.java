@@ -39,17 +39,17 @@ public final class SessionCommands {
       try (HttpTransport server = cli.connect()) {
         String password = passwords.currentPassword(cli, name);
         byte[] body = JsonText.of(PlainJson.fields("username", name, "password", password));
-        JsonNode answer = server.call("POST", "/auth/login", body).orFail().json();
+        JsonNode reply = server.call("POST", "/auth/login", body).orFail().json();
         if (cli.json()) {
-          cli.out().println(answer);
+          cli.out().println(reply);
           return;
         }
-        cli.out().println(answer.path("token").asText());
+        cli.out().println(reply.path("token").asText());
         cli.hint(
             "Logged in as "
                 + name
                 + " until "
-                + answer.path("expires_at").asText()
+                + reply.path("expires_at").asText()
                 + "; to use the token in other commands: export RAFTKV_TOKEN=$(kvcli login "
                 + name
                 + ")");

@@ -48,7 +48,7 @@ final class BenchLoad {
   private final Histogram writes = new ConcurrentHistogram(DIGITS);
   private final ConcurrentMap<String, AtomicLong> errors = new ConcurrentHashMap<>();
   private final AtomicLong sent = new AtomicLong();
-  private final AtomicLong answered = new AtomicLong();
+  private final AtomicLong completed = new AtomicLong();
   private volatile boolean stopped;
 
   /**
@@ -107,9 +107,9 @@ final class BenchLoad {
   void remove() {
     try {
       sendBatches(BATCH_KEYS, key -> PlainJson.fields("op", "delete", "key", key));
-    } catch (CliException fault) {
+    } catch (CliException error) {
       throw new CliException(
-          fault.exitCode(), fault.text() + "; keys may be left below " + plan.prefix());
+          error.exitCode(), error.text() + "; keys may be left below " + plan.prefix());
     }
   }
 
@@ -149,7 +149,7 @@ final class BenchLoad {
         return;
       } catch (TimeoutException e) {
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin);
-        progress.setDone(plan.ops() > 0 ? answered.get() : seconds);
+        progress.setDone(plan.ops() > 0 ? completed.get() : seconds);
       } catch (InterruptedException e) {
         stopped = true; // Ctrl-C ends the load early: the report and the cleanup follow
       } catch (ExecutionException e) {
@@ -184,20 +184,20 @@ final class BenchLoad {
       var _ =
           server
               .send(base, read ? "GET" : "PUT", path, read ? NOTHING : value)
-              .whenComplete((response, fault) -> recordResult(read, began, response, fault));
+              .whenComplete((response, error) -> recordResult(read, began, response, error));
     }
 
     private void recordResult(
         boolean read,
         long began,
         @Nullable HttpResponse<byte[]> response,
-        @Nullable Throwable fault) {
+        @Nullable Throwable error) {
       long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - began);
-      answered.incrementAndGet();
+      completed.incrementAndGet();
       if (response != null && response.statusCode() < 300) {
         (read ? reads : writes).recordValue(Math.max(1, micros));
       } else {
-        errors.computeIfAbsent(kind(response, fault), kind -> new AtomicLong()).incrementAndGet();
+        errors.computeIfAbsent(kind(response, error), kind -> new AtomicLong()).incrementAndGet();
       }
       if (response == null) {
         done.complete(null); // do not call an unreachable server in a tight loop
@@ -206,9 +206,9 @@ final class BenchLoad {
       }
     }
 
-    private static String kind(@Nullable HttpResponse<byte[]> response, @Nullable Throwable fault) {
+    private static String kind(@Nullable HttpResponse<byte[]> response, @Nullable Throwable error) {
       if (response == null) {
-        Throwable cause = fault != null && fault.getCause() != null ? fault.getCause() : fault;
+        Throwable cause = error != null && error.getCause() != null ? error.getCause() : error;
         return cause == null ? "lost" : cause.getClass().getSimpleName();
       }
       String code = JsonText.read(response.body()).path("code").asText();

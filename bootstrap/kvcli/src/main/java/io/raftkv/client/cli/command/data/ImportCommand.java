@@ -140,7 +140,7 @@ public final class ImportCommand implements Runnable {
         EtcdStore from = etcd.connect(cli, FROM, address, to.timeout())) {
       StoreImport steps = new StoreImport(from, to, prefix, delete, ignoreQuota);
       if (dryRun) {
-        tryOut(steps, to, "source", address);
+        runDry(steps, to, "source", address);
       } else {
         Mirror.live(cli, from, to, prefix, steps, !noFollow);
       }
@@ -157,7 +157,7 @@ public final class ImportCommand implements Runnable {
           report("file", path.toString(), copied.keys(), copied.deleted());
         }
       } else if (delete || isReachable(to)) {
-        tryOut(steps, to, "file", path.toString());
+        runDry(steps, to, "file", path.toString());
       } else {
         long count = 0;
         for (KeyScan keys = from.scan(prefix, 0); keys.hasNext(); count++) {
@@ -169,7 +169,7 @@ public final class ImportCommand implements Runnable {
   }
 
   /** Makes the checks of an import from etcd, and prints what the import would do. */
-  private void tryOut(StoreImport steps, RaftKvStore to, String kind, String source) {
+  private void runDry(StoreImport steps, RaftKvStore to, String kind, String source) {
     try (StepProgress progress = new StepProgress(cli)) {
       var _ = steps.check(progress);
     }
@@ -227,11 +227,11 @@ public final class ImportCommand implements Runnable {
     try {
       var _ = to.limits();
       return true;
-    } catch (CliException fault) {
-      if (fault.exitCode() != CliException.UNREACHABLE) {
-        throw fault;
+    } catch (CliException error) {
+      if (error.exitCode() != CliException.UNREACHABLE) {
+        throw error;
       }
-      cli.hint("Only the file is checked, not the limits of the server: " + fault.text());
+      cli.hint("Only the file is checked, not the limits of the server: " + error.text());
       return false;
     }
   }

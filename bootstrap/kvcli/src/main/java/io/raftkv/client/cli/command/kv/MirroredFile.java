@@ -42,7 +42,7 @@ final class MirroredFile {
     try {
       Files.delete(temporaryFile(target()));
     } catch (IOException e) {
-      throw fault("written", e);
+      throw error("written", e);
     }
   }
 
@@ -110,7 +110,7 @@ final class MirroredFile {
       AtomicFile.syncFolderOf(target);
       return true;
     } catch (IOException e) {
-      throw fault("written", e);
+      throw error("written", e);
     }
   }
 
@@ -149,11 +149,11 @@ final class MirroredFile {
       AtomicFile.syncFolderOf(target);
       return existed;
     } catch (IOException e) {
-      throw fault("removed", e);
+      throw error("removed", e);
     }
   }
 
-  private CliException fault(String verb, IOException cause) {
+  private CliException error(String verb, IOException cause) {
     return new CliException(
         CliException.USAGE, file + " could not be " + verb + ": " + FileErrors.reason(cause));
   }

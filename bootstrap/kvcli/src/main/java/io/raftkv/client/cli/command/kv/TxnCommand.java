@@ -55,25 +55,25 @@ public final class TxnCommand implements Runnable {
       throw new CliException(
           CliException.USAGE, inputName() + " holds no JSON object; kvcli txn --help shows one");
     }
-    JsonNode answer;
+    JsonNode reply;
     try (HttpTransport server = cli.connect()) {
-      answer = server.call("POST", "/txn", body).orFail().json();
+      reply = server.call("POST", "/txn", body).orFail().json();
     }
     if (cli.json()) {
-      cli.out().println(answer);
+      cli.out().println(reply);
       return;
     }
-    boolean succeeded = answer.path("succeeded").asBoolean();
+    boolean succeeded = reply.path("succeeded").asBoolean();
     cli.out()
         .println(
             (succeeded
                     ? "The comparisons held: did what stands in then"
                     : "The comparisons did not hold: did what stands in otherwise")
                 + " (revision "
-                + answer.path("revision").asText()
+                + reply.path("revision").asText()
                 + ")");
     TextTable table = new TextTable();
-    for (JsonNode result : answer.path("results")) {
+    for (JsonNode result : reply.path("results")) {
       table.add(result.path("key").asText(), resultText(result));
     }
     table.print(cli.out());

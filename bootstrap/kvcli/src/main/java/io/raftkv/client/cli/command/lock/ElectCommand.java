@@ -81,9 +81,9 @@ public final class ElectCommand implements Callable<Integer> {
       if (observe) {
         return signals.interrupting(() -> observe(signals));
       }
-      try (LockSession contention = LockSession.begin(cli, name, ttl)) {
+      try (LockSession session = LockSession.begin(cli, name, ttl)) {
         while (true) {
-          Integer exitCode = stand(contention, process, signals);
+          Integer exitCode = campaign(session, process, signals);
           if (exitCode != null) {
             return exitCode;
           }
@@ -93,27 +93,27 @@ public final class ElectCommand implements Callable<Integer> {
   }
 
   /** Campaigns once. Returns the exit code, or null to campaign again. No command runs then. */
-  private @Nullable Integer stand(
-      LockSession contention, LockedProcess process, StopSignals signals) {
-    LockSession.Holding holding = contention.acquire(value, null, signals);
+  private @Nullable Integer campaign(
+      LockSession session, LockedProcess process, StopSignals signals) {
+    LockSession.Holding holding = session.acquire(value, null, signals);
     StopSignals.Signal early = signals.arrived();
     if (early != null) {
       return early.exitCode();
     }
-    Duration notice = command.isEmpty() ? Duration.ZERO : process.notice(contention.lease());
-    if (holding == null || contention.giveUpWithin(notice)) {
+    Duration notice = command.isEmpty() ? Duration.ZERO : process.notice(session.lease());
+    if (holding == null || session.giveUpWithin(notice)) {
       return null;
     }
     print("leading", holding.token());
     if (!command.isEmpty()) {
-      LockedProcess.Ended ended = process.run(command, name, contention, holding, signals);
+      LockedProcess.Ended ended = process.run(command, name, session, holding, signals);
       print("stopped", holding.token());
       return ended.isLockLost() ? null : ended.exitCode();
     }
-    contention.guard(holding);
-    var _ = contention.lost().thenAccept(signals::add);
-    while (signals.arrived() == null && !contention.giveUpWithin(notice)) {
-      var _ = signals.poll(contention.lease().left().plusMillis(1));
+    session.guard(holding);
+    var _ = session.lost().thenAccept(signals::add);
+    while (signals.arrived() == null && !session.giveUpWithin(notice)) {
+      var _ = signals.poll(session.lease().left().plusMillis(1));
     }
     print("stopped", holding.token());
     StopSignals.Signal signal = signals.arrived();
@@ -135,13 +135,13 @@ public final class ElectCommand implements Callable<Integer> {
       Duration wait = server.timeout().dividedBy(2);
       while (true) {
         String query = seen < 0 ? "" : "?seen=" + seen + "&wait=" + wait.toMillis() + "ms";
-        HttpReply answer = server.attempt("GET", LockSession.path(name) + query, NOTHING);
+        HttpReply reply = server.attempt("GET", LockSession.path(name) + query, NOTHING);
         StopSignals.Signal signal = signals.arrived();
         if (signal != null) {
           return signal.exitCode();
         }
-        if (answer != null) {
-          JsonNode holder = answer.orFail().json().path("holder");
+        if (reply != null) {
+          JsonNode holder = reply.orFail().json().path("holder");
           long revision = holder.path("revision").asLong();
           if (revision != seen) {
             seen = revision;

@@ -72,10 +72,10 @@ final class LeaseKeepAlive implements AutoCloseable {
    *
    * @param sentAt the {@link System#nanoTime} before the request was sent
    */
-  static LeaseKeepAlive start(CliContext cli, HttpReply answer, long sentAt) {
-    LeaseKeepAlive keeper = new LeaseKeepAlive(cli, answer.orFail().json(), sentAt);
-    keeper.renewals.start();
-    return keeper;
+  static LeaseKeepAlive start(CliContext cli, HttpReply reply, long sentAt) {
+    LeaseKeepAlive keepAlive = new LeaseKeepAlive(cli, reply.orFail().json(), sentAt);
+    keepAlive.renewals.start();
+    return keepAlive;
   }
 
   static String path(String id) {
@@ -126,15 +126,15 @@ final class LeaseKeepAlive implements AutoCloseable {
     long sentAt = System.nanoTime();
     String why;
     try {
-      HttpReply answer = server.call("POST", path(id) + "/renew", NOTHING);
-      if (answer.status() == NOT_FOUND) {
+      HttpReply reply = server.call("POST", path(id) + "/renew", NOTHING);
+      if (reply.status() == NOT_FOUND) {
         lost.complete("the lease has ended");
         return false;
       }
-      endsAt = sentAt + remaining(answer.orFail().json()).toNanos();
+      endsAt = sentAt + remaining(reply.orFail().json()).toNanos();
       return true;
-    } catch (CliException fault) {
-      why = fault.text();
+    } catch (CliException error) {
+      why = error.text();
     }
     if (System.nanoTime() - endsAt >= 0) {
       lost.complete("the lease could not be renewed in time: " + why);

@@ -71,15 +71,15 @@ public final class LockCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     TimeToLive.check("--ttl", ttl, false);
-    Duration patience = wait == null ? null : duration("--wait", wait);
+    Duration waitLimit = wait == null ? null : duration("--wait", wait);
     LockedProcess process =
         new LockedProcess(cli, duration("--grace", grace), leavesRunning, false);
     Duration hold = duration("--hold-at-least", shortestHold);
     // The lease covers the shortest hold, so that the hold survives the end of kvcli.
     String leaseTtl = hold.compareTo(duration("--ttl", ttl)) > 0 ? shortestHold : ttl;
     try (StopSignals signals = StopSignals.catching();
-        LockSession contention = LockSession.begin(cli, name, leaseTtl)) {
-      LockSession.Holding holding = contention.acquire(value, patience, signals);
+        LockSession session = LockSession.begin(cli, name, leaseTtl)) {
+      LockSession.Holding holding = session.acquire(value, waitLimit, signals);
       StopSignals.Signal signal = signals.arrived();
       if (signal != null) {
         return signal.exitCode();
@@ -89,10 +89,10 @@ public final class LockCommand implements Callable<Integer> {
             CliException.REFUSED, "the lock " + name + " was not free within " + wait);
       }
       long began = System.nanoTime();
-      LockedProcess.Ended ended = process.run(command, name, contention, holding, signals);
+      LockedProcess.Ended ended = process.run(command, name, session, holding, signals);
       Duration rest = hold.minusNanos(System.nanoTime() - began);
       if (rest.isPositive() && !ended.isLockLost()) {
-        contention.releaseAfter(holding, rest);
+        session.releaseAfter(holding, rest);
       }
       return ended.isLockLost() ? CliException.REFUSED : ended.exitCode();
     }

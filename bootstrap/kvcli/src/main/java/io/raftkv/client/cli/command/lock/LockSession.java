@@ -80,24 +80,24 @@ final class LockSession implements AutoCloseable {
    * Waits for the lock, also through outages and losses of the lease. All work under an earlier
    * lock must have ended, because its lease is revoked.
    *
-   * @param patience null to wait without a limit
+   * @param waitLimit null to wait without a limit
    * @return the lock, or null if it is not free in time, or a signal has come
    * @throws CliException if a server refuses for good, or if the time ends during an outage
    */
-  @Nullable Holding acquire(String value, @Nullable Duration patience, StopSignals signals) {
-    return signals.interrupting(() -> acquireUntil(value, patience, signals));
+  @Nullable Holding acquire(String value, @Nullable Duration waitLimit, StopSignals signals) {
+    return signals.interrupting(() -> acquireUntil(value, waitLimit, signals));
   }
 
   private @Nullable Holding acquireUntil(
-      String value, @Nullable Duration patience, StopSignals signals) {
+      String value, @Nullable Duration waitLimit, StopSignals signals) {
     long began = System.nanoTime();
     try (RetriedCalls server = new RetriedCalls(cli)) {
       while (signals.arrived() == null) {
         Duration left =
-            patience == null ? REQUEST_MAX : patience.minusNanos(System.nanoTime() - began);
+            waitLimit == null ? REQUEST_MAX : waitLimit.minusNanos(System.nanoTime() - began);
         if (!lost.isDone() || replaceLease(server)) {
           Duration slice = shortest(left, server.timeout().dividedBy(2));
-          Holding holding = ask(server, value, slice.isNegative() ? Duration.ZERO : slice);
+          Holding holding = tryAcquire(server, value, slice.isNegative() ? Duration.ZERO : slice);
           if (holding != null && !lost.isDone()) {
             return holding;
           }
@@ -136,23 +136,23 @@ final class LockSession implements AutoCloseable {
   }
 
   /** Sends one request. Returns null if the lock was not free, or if no server responded. */
-  private @Nullable Holding ask(RetriedCalls server, String value, Duration wait) {
+  private @Nullable Holding tryAcquire(RetriedCalls server, String value, Duration wait) {
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("lease", lease.id());
     body.put("wait", wait.toMillis() + "ms");
     body.put("keep_place", true);
     body.put("value", value);
-    HttpReply answer = server.attempt("POST", path(name), JsonText.of(body));
-    if (answer == null) {
+    HttpReply reply = server.attempt("POST", path(name), JsonText.of(body));
+    if (reply == null) {
       return null;
     }
-    JsonNode json = answer.json();
+    JsonNode json = reply.json();
     switch (json.path("code").asText()) {
       case "lock_taken" -> {}
       case "lock_lost" -> lost.complete(new Lost("its place in the queue was lost"));
       case "lease_not_found" -> lost.complete(new Lost("the lease has ended"));
       default -> {
-        answer.orFail();
+        reply.orFail();
         return new Holding(
             json.path("key").asText(), json.path("token").asLong(), json.path("revision").asLong());
       }
@@ -200,8 +200,8 @@ final class LockSession implements AutoCloseable {
     try (HttpTransport server = cli.connect()) {
       server.call("POST", LeaseKeepAlive.path(lease.id()) + "/renew", NOTHING).orFail();
       server.call("PUT", expiry, NOTHING).orFail();
-    } catch (CliException fault) {
-      cli.hint("The lock " + name + " ends with its lease: " + fault.text());
+    } catch (CliException error) {
+      cli.hint("The lock " + name + " ends with its lease: " + error.text());
     }
   }
 

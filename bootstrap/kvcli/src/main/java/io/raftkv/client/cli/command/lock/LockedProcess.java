@@ -63,20 +63,20 @@ final class LockedProcess {
   Ended run(
       List<String> command,
       String name,
-      LockSession contention,
+      LockSession session,
       LockSession.Holding holding,
       StopSignals signals) {
     ProcessBuilder builder = CallerEnvironment.builder(command).inheritIO();
     builder.environment().put("RAFTKV_LOCK_NAME", name);
     builder.environment().put("RAFTKV_LOCK_KEY", holding.key());
     builder.environment().put("RAFTKV_LOCK_TOKEN", Long.toString(holding.token()));
-    builder.environment().put("RAFTKV_LOCK_LEASE", contention.lease().id());
+    builder.environment().put("RAFTKV_LOCK_LEASE", session.lease().id());
     cli.out().flush();
     try (ProcessTree tree = ProcessTree.start(builder)) {
-      contention.guard(holding);
-      var _ = contention.lost().thenAccept(signals::add);
+      session.guard(holding);
+      var _ = session.lost().thenAccept(signals::add);
       var _ = tree.command().onExit().thenAccept(signals::add); // only ends the wait for an event
-      return new Run(tree, name, contention).await(signals);
+      return new Run(tree, name, session).await(signals);
     } catch (IOException e) {
       cli.hint("The command could not be started: " + e.getMessage());
       return new Ended(NOT_FOUND, false);
@@ -86,17 +86,17 @@ final class LockedProcess {
   private final class Run {
     private final ProcessTree tree;
     private final String name;
-    private final LockSession contention;
+    private final LockSession session;
     private boolean isTerminated;
     private @Nullable Long graceBeganNanos;
     private boolean isLockLost;
     private boolean hasCtrlC;
     private int pollsAfterExit;
 
-    Run(ProcessTree tree, String name, LockSession contention) {
+    Run(ProcessTree tree, String name, LockSession session) {
       this.tree = tree;
       this.name = name;
-      this.contention = contention;
+      this.session = session;
     }
 
     Ended await(StopSignals signals) {
@@ -119,8 +119,8 @@ final class LockedProcess {
         }
         boolean endsSoon = isTerminated || (hasExited && pollsAfterExit < POLLS_BEFORE_HINT);
         Duration poll = endsSoon ? SHORT_POLL : LONG_POLL;
-        if (endsBeforeLease && !contention.giveUpWithin(notice(contention.lease()))) {
-          Duration untilNotice = contention.lease().left().minus(notice(contention.lease()));
+        if (endsBeforeLease && !session.giveUpWithin(notice(session.lease()))) {
+          Duration untilNotice = session.lease().left().minus(notice(session.lease()));
           poll = Collections.min(List.of(poll, untilNotice.plusMillis(1)));
         }
         handle(signals.poll(poll));
@@ -129,7 +129,7 @@ final class LockedProcess {
     }
 
     private boolean isLeaseOver() {
-      LeaseKeepAlive lease = contention.lease();
+      LeaseKeepAlive lease = session.lease();
       return endsBeforeLease && isLockLost && lease.left().compareTo(killNotice(lease)) <= 0;
     }
 

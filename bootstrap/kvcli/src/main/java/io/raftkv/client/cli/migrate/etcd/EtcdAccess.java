@@ -83,9 +83,9 @@ public final class EtcdAccess {
   private void checkFiles() {
     try {
       var _ = Tls.context(caCert, cert, key);
-    } catch (CliException fault) {
-      String text = fault.text().replaceAll("(^| )--(ca-cert|cert|key)\\b", "$1--etcd-$2");
-      throw new CliException(fault.exitCode(), text);
+    } catch (CliException error) {
+      String text = error.text().replaceAll("(^| )--(ca-cert|cert|key)\\b", "$1--etcd-$2");
+      throw new CliException(error.exitCode(), text);
     }
   }
 }

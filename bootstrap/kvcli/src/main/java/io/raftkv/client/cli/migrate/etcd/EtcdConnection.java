@@ -45,7 +45,7 @@ public final class EtcdConnection implements AutoCloseable {
   private final boolean ownsChannel;
   private final @Nullable Login login;
   private final Duration timeout;
-  private final EtcdCallErrors faults;
+  private final EtcdCallErrors errors;
   private final Metadata headers = new Metadata();
 
   record Login(String name, String password) {}
@@ -55,12 +55,12 @@ public final class EtcdConnection implements AutoCloseable {
       boolean ownsChannel,
       @Nullable Login login,
       Duration timeout,
-      EtcdCallErrors faults) {
+      EtcdCallErrors errors) {
     this.channel = channel;
     this.ownsChannel = ownsChannel;
     this.login = login;
     this.timeout = timeout;
-    this.faults = faults;
+    this.errors = errors;
     headers.put(HAS_LEADER, "true");
   }
 
@@ -88,15 +88,15 @@ public final class EtcdConnection implements AutoCloseable {
     try {
       connection.logIn();
       return connection;
-    } catch (CliException fault) {
+    } catch (CliException error) {
       connection.close();
-      throw fault;
+      throw error;
     }
   }
 
   /** Returns another access over the same connection, for another thread. Makes no call. */
   EtcdConnection another() {
-    EtcdConnection other = new EtcdConnection(channel, false, login, timeout, faults);
+    EtcdConnection other = new EtcdConnection(channel, false, login, timeout, errors);
     String token = headers.get(TOKEN);
     if (token != null) {
       other.headers.put(TOKEN, token);
@@ -144,18 +144,18 @@ public final class EtcdConnection implements AutoCloseable {
     headers.removeAll(TOKEN);
     try {
       headers.put(TOKEN, stub(AuthGrpc::newBlockingStub).authenticate(request).getToken());
-    } catch (StatusRuntimeException fault) {
-      throw faults.of(fault.getStatus());
+    } catch (StatusRuntimeException error) {
+      throw errors.of(error.getStatus());
     }
   }
 
   /** Creates a stub whose calls end after the timeout. */
   <S extends AbstractStub<S>> S stub(Function<Channel, S> factory) {
-    return lastingStub(factory).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    return longLivedStub(factory).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Creates a stub whose calls may last forever. */
-  <S extends AbstractStub<S>> S lastingStub(Function<Channel, S> factory) {
+  <S extends AbstractStub<S>> S longLivedStub(Function<Channel, S> factory) {
     return factory
         .apply(channel)
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
@@ -169,8 +169,8 @@ public final class EtcdConnection implements AutoCloseable {
   <T> T call(Supplier<T> call) {
     try {
       return attempt(call);
-    } catch (StatusRuntimeException fault) {
-      throw faults.of(fault.getStatus());
+    } catch (StatusRuntimeException error) {
+      throw errors.of(error.getStatus());
     }
   }
 
@@ -178,9 +178,9 @@ public final class EtcdConnection implements AutoCloseable {
   <T> T attempt(Supplier<T> call) {
     try {
       return call.get();
-    } catch (StatusRuntimeException fault) {
-      if (login == null || !EtcdCallErrors.isOldToken(fault.getStatus())) {
-        throw fault;
+    } catch (StatusRuntimeException error) {
+      if (login == null || !EtcdCallErrors.isOldToken(error.getStatus())) {
+        throw error;
       }
       logIn();
       return call.get();
@@ -196,8 +196,8 @@ public final class EtcdConnection implements AutoCloseable {
     return timeout;
   }
 
-  EtcdCallErrors faults() {
-    return faults;
+  EtcdCallErrors errors() {
+    return errors;
   }
 
   @Override

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class EtcdPendingCalls<T> implements StreamObserver<T> {
   private final int expected;
-  private final List<T> answers = new ArrayList<>(); // guarded by this
+  private final List<T> responses = new ArrayList<>(); // guarded by this
   private final CompletableFuture<List<T>> all = new CompletableFuture<>();
 
   EtcdPendingCalls(int expected) {
@@ -24,19 +24,19 @@ final class EtcdPendingCalls<T> implements StreamObserver<T> {
   }
 
   @Override
-  public void onNext(T answer) {
+  public void onNext(T response) {
     synchronized (this) {
-      answers.add(answer);
-      if (answers.size() < expected) {
+      responses.add(response);
+      if (responses.size() < expected) {
         return;
       }
     }
-    all.complete(answers);
+    all.complete(responses);
   }
 
   @Override
-  public void onError(Throwable fault) {
-    all.completeExceptionally(fault);
+  public void onError(Throwable error) {
+    all.completeExceptionally(error);
   }
 
   @Override

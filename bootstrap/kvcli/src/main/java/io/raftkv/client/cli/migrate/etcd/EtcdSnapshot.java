@@ -60,10 +60,10 @@ public final class EtcdSnapshot implements CopySource {
     this.file = file;
     this.bytes = file.size() - HASH_BYTES;
     if (bytes < BLOCK_BYTES) {
-      throw fault("it is too short for a snapshot of etcd");
+      throw error("it is too short for a snapshot of etcd");
     }
     if (file.size() % BLOCK_BYTES == 0) {
-      throw fault(
+      throw error(
           "it has no checksum at its end: it was cut off, or it was copied from the data folder of"
               + " etcd");
     }
@@ -92,10 +92,10 @@ public final class EtcdSnapshot implements CopySource {
       return new EtcdSnapshot(path, file, progress);
     } catch (IOException e) {
       closeQuietly(file);
-      throw fault(path, e);
-    } catch (CliException fault) {
+      throw error(path, e);
+    } catch (CliException error) {
       closeQuietly(file);
-      throw fault;
+      throw error;
     }
   }
 
@@ -107,21 +107,21 @@ public final class EtcdSnapshot implements CopySource {
     }
   }
 
-  private static CliException fault(Path path, IOException why) {
+  private static CliException error(Path path, IOException why) {
     return why instanceof DamagedFileException
-        ? fault(path, String.valueOf(why.getMessage()))
+        ? error(path, String.valueOf(why.getMessage()))
         : new CliException(
             CliException.USAGE, path + " could not be read: " + FileErrors.reason(why));
   }
 
-  private static CliException fault(Path path, String why) {
+  private static CliException error(Path path, String why) {
     return new CliException(
         CliException.USAGE,
         path + " cannot be imported: " + why + "; take a new one with etcdctl snapshot save");
   }
 
-  private CliException fault(String why) {
-    return fault(path, why);
+  private CliException error(String why) {
+    return error(path, why);
   }
 
   private void verify(TaskProgress progress) throws IOException {
@@ -137,14 +137,14 @@ public final class EtcdSnapshot implements CopySource {
     ByteBuffer wanted = ByteBuffer.allocate(HASH_BYTES);
     read(wanted, bytes);
     if (!Arrays.equals(wanted.array(), hash.digest())) {
-      throw fault("it is damaged or was cut off, because its checksum is wrong");
+      throw error("it is damaged or was cut off, because its checksum is wrong");
     }
   }
 
   private void read(ByteBuffer into, long from) throws IOException {
     while (into.hasRemaining()) {
       if (file.read(into, from + into.position()) < 0) {
-        throw fault("it became shorter while it was read");
+        throw error("it became shorter while it was read");
       }
     }
   }
@@ -174,7 +174,7 @@ public final class EtcdSnapshot implements CopySource {
     try {
       return new Latest(ByteString.copyFromUtf8(prefix));
     } catch (IOException e) {
-      throw fault(path, e);
+      throw error(path, e);
     }
   }
 
@@ -240,7 +240,7 @@ public final class EtcdSnapshot implements CopySource {
 
     private long revisionOf(ByteBuffer name) throws IOException {
       if (name.remaining() < REVISION_BYTES) {
-        throw fault("a revision in it has the wrong length");
+        throw error("a revision in it has the wrong length");
       }
       return name.getLong(name.position());
     }
@@ -286,9 +286,9 @@ public final class EtcdSnapshot implements CopySource {
       try {
         advance();
       } catch (InvalidProtocolBufferException e) {
-        throw fault("a version in it is damaged");
+        throw error("a version in it is damaged");
       } catch (IOException e) {
-        throw fault(path, e);
+        throw error(path, e);
       }
       return next;
     }

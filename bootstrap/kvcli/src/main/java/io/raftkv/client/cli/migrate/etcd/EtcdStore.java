@@ -58,7 +58,7 @@ public final class EtcdStore implements LiveSource, CopyTarget {
   private final EtcdConnection connection;
 
   /** Leases for keys with a time to live, by the second in which they end. etcd has no other. */
-  private final TreeMap<Long, Long> endings = new TreeMap<>();
+  private final TreeMap<Long, Long> leasesByExpiry = new TreeMap<>();
 
   private int pageKeys = PAGE_KEYS_FIRST;
 
@@ -109,9 +109,9 @@ public final class EtcdStore implements LiveSource, CopyTarget {
             connection.stub(KVGrpc::newBlockingStub).range(request.setLimit(pageKeys).build());
         adjustPages(page);
         return page;
-      } catch (StatusRuntimeException fault) {
-        if (pageKeys == 1 || fault.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
-          throw fault;
+      } catch (StatusRuntimeException error) {
+        if (pageKeys == 1 || error.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+          throw error;
         }
         pageKeys = Math.max(1, pageKeys / PAGE_FACTOR);
       }
@@ -151,8 +151,8 @@ public final class EtcdStore implements LiveSource, CopyTarget {
     connection.reconnectNow();
     var _ = revision(prefix); // fails if etcd is unreachable, and renews an old token
     ByteString bytes = ByteString.copyFromUtf8(prefix);
-    EtcdWatch watch = new EtcdWatch(events, connection.faults());
-    var _ = connection.lastingStub(WatchGrpc::newStub).watch(watch);
+    EtcdWatch watch = new EtcdWatch(events, connection.errors());
+    var _ = connection.longLivedStub(WatchGrpc::newStub).watch(watch);
     watch.begin(
         WatchCreateRequest.newBuilder()
             .setKey(first(bytes))
@@ -182,11 +182,14 @@ public final class EtcdStore implements LiveSource, CopyTarget {
   public long timeToLive(long lease) {
     LeaseTimeToLiveResponse found =
         connection.call(
-            () -> connection.stub(LeaseGrpc::newBlockingStub).leaseTimeToLive(question(lease)));
+            () ->
+                connection
+                    .stub(LeaseGrpc::newBlockingStub)
+                    .leaseTimeToLive(timeToLiveRequest(lease)));
     return found.getTTL() > 0 ? found.getGrantedTTL() : 0;
   }
 
-  private static LeaseTimeToLiveRequest question(long lease) {
+  private static LeaseTimeToLiveRequest timeToLiveRequest(long lease) {
     return LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
   }
 
@@ -198,11 +201,12 @@ public final class EtcdStore implements LiveSource, CopyTarget {
     }
     return connection.call(
         () -> {
-          EtcdPendingCalls<LeaseTimeToLiveResponse> answers = new EtcdPendingCalls<>(leases.size());
+          EtcdPendingCalls<LeaseTimeToLiveResponse> responses =
+              new EtcdPendingCalls<>(leases.size());
           LeaseGrpc.LeaseStub stub = connection.stub(LeaseGrpc::newStub);
-          leases.forEach(lease -> stub.leaseTimeToLive(question(lease), answers));
-          return answers.await(connection.timeout()).stream()
-              .filter(answer -> answer.getTTL() > 0)
+          leases.forEach(lease -> stub.leaseTimeToLive(timeToLiveRequest(lease), responses));
+          return responses.await(connection.timeout()).stream()
+              .filter(response -> response.getTTL() > 0)
               .map(LeaseTimeToLiveResponse::getID)
               .collect(Collectors.toSet());
         });
@@ -221,7 +225,7 @@ public final class EtcdStore implements LiveSource, CopyTarget {
   }
 
   private boolean hasKeys(long lease) {
-    LeaseTimeToLiveRequest request = question(lease).toBuilder().setKeys(true).build();
+    LeaseTimeToLiveRequest request = timeToLiveRequest(lease).toBuilder().setKeys(true).build();
     return connection
             .call(() -> connection.stub(LeaseGrpc::newBlockingStub).leaseTimeToLive(request))
             .getKeysCount()
@@ -248,26 +252,26 @@ public final class EtcdStore implements LiveSource, CopyTarget {
       TxnRequest txn = request.build();
       var _ = connection.attempt(() -> connection.stub(KVGrpc::newBlockingStub).txn(txn));
       return true;
-    } catch (StatusRuntimeException fault) {
-      if (isAbout(fault, "lease not found")) {
-        endings.clear();
+    } catch (StatusRuntimeException error) {
+      if (isAbout(error, "lease not found")) {
+        leasesByExpiry.clear();
         return false;
       }
-      throw isAbout(fault, "too large") || isAbout(fault, "larger than max")
-          ? tooLarge(fault, keys)
-          : connection.faults().of(fault.getStatus());
+      throw isAbout(error, "too large") || isAbout(error, "larger than max")
+          ? tooLarge(error, keys)
+          : connection.errors().of(error.getStatus());
     }
   }
 
-  private static boolean isAbout(StatusRuntimeException fault, String words) {
-    return String.valueOf(fault.getStatus().getDescription()).contains(words);
+  private static boolean isAbout(StatusRuntimeException error, String words) {
+    return String.valueOf(error.getStatus().getDescription()).contains(words);
   }
 
-  private CliException tooLarge(StatusRuntimeException fault, List<KeyState> keys) {
+  private CliException tooLarge(StatusRuntimeException error, List<KeyState> keys) {
     KeyState largest = keys.stream().max(Comparator.comparingLong(KeyState::bytes)).orElseThrow();
     return new CliException(
         CliException.REFUSED,
-        connection.faults().of(fault.getStatus()).text()
+        connection.errors().of(error.getStatus()).text()
             + "; the key "
             + largest.name()
             + " has "
@@ -292,18 +296,19 @@ public final class EtcdStore implements LiveSource, CopyTarget {
       return key.lease();
     }
     long now = System.currentTimeMillis();
-    endings.headMap(now / 1000).clear();
+    leasesByExpiry.headMap(now / 1000).clear();
     long end = Math.ceilDiv(now + key.ttlMillis(), 1000);
-    return endings.computeIfAbsent(end, _ -> granted(0, Math.ceilDiv(key.ttlMillis(), 1000)));
+    return leasesByExpiry.computeIfAbsent(
+        end, _ -> granted(0, Math.ceilDiv(key.ttlMillis(), 1000)));
   }
 
   @Override
   public void grant(long lease, long seconds) {
     try {
       var _ = granted(lease, seconds);
-    } catch (StatusRuntimeException fault) {
-      if (!isAbout(fault, "already exists")) {
-        throw connection.faults().of(fault.getStatus());
+    } catch (StatusRuntimeException error) {
+      if (!isAbout(error, "already exists")) {
+        throw connection.errors().of(error.getStatus());
       }
     }
   }
@@ -323,14 +328,15 @@ public final class EtcdStore implements LiveSource, CopyTarget {
     }
     return connection.call(
         () -> {
-          EtcdPendingCalls<LeaseKeepAliveResponse> answers = new EtcdPendingCalls<>(leases.size());
+          EtcdPendingCalls<LeaseKeepAliveResponse> responses =
+              new EtcdPendingCalls<>(leases.size());
           StreamObserver<LeaseKeepAliveRequest> requests =
-              connection.stub(LeaseGrpc::newStub).leaseKeepAlive(answers);
+              connection.stub(LeaseGrpc::newStub).leaseKeepAlive(responses);
           leases.forEach(
               lease -> requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build()));
           requests.onCompleted();
-          return answers.await(connection.timeout()).stream()
-              .filter(answer -> answer.getTTL() <= 0)
+          return responses.await(connection.timeout()).stream()
+              .filter(response -> response.getTTL() <= 0)
               .map(LeaseKeepAliveResponse::getID)
               .collect(Collectors.toSet());
         });
@@ -343,9 +349,9 @@ public final class EtcdStore implements LiveSource, CopyTarget {
       var _ =
           connection.attempt(
               () -> connection.stub(LeaseGrpc::newBlockingStub).leaseRevoke(request));
-    } catch (StatusRuntimeException fault) {
-      if (fault.getStatus().getCode() != Status.Code.NOT_FOUND) {
-        throw connection.faults().of(fault.getStatus());
+    } catch (StatusRuntimeException error) {
+      if (error.getStatus().getCode() != Status.Code.NOT_FOUND) {
+        throw connection.errors().of(error.getStatus());
       }
     }
   }

@@ -25,12 +25,12 @@ final class EtcdWatch implements ClientResponseObserver<WatchRequest, WatchRespo
   private static final int WAITING_MAX = 16;
 
   private final Consumer<Object> events;
-  private final EtcdCallErrors faults;
+  private final EtcdCallErrors errors;
   private @Nullable ClientCallStreamObserver<WatchRequest> stream;
 
-  EtcdWatch(Consumer<Object> events, EtcdCallErrors faults) {
+  EtcdWatch(Consumer<Object> events, EtcdCallErrors errors) {
     this.events = events;
-    this.faults = faults;
+    this.errors = errors;
   }
 
   @Override
@@ -53,7 +53,7 @@ final class EtcdWatch implements ClientResponseObserver<WatchRequest, WatchRespo
   }
 
   @Override
-  public void askForProgress() {
+  public void requestProgress() {
     stream()
         .onNext(
             WatchRequest.newBuilder()
@@ -64,10 +64,10 @@ final class EtcdWatch implements ClientResponseObserver<WatchRequest, WatchRespo
   @Override
   public void onNext(WatchResponse message) {
     if (message.getCompactRevision() > 0) {
-      events.accept(new Ended(this, faults.compacted()));
+      events.accept(new Ended(this, errors.compacted()));
     } else if (message.getCanceled()) {
       Status why = Status.PERMISSION_DENIED.withDescription(message.getCancelReason());
-      events.accept(new Ended(this, faults.of(why)));
+      events.accept(new Ended(this, errors.of(why)));
     } else {
       events.accept(changes(message));
     }
@@ -87,14 +87,14 @@ final class EtcdWatch implements ClientResponseObserver<WatchRequest, WatchRespo
   }
 
   @Override
-  public void onError(Throwable fault) {
-    events.accept(new Ended(this, faults.of(Status.fromThrowable(fault))));
+  public void onError(Throwable error) {
+    events.accept(new Ended(this, errors.of(Status.fromThrowable(error))));
   }
 
   @Override
   public void onCompleted() {
     events.accept(
-        new Ended(this, faults.of(Status.UNAVAILABLE.withDescription("etcd ended the watch"))));
+        new Ended(this, errors.of(Status.UNAVAILABLE.withDescription("etcd ended the watch"))));
   }
 
   @Override

@@ -96,9 +96,9 @@ public final class FileImport implements ImportCheck.Keys {
   private void send(RaftKvStore to) {
     try {
       var _ = to.write(queued); // these keys have no leases
-    } catch (CliException fault) {
-      int code = fault instanceof RaftKvStore.Busy ? CliException.REFUSED : fault.exitCode();
-      throw new CliException(code, fault.text() + howToContinue());
+    } catch (CliException error) {
+      int code = error instanceof RaftKvStore.Busy ? CliException.REFUSED : error.exitCode();
+      throw new CliException(code, error.text() + howToContinue());
     }
     written += queued.size();
     queued.clear();

@@ -24,7 +24,7 @@ public final class ImportCheck {
   private final RaftKvStore to;
   private final ImportLimits limits;
   private final List<ImportLimits.Quota> quotas;
-  private final List<String> objections = new ArrayList<>();
+  private final List<String> rejectionReasons = new ArrayList<>();
   private long refused;
   private long keys;
 
@@ -63,11 +63,11 @@ public final class ImportCheck {
       throw new CliException(
           CliException.REFUSED,
           refused == 1
-              ? objections.getFirst() + "; nothing was written"
+              ? rejectionReasons.getFirst() + "; nothing was written"
               : "the server refuses %d keys; nothing was written\n  %s%s"
                   .formatted(
                       refused,
-                      String.join("\n  ", objections),
+                      String.join("\n  ", rejectionReasons),
                       refused > NAMED_MAX ? "\n  …" : ""));
     }
     String shortage =
@@ -80,9 +80,9 @@ public final class ImportCheck {
 
   private void check(KeyState key) {
     keys++;
-    String objection = limits.objection(key);
-    if (objection != null && refused++ < NAMED_MAX) {
-      objections.add("the key " + key.name() + " " + objection);
+    String rejectionReason = limits.rejectionReason(key);
+    if (rejectionReason != null && refused++ < NAMED_MAX) {
+      rejectionReasons.add("the key " + key.name() + " " + rejectionReason);
     }
   }
 
@@ -107,7 +107,7 @@ public final class ImportCheck {
     return memory;
   }
 
-  private long footprint(KeyState key) {
+  private long memoryEstimate(KeyState key) {
     long array = key.valueBytes() + (long) ARRAY_HEADER_BYTES;
     long inRegions =
         array <= REGION_BYTES ? REGION_BYTES / (REGION_BYTES / array) : 2L * REGION_BYTES;
@@ -127,7 +127,7 @@ public final class ImportCheck {
 
     void count(KeyState key, int sign) {
       for (int i = 0; i < added.length; i++) {
-        added[i] += quotas.get(i).keys().contains(key.key()) ? sign * footprint(key) : 0;
+        added[i] += quotas.get(i).keys().contains(key.key()) ? sign * memoryEstimate(key) : 0;
       }
     }
 

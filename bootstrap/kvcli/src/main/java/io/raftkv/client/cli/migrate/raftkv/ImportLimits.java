@@ -78,11 +78,11 @@ public record ImportLimits(
 
   /** Asks the server, and writes nothing. */
   static ImportLimits of(RaftKvStore server) {
-    HttpReply answer = server.call("GET", "/import", NOTHING);
-    if (answer.status() == 404) {
+    HttpReply reply = server.call("GET", "/import", NOTHING);
+    if (reply.status() == 404) {
       return ofOlder(server);
     }
-    JsonNode json = answer.orFail().json();
+    JsonNode json = reply.orFail().json();
     List<Quota> quotas = new ArrayList<>();
     for (JsonNode quota : json.path("quotas")) {
       quotas.add(quota(quota.path("name").asText(), quota, "used_bytes"));
@@ -136,11 +136,11 @@ public record ImportLimits(
   /** Sends ever larger requests until a response names the limit. */
   private static int limit(IntFunction<HttpReply> request, int usual, int most) {
     for (int size : new int[] {usual + 1, Math.min(8 * usual, most), most}) {
-      HttpReply answer = request.apply(size);
-      if (answer.status() == 401 || (answer.status() == 403 && usual == REQUEST_BYTES)) {
-        var _ = answer.orFail(); // the caller may write nothing
+      HttpReply reply = request.apply(size);
+      if (reply.status() == 401 || (reply.status() == 403 && usual == REQUEST_BYTES)) {
+        var _ = reply.orFail(); // the caller may write nothing
       }
-      Matcher named = LIMIT.matcher(answer.json().path("error").asText());
+      Matcher named = LIMIT.matcher(reply.json().path("error").asText());
       if (named.find()) {
         return Integer.parseInt(named.group(1));
       }
@@ -156,7 +156,7 @@ public record ImportLimits(
   }
 
   /** Returns why the server refuses to write the key, with the remedy; null if it does not. */
-  @Nullable String objection(KeyState key) {
+  @Nullable String rejectionReason(KeyState key) {
     int size = key.key().size();
     if (size > keyBytes && key.bytes() > etcdBytes) {
       return size > KEY_BYTES_MAX

@@ -75,7 +75,7 @@ final class RaftKvChanges implements ChangeStream {
   }
 
   @Override
-  public void askForProgress() {
+  public void requestProgress() {
     // RaftKV reports progress every second.
   }
 

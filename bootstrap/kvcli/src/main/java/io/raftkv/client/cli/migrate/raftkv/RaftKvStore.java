@@ -42,7 +42,7 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
   private static final long LEASE_SECONDS_MAX = 31_536_000;
 
   /** The index of the refused operation in an error message about a batch. */
-  private static final Pattern PLACE = Pattern.compile("^operations\\[([0-9]{1,4})]: ");
+  private static final Pattern OPERATION_INDEX = Pattern.compile("^operations\\[([0-9]{1,4})]: ");
 
   private final Supplier<HttpTransport> servers;
   private final HttpTransport server;
@@ -116,17 +116,17 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
   /** Sends a request. While the rate limit refuses it, tries again until the timeout. */
   HttpReply call(String method, String target, byte[] body) {
     long deadline = System.nanoTime() + timeout().toNanos();
-    HttpReply answer = server.call(method, target, body);
-    while (answer.status() == TOO_MANY_REQUESTS
-        && answer.json().path("code").asText().equals("rate_limited")
+    HttpReply reply = server.call(method, target, body);
+    while (reply.status() == TOO_MANY_REQUESTS
+        && reply.json().path("code").asText().equals("rate_limited")
         && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(RATE_PAUSE.toNanos());
-      answer = server.call(method, target, body);
+      reply = server.call(method, target, body);
     }
-    if (answer.status() == UNAVAILABLE || answer.status() == TOO_MANY_REQUESTS) {
-      throw new Busy(CallErrors.message(answer.json().path("error").asText()));
+    if (reply.status() == UNAVAILABLE || reply.status() == TOO_MANY_REQUESTS) {
+      throw new Busy(CallErrors.message(reply.json().path("error").asText()));
     }
-    return answer;
+    return reply;
   }
 
   private JsonNode read(String target) {
@@ -149,8 +149,8 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
     for (byte each : key.toByteArray()) {
       path.append('%').append(HexFormat.of().withUpperCase().toHexDigits(each));
     }
-    HttpReply answer = call("HEAD", path.toString(), NOTHING);
-    return answer.status() != NOT_FOUND && answer.orFail().status() > 0;
+    HttpReply reply = call("HEAD", path.toString(), NOTHING);
+    return reply.status() != NOT_FOUND && reply.orFail().status() > 0;
   }
 
   @Override
@@ -161,8 +161,8 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
 
   @Override
   public long timeToLive(long lease) {
-    HttpReply answer = call("GET", path(lease) + "?keys=0", NOTHING);
-    return answer.status() == NOT_FOUND ? 0 : answer.orFail().json().path("ttl_seconds").asLong();
+    HttpReply reply = call("GET", path(lease) + "?keys=0", NOTHING);
+    return reply.status() == NOT_FOUND ? 0 : reply.orFail().json().path("ttl_seconds").asLong();
   }
 
   private static String path(long lease) {
@@ -207,12 +207,12 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
     JsonNode found = any == null || any.status() != 200 ? wanted : any.json();
     String why = "it has keys already";
     if (found.path("count").asInt() == 0) {
-      HttpReply leapt =
+      HttpReply bumped =
           call("POST", "/admin/revision", JsonText.of(PlainJson.fields("above", revision)));
-      if (leapt.status() == 200) {
+      if (bumped.status() == 200) {
         return null;
       }
-      why = leapt.json().path("error").asText();
+      why = bumped.json().path("error").asText();
     }
     return found.path("revision").asLong() > revision
         ? null
@@ -232,22 +232,22 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
   }
 
   private boolean send(WriteRequests.Request request) {
-    HttpReply answer = call(request.method(), request.target(), request.body().toByteArray());
-    if (answer.status() < 300) {
+    HttpReply reply = call(request.method(), request.target(), request.body().toByteArray());
+    if (reply.status() < 300) {
       return true;
     }
-    JsonNode json = answer.json();
+    JsonNode json = reply.json();
     if (json.path("code").asText().equals("lease_not_found")) {
       return false;
     }
-    CliException fault = answer.fault();
+    CliException error = reply.error();
     List<KeyState> keys = request.keys();
-    Matcher place = PLACE.matcher(fault.text());
-    boolean isPlaced = place.find();
-    String key = keys.get(isPlaced ? Integer.parseInt(place.group(1)) : 0).name();
-    String what = isPlaced || keys.size() == 1 ? "the key " : "the batch that begins with the key ";
+    Matcher index = OPERATION_INDEX.matcher(error.text());
+    boolean hasIndex = index.find();
+    String key = keys.get(hasIndex ? Integer.parseInt(index.group(1)) : 0).name();
+    String what = hasIndex || keys.size() == 1 ? "the key " : "the batch that begins with the key ";
     throw new CliException(
-        fault.exitCode(), what + key + " was refused: " + place.replaceFirst(""));
+        error.exitCode(), what + key + " was refused: " + index.replaceFirst(""));
   }
 
   @Override
@@ -259,9 +259,9 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
             "ttl",
             Math.min(seconds, LEASE_SECONDS_MAX) + "s");
     for (int attempt = 0; attempt < 2; attempt++) { // a lease that exists may end at any time
-      HttpReply answer = call("POST", "/leases", JsonText.of(fields));
-      if (!answer.json().path("code").asText().equals("lease_exists")) {
-        var _ = answer.orFail();
+      HttpReply reply = call("POST", "/leases", JsonText.of(fields));
+      if (!reply.json().path("code").asText().equals("lease_exists")) {
+        var _ = reply.orFail();
         return;
       }
       if (timeToLive(lease) > 0) {
@@ -278,11 +278,11 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
   public Set<Long> renew(Collection<Long> leases) {
     Set<Long> ended = new HashSet<>();
     for (long lease : leases) {
-      HttpReply answer = call("POST", path(lease) + "/renew", NOTHING);
-      if (answer.status() == NOT_FOUND) {
+      HttpReply reply = call("POST", path(lease) + "/renew", NOTHING);
+      if (reply.status() == NOT_FOUND) {
         ended.add(lease);
       } else {
-        var _ = answer.orFail();
+        var _ = reply.orFail();
       }
     }
     return ended;
@@ -290,9 +290,9 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
 
   @Override
   public void revoke(long lease) {
-    HttpReply answer = call("DELETE", path(lease), NOTHING);
-    if (answer.status() != NOT_FOUND) {
-      var _ = answer.orFail();
+    HttpReply reply = call("DELETE", path(lease), NOTHING);
+    if (reply.status() != NOT_FOUND) {
+      var _ = reply.orFail();
     }
   }
 

@@ -42,7 +42,7 @@ public final class SeenKeys {
 
   boolean contains(ByteString key) {
     ByteBuffer digest = digest(key);
-    int at = place(slots, digest.getLong(), digest.getLong());
+    int at = slotOf(slots, digest.getLong(), digest.getLong());
     return slots[at] != 0 || slots[at + 1] != 0;
   }
 
@@ -52,7 +52,7 @@ public final class SeenKeys {
   }
 
   private static boolean insert(long[] slots, long one, long two) {
-    int at = place(slots, one, two);
+    int at = slotOf(slots, one, two);
     boolean isNew = slots[at] == 0 && slots[at + 1] == 0;
     slots[at] = one;
     slots[at + 1] = two;
@@ -60,7 +60,7 @@ public final class SeenKeys {
   }
 
   /** Returns the index of the slot that has the two numbers, or of the empty one for them. */
-  private static int place(long[] slots, long one, long two) {
+  private static int slotOf(long[] slots, long one, long two) {
     int mask = slots.length / 2 - 1;
     for (int slot = (int) one & mask; ; slot = (slot + 1) & mask) {
       long first = slots[2 * slot];

@@ -49,9 +49,9 @@ final class WriteRequests {
   }
 
   private void add(KeyState key) {
-    String objection = limits.objection(key);
-    if (objection != null) {
-      throw new CliException(CliException.REFUSED, "the key " + key.name() + " " + objection);
+    String rejectionReason = limits.rejectionReason(key);
+    if (rejectionReason != null) {
+      throw new CliException(CliException.REFUSED, "the key " + key.name() + " " + rejectionReason);
     }
     byte[] operation = operation(key);
     boolean isBatched =

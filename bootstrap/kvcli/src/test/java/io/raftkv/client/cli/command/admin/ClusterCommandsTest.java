@@ -37,8 +37,8 @@ final class ClusterCommandsTest {
         arguments);
   }
 
-  private static Ended runWithAnswer(String answer, String... arguments) throws IOException {
-    try (CannedServer server = CannedServer.http("127.0.0.1", answer)) {
+  private static Ended runWithResponse(String reply, String... arguments) throws IOException {
+    try (CannedServer server = CannedServer.http("127.0.0.1", reply)) {
       return cli(server, "", arguments);
     }
   }
@@ -51,9 +51,9 @@ final class ClusterCommandsTest {
         n1    Leader    yes   a:7001   a:8081  1.0.0    9        0
         n2    Follower  no    b:7001   -       -        7        2    it cannot be ?reached
         """;
-    assertEquals(new Ended(0, table, ""), runWithAnswer(NODES, "cluster", "nodes"));
+    assertEquals(new Ended(0, table, ""), runWithResponse(NODES, "cluster", "nodes"));
     assertEquals(
-        new Ended(0, NODES + "\n", ""), runWithAnswer(NODES, "--json", "cluster", "nodes"));
+        new Ended(0, NODES + "\n", ""), runWithResponse(NODES, "--json", "cluster", "nodes"));
   }
 
   @Test
@@ -61,10 +61,10 @@ final class ClusterCommandsTest {
     String leader = "{\"leader\":\"a:8081\",\"leader_id\":\"n1\",\"leader_address\":\"a:7001\"}";
     assertEquals(
         new Ended(0, "LEADER  ADDRESS  HTTP\nn1      a:7001   a:8081\n", ""),
-        runWithAnswer(leader, "cluster", "leader"));
+        runWithResponse(leader, "cluster", "leader"));
     assertEquals(
-        new Ended(0, leader + "\n", ""), runWithAnswer(leader, "--json", "cluster", "leader"));
-    Ended none = runWithAnswer("{\"leader\":\"\",\"leader_id\":\"\"}", "cluster", "leader");
+        new Ended(0, leader + "\n", ""), runWithResponse(leader, "--json", "cluster", "leader"));
+    Ended none = runWithResponse("{\"leader\":\"\",\"leader_id\":\"\"}", "cluster", "leader");
     assertEquals(CliException.REFUSED, none.code());
     assertTrue(none.err().startsWith("Error: no leader is known"), none.err());
   }
@@ -73,7 +73,7 @@ final class ClusterCommandsTest {
   void printsTheStatusOfOneServer() throws IOException {
     assertEquals(
         new Ended(0, "node_id    n1\nleader_id  -\nterm       3\n", ""),
-        runWithAnswer("{\"node_id\":\"n1\",\"leader_id\":\"\",\"term\":3}", "cluster", "status"));
+        runWithResponse("{\"node_id\":\"n1\",\"leader_id\":\"\",\"term\":3}", "cluster", "status"));
   }
 
   @Test
@@ -86,7 +86,7 @@ final class ClusterCommandsTest {
             + "\"message\":\"n2 does not answer\",\"since\":\"2026-12-22T08:24:35Z\"}]},"
             + "{\"id\":\"n2\",\"state\":\"unreachable\"}]";
     try (CannedServer server =
-        CannedServer.answering(
+        CannedServer.responding(
             request ->
                 CannedServer.Reply.ok(
                     request.startsWith("GET /cluster/nodes")
@@ -120,11 +120,11 @@ final class ClusterCommandsTest {
         "remove n4     | Removed node 'n4'       | remove {\"node_id\":\"n4\"}",
       })
   void sendsChangesToTheServer(String line, String said, String request) throws IOException {
-    String answer = "{\"message\":\"done\",\"target_node_id\":\"n2\"}";
-    try (CannedServer server = CannedServer.http("127.0.0.1", answer)) {
+    String reply = "{\"message\":\"done\",\"target_node_id\":\"n2\"}";
+    try (CannedServer server = CannedServer.http("127.0.0.1", reply)) {
       assertEquals(new Ended(0, said + "\n", ""), cli(server, "", ("cluster " + line).split(" ")));
       assertEquals(
-          new Ended(0, answer + "\n", ""), cli(server, "", ("--json cluster " + line).split(" ")));
+          new Ended(0, reply + "\n", ""), cli(server, "", ("--json cluster " + line).split(" ")));
       for (String asked : server.requests()) {
         assertEquals("POST /cluster/" + request, asked.strip());
       }
@@ -135,7 +135,7 @@ final class ClusterCommandsTest {
   @CsvSource({"404,1", "409,1", "503,1", "401,4", "403,4"})
   void reportsWhyTheServerRefuses(int status, int code) throws IOException {
     try (CannedServer server =
-        CannedServer.answering(
+        CannedServer.responding(
             request ->
                 new CannedServer.Reply(
                     status,
@@ -174,7 +174,7 @@ final class ClusterCommandsTest {
           cli(server, "", "--json", "txn", "--file", file.toString()));
       assertEquals(List.of("POST /txn " + body, "POST /txn " + body), server.requests());
     }
-    Ended not = runWithAnswer("{\"succeeded\":false,\"revision\":7,\"results\":[]}", "txn", "-");
+    Ended not = runWithResponse("{\"succeeded\":false,\"revision\":7,\"results\":[]}", "txn", "-");
     assertEquals(CliException.USAGE, not.code()); // standard input is empty
     try (CannedServer server =
         CannedServer.http("127.0.0.1", "{\"succeeded\":false,\"revision\":7,\"results\":[]}")) {
@@ -196,7 +196,7 @@ final class ClusterCommandsTest {
         "cluster join n1  | Missing required parameter: 'ADDRESS'",
       })
   void reportsUsageErrorsInOneLine(String line, String expected) throws IOException {
-    Ended ended = runWithAnswer("{}", line.split(" "));
+    Ended ended = runWithResponse("{}", line.split(" "));
     assertEquals(CliException.USAGE, ended.code(), ended.toString());
     assertEquals(1, ended.err().lines().count(), ended.err());
     assertTrue(ended.err().contains(expected), ended.err());

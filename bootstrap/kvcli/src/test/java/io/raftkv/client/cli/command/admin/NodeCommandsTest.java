@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests of output in which existing scripts search for fixed texts. */
 final class NodeCommandsTest {
-  private static String outputOf(String answer, String... arguments) throws IOException {
-    try (CannedServer server = CannedServer.http("127.0.0.1", answer)) {
+  private static String outputOf(String reply, String... arguments) throws IOException {
+    try (CannedServer server = CannedServer.http("127.0.0.1", reply)) {
       Ended ended = Ended.of(Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()), arguments);
       assertEquals(0, ended.code(), ended.toString());
       return ended.out();
@@ -30,7 +30,7 @@ final class NodeCommandsTest {
 
   @Test
   void printsStatisticsUnderFixedNames() throws IOException {
-    String answer =
+    String reply =
         "{\"gets\":1,\"puts\":2,\"deletes\":3,\"key_count\":4,\"cache\":{\"hits\":5},"
             + "\"store\":{\"gets\":1}}";
     assertEquals(
@@ -43,6 +43,6 @@ final class NodeCommandsTest {
           cache:
             hits: 5
         """,
-        outputOf(answer, "stats"));
+        outputOf(reply, "stats"));
   }
 }

@@ -29,8 +29,8 @@ final class ShardCommandsTest {
       "nodes":[{"id":"n1","zone":"a","answers":false,"replicas":2,"leaders":1,"memory_bytes":9}]}\
       """;
 
-  private static Ended run(String answer, String... arguments) throws IOException {
-    try (CannedServer server = CannedServer.http("127.0.0.1", answer)) {
+  private static Ended run(String reply, String... arguments) throws IOException {
+    try (CannedServer server = CannedServer.http("127.0.0.1", reply)) {
       return Ended.of(
           new ByteArrayInputStream(new byte[0]),
           Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()),
@@ -144,11 +144,11 @@ final class ShardCommandsTest {
   @Test
   void balancesUntilNothingMoves() throws IOException {
     String moved = "{\"moves\":[{\"id\":1,\"from\":\"a\",\"to\":\"b\"}]}";
-    Queue<String> answers = new ConcurrentLinkedQueue<>(List.of("{\"waiting\":1}", moved, "{}"));
+    Queue<String> replies = new ConcurrentLinkedQueue<>(List.of("{\"waiting\":1}", moved, "{}"));
     try (CannedServer server =
-        CannedServer.answering(_ -> CannedServer.Reply.ok(answers.remove()))) {
+        CannedServer.responding(_ -> CannedServer.Reply.ok(replies.remove()))) {
       assertEquals(new Ended(0, moved + "\n", ""), at(server, "--json shard balance"));
-      assertTrue(answers.isEmpty());
+      assertTrue(replies.isEmpty());
     }
   }
 }

@@ -62,9 +62,9 @@ final class AccountCommandsTest {
   }
 
   /** Replaces the server. The new server answers each request with this text. */
-  private void answerWith(String answer) throws IOException {
+  private void respondWith(String reply) throws IOException {
     server.close();
-    server = CannedServer.http("127.0.0.1", answer);
+    server = CannedServer.http("127.0.0.1", reply);
   }
 
   private void assertPrints(String out, Ended ended) {
@@ -73,7 +73,7 @@ final class AccountCommandsTest {
 
   @Test
   void loginPrintsOnlyTheTokenAndExplainsItsUse() throws IOException {
-    answerWith(SESSION);
+    respondWith(SESSION);
     typed.add("secret of ann");
     Ended ended = cli("", "login", "ann");
     assertEquals(0, ended.code(), ended.toString());
@@ -90,7 +90,7 @@ final class AccountCommandsTest {
 
   @Test
   void loginNeedsATerminalOrPasswordStdin() throws IOException {
-    answerWith(SESSION);
+    respondWith(SESSION);
     Ended ended = cli("secret", "login", "ann");
     assertEquals(CliException.USAGE, ended.code());
     assertTrue(ended.err().contains("--password-stdin"), ended.err());
@@ -100,7 +100,7 @@ final class AccountCommandsTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "\n", "\r\n"})
   void refusesAnEmptyPassword(String input) throws IOException {
-    answerWith(SESSION);
+    respondWith(SESSION);
     Ended ended = cli(input, "login", "ann", "--password-stdin");
     assertEquals(CliException.USAGE, ended.code());
     assertEquals(List.of(), server.requests());
@@ -108,7 +108,7 @@ final class AccountCommandsTest {
 
   @Test
   void readsOneLineOfTextAsThePassword() throws IOException {
-    answerWith(SESSION);
+    respondWith(SESSION);
     assertEquals(0, cli("säcret \r\nmore", "login", "ann", "--password-stdin").code());
     assertTrue(server.requests().getFirst().endsWith("\"password\":\"säcret \"}"));
     Ended ended = cli("x".repeat(5_000), "login", "ann", "--password-stdin");
@@ -145,7 +145,7 @@ final class AccountCommandsTest {
             "POST /auth/users {\"username\":\"acme\",\"password\":\"one password\","
                 + "\"role\":\"write\",\"root\":\"t/acme/\"}"),
         server.requests());
-    answerWith(
+    respondWith(
         "[{\"username\":\"acme\",\"role\":\"write\",\"disabled\":false,"
             + "\"scopes\":[\"t/acme/\"],\"root\":\"t/acme/\"}]");
     assertPrints(
@@ -164,7 +164,7 @@ final class AccountCommandsTest {
       })
   void listsTheKeysThatAUserReachesByAllItsRoles(String role, String named, String keys)
       throws IOException {
-    answerWith(
+    respondWith(
         "[{\"username\":\"ann\",\"role\":\"%s\",\"scopes\":[],\"named_roles\":%s}]"
             .formatted(role, named));
     assertPrints(
@@ -173,7 +173,7 @@ final class AccountCommandsTest {
 
   @Test
   void listsUsers() throws IOException {
-    answerWith(USERS);
+    respondWith(USERS);
     assertPrints(
         "Found 2 users:\nadmin  admin  enabled   all keys\nann    write  disabled  a/,b?/\n",
         cli("", "user", "list"));
@@ -197,7 +197,7 @@ final class AccountCommandsTest {
             + " ended | PUT /auth/users/i-2/password {\"new_password\":\"the new one\"}",
       })
   void userCommandsChangeTheNamedUser(String line, String said, String request) throws IOException {
-    answerWith(USERS);
+    respondWith(USERS);
     assertPrints(said + "\n", cli("the new one\n", line.split(" ")));
     assertEquals(List.of("GET /auth/users", request), stripped());
     List<String> json = new ArrayList<>(List.of("--json"));
@@ -213,7 +213,7 @@ final class AccountCommandsTest {
 
   @Test
   void reportsAnUnknownUser() throws IOException {
-    answerWith(USERS);
+    respondWith(USERS);
     Ended ended = cli("", "user", "delete", "an");
     assertEquals(
         new Ended(1, "", "Error: there is no user named an; see kvcli user list\n"), ended);
@@ -222,7 +222,7 @@ final class AccountCommandsTest {
 
   @Test
   void changingOnesOwnPasswordNeedsTheOldOne() throws IOException {
-    answerWith("{\"username\":\"ann\"}");
+    respondWith("{\"username\":\"ann\"}");
     assertPrints(
         "Changed the password of 'ann'; earlier tokens have ended\n",
         cli("old one\nnew one\n", "user", "password", "--password-stdin"));
@@ -237,7 +237,7 @@ final class AccountCommandsTest {
 
   @Test
   void apikeyCreatePrintsOnlyTheKey() throws IOException {
-    answerWith("{\"key\":\"rftkv_x\",\"id\":\"k-1\"}");
+    respondWith("{\"key\":\"rftkv_x\",\"id\":\"k-1\"}");
     Ended ended =
         cli("", "apikey", "create", "--role", "read", "--name", "ci", "--expires-in", "720h");
     assertEquals(0, ended.code(), ended.toString());
@@ -256,7 +256,7 @@ final class AccountCommandsTest {
 
   @Test
   void listsAndRevokesApiKeys() throws IOException {
-    answerWith(KEYS);
+    respondWith(KEYS);
     assertPrints(
         """
         Found 1 API keys:
@@ -270,7 +270,7 @@ final class AccountCommandsTest {
 
   @Test
   void logoutEndsTheToken() throws IOException {
-    answerWith("{\"message\":\"Logged out successfully\"}");
+    respondWith("{\"message\":\"Logged out successfully\"}");
     assertPrints("Logged out\n", cli("", "--token", "t.o.k", "logout"));
     assertEquals(List.of("POST /auth/logout"), stripped());
   }

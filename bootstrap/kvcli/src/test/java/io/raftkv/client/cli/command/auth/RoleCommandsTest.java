@@ -25,7 +25,7 @@ final class RoleCommandsTest {
 
   private List<String> changes = List.of();
 
-  private static Reply answer(String request) {
+  private static Reply reply(String request) {
     String body =
         switch (request.strip()) {
           case "GET /auth/users" -> "[{'id':'i','username':'ann','named_roles':['r']}]";
@@ -38,7 +38,7 @@ final class RoleCommandsTest {
   }
 
   private Ended cli(String line) throws IOException {
-    try (CannedServer server = CannedServer.answering(RoleCommandsTest::answer)) {
+    try (CannedServer server = CannedServer.responding(RoleCommandsTest::reply)) {
       Ended ended =
           Ended.of(Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()), line.split(" ", -1));
       changes =

@@ -84,7 +84,7 @@ final class BenchCommandTest {
   @Test
   void countsErrorsByKindAndFails() throws IOException {
     try (CannedServer server =
-        CannedServer.answering(
+        CannedServer.responding(
             request ->
                 request.startsWith("PUT")
                     ? new Reply(503, "{\"code\":\"no_leader\"}")

@@ -31,7 +31,7 @@ final class EtcdExportTest {
       {"key":"c","value_base64":"Mw==","ttl_seconds":20}]}
       """;
 
-  private static Reply answer(String request) {
+  private static Reply reply(String request) {
     if (request.startsWith("GET /leases/000000000000003c?")) {
       return Reply.ok("{\"id\":\"000000000000003c\",\"ttl_seconds\":45}");
     }
@@ -44,7 +44,7 @@ final class EtcdExportTest {
   @Test
   void copiesKeysWithTheirLeasesAndTimesToLive() throws IOException {
     try (FakeEtcd etcd = new FakeEtcd().with("only here", "", 0);
-        CannedServer server = CannedServer.answering(EtcdExportTest::answer)) {
+        CannedServer server = CannedServer.responding(EtcdExportTest::reply)) {
       assertEquals(
           new Ended(
               0,
@@ -76,7 +76,7 @@ final class EtcdExportTest {
             + EventServer.event("progress", "12", "{\"revision\":12}");
     try (FakeEtcd fake = new FakeEtcd().with("a", "1", 0);
         CannedServer server =
-            CannedServer.answering(
+            CannedServer.responding(
                 request ->
                     Reply.ok(request.startsWith("GET /watch") ? events : "{\"revision\":12}"));
         StopSignals signals = StopSignals.catching();
@@ -85,9 +85,9 @@ final class EtcdExportTest {
       StepProgress progress = new StepProgress(EtcdImportTest.quiet(server));
       CopiedLeases leases = new CopiedLeases(raftkv, etcd, System::nanoTime);
       CopyWriter writer = new CopyWriter(etcd, leases, signals, progress);
-      MirrorTail follower = new MirrorTail(raftkv, "", writer, signals, progress, 9);
+      MirrorTail tail = new MirrorTail(raftkv, "", writer, signals, progress, 9);
       signals.add(new StopSignals.Signal("INT"));
-      assertEquals(12, follower.run());
+      assertEquals(12, tail.run());
       assertEquals(List.of("d=4"), fake.content());
       assertTrue(
           server.requests().contains("GET /watch?progress=1s&start_revision=10&prefix= "),

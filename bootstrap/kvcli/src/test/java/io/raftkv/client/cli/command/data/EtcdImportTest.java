@@ -207,7 +207,7 @@ final class EtcdImportTest {
   }
 
   /** A {@link MirrorTail} between a fake etcd and a server with prepared responses. */
-  private static MirrorTail follower(
+  private static MirrorTail tail(
       EtcdStore etcd, RaftKvStore server, StopSignals signals, CliContext cli) {
     StepProgress progress = new StepProgress(cli);
     CopiedLeases leases = new CopiedLeases(etcd, server, System::nanoTime);
@@ -232,28 +232,28 @@ final class EtcdImportTest {
   @Test
   void followsOverALostConnectionUntilASignal() throws IOException {
     try (FakeEtcd fake = new FakeEtcd();
-        CannedServer raftkv = CannedServer.answering(new BusyOnce()::answer);
+        CannedServer raftkv = CannedServer.responding(new BusyOnce()::reply);
         StopSignals signals = StopSignals.catching();
         EtcdStore etcd = connect(fake);
         RaftKvStore server = new RaftKvStore(quiet(raftkv)::connect)) {
-      fake.answering(
+      fake.responding(
               (request, to) -> {
                 assertEquals(8, request.getCreateRequest().getStartRevision());
                 to.onNext(FakeEtcd.put("a", "1", 8));
                 to.onNext(FakeEtcd.put("a", "2", 9));
                 to.onError(Status.UNAVAILABLE.asException());
               })
-          .answering(
+          .responding(
               (request, to) -> {
                 to.onNext(FakeEtcd.progress(20).toBuilder().setCreated(true).build());
                 to.onNext(FakeEtcd.deletion("a", request.getCreateRequest().getStartRevision()));
                 fake.setRevision(12);
                 signals.add(new StopSignals.Signal("INT"));
               })
-          .answering((_, to) -> to.onNext(FakeEtcd.progress(12)));
-      MirrorTail follower = follower(etcd, server, signals, quiet(raftkv));
-      assertEquals(12, follower.run());
-      assertEquals(3, follower.changes());
+          .responding((_, to) -> to.onNext(FakeEtcd.progress(12)));
+      MirrorTail tail = tail(etcd, server, signals, quiet(raftkv));
+      assertEquals(12, tail.run());
+      assertEquals(3, tail.changes());
       String all = String.join("", batches(raftkv));
       assertTrue(all.contains("'value':'2'"), all);
       assertTrue(all.endsWith("{'op':'delete','key':'a'}]}"), all);
@@ -267,15 +267,15 @@ final class EtcdImportTest {
         StopSignals signals = StopSignals.catching();
         EtcdStore etcd = connect(fake);
         RaftKvStore server = new RaftKvStore(quiet(raftkv)::connect)) {
-      fake.answering(
+      fake.responding(
           (_, to) -> {
             to.onNext(FakeEtcd.put("a", "1", 8));
             to.onError(Status.PERMISSION_DENIED.asException());
           });
-      MirrorTail follower = follower(etcd, server, signals, quiet(raftkv));
+      MirrorTail tail = tail(etcd, server, signals, quiet(raftkv));
       // Both wait in the queue, so that the follower finds no pause between them.
       List.of(signals.take(), signals.take()).forEach(signals::add);
-      assertThrows(CliException.class, follower::run);
+      assertThrows(CliException.class, tail::run);
       assertEquals(List.of("{'operations':[{'op':'put','key':'a','value':'1'}]}"), batches(raftkv));
     }
   }
@@ -284,7 +284,7 @@ final class EtcdImportTest {
   private static final class BusyOnce {
     private boolean served;
 
-    Reply answer(String request) {
+    Reply reply(String request) {
       Reply busy = new Reply(503, "{\"error\":\"no leader\",\"code\":\"no_leader\"}");
       Reply reply = served ? Reply.ok("{}") : busy;
       served = true;
@@ -299,14 +299,14 @@ final class EtcdImportTest {
         StopSignals signals = StopSignals.catching();
         EtcdStore etcd = connect(fake);
         RaftKvStore server = new RaftKvStore(quiet(raftkv)::connect)) {
-      fake.answering(
+      fake.responding(
           (_, to) ->
               to.onNext(
                   WatchResponse.newBuilder().setCanceled(true).setCompactRevision(30).build()));
-      MirrorTail follower = follower(etcd, server, signals, quiet(raftkv));
-      CliException fault = assertThrows(CliException.class, follower::run);
-      assertEquals(CliException.REFUSED, fault.exitCode());
-      assertTrue(fault.text().contains("has compacted changes"), fault.text());
+      MirrorTail tail = tail(etcd, server, signals, quiet(raftkv));
+      CliException error = assertThrows(CliException.class, tail::run);
+      assertEquals(CliException.REFUSED, error.exitCode());
+      assertTrue(error.text().contains("has compacted changes"), error.text());
     }
   }
 

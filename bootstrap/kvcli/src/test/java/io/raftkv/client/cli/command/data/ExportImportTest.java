@@ -60,7 +60,7 @@ final class ExportImportTest {
   @Test
   void exportsAllKeysAsOfOneRevision() throws IOException {
     Path file = folder.resolve("keys.jsonl");
-    try (CannedServer server = CannedServer.answering(ExportImportTest::exportedStream)) {
+    try (CannedServer server = CannedServer.responding(ExportImportTest::exportedStream)) {
       assertEquals(
           new Ended(0, "Exported 4 keys as of revision 6 to '" + file + "'\n", ""),
           cli(server, "export", "--prefix", "p", file.toString()));
@@ -83,7 +83,7 @@ final class ExportImportTest {
   @Test
   void aLostConnectionLeavesNoExportedFile() throws IOException {
     try (CannedServer server =
-        CannedServer.answering(_ -> Reply.ok(initial("a", "\"value\":\"x\"", 1)))) {
+        CannedServer.responding(_ -> Reply.ok(initial("a", "\"value\":\"x\"", 1)))) {
       Ended ended = cli(server, "export", folder.resolve("keys.jsonl").toString());
       assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
       assertTrue(ended.err().contains("was lost; try again"), ended.err());
@@ -128,7 +128,7 @@ final class ExportImportTest {
             .collect(Collectors.joining());
     Path file = Files.writeString(folder.resolve("keys.jsonl"), lines);
     try (CannedServer server =
-        CannedServer.answering(
+        CannedServer.responding(
             request ->
                 request.contains("\"key\":\"1000\"")
                     ? new Reply(503, "{\"error\":\"no leader\",\"code\":\"no_leader\"}")
@@ -149,7 +149,7 @@ final class ExportImportTest {
   void anImportWithAnUnknownFirstBatchStartsAgain() throws IOException {
     Path file = Files.writeString(folder.resolve("keys.jsonl"), LINES);
     try (CannedServer server =
-        CannedServer.answering(
+        CannedServer.responding(
             request ->
                 request.startsWith("GET")
                     ? Reply.ok("{}")

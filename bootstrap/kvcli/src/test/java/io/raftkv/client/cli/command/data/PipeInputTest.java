@@ -93,7 +93,7 @@ final class PipeInputTest {
     String line = "{\"key\":\"a\",\"value\":\"123456789\"}\n";
     Path file = Files.writeString(folder.resolve("keys"), line.repeat(20_000));
     try (CannedServer server =
-        CannedServer.answering(
+        CannedServer.responding(
             request -> {
               if (request.startsWith("POST")) {
                 write(file, new byte[0]);

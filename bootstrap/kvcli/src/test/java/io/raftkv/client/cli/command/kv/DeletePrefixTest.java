@@ -79,7 +79,7 @@ final class DeletePrefixTest {
   void namesTheVersionThatOldServersLack() throws IOException {
     String refusal = "{\"error\":\"this path takes GET\",\"code\":\"method_not_allowed\"}";
     try (CannedServer old =
-        CannedServer.answering(request -> new CannedServer.Reply(405, refusal))) {
+        CannedServer.responding(request -> new CannedServer.Reply(405, refusal))) {
       Ended ended = Ended.of(environment(old.port()), "delete", "--prefix", "a");
       assertEquals(CliException.REFUSED, ended.code());
       assertTrue(ended.err().contains("needs RaftKV 1.0.0 or newer"), ended.err());

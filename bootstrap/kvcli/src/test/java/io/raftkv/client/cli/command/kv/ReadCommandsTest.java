@@ -80,7 +80,7 @@ final class ReadCommandsTest {
   @Test
   void saysThatAListIsCut() throws IOException {
     try (CannedServer server =
-        CannedServer.answering(
+        CannedServer.responding(
             request ->
                 CannedServer.Reply.ok(
                     "{\"keys\":[\"a\"],\"next_cursor\":\""
@@ -100,7 +100,7 @@ final class ReadCommandsTest {
     }
     String keys = "\"k\",".repeat(1_000) + "\"k\"";
     try (CannedServer server =
-        CannedServer.answering(
+        CannedServer.responding(
             _ -> CannedServer.Reply.ok("{\"keys\":[" + keys + "],\"next_cursor\":\"c\"}"))) {
       Ended cut = Ended.of(Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()), "list");
       assertEquals("There are more keys; --limit 0 lists all\n", cut.err());
@@ -111,7 +111,7 @@ final class ReadCommandsTest {
   void readsSeveralKeysOverBothProtocols() throws IOException {
     String missing = "{\"error\":\"key not found\",\"code\":\"key_not_found\"}";
     try (CannedServer server =
-        CannedServer.answering(
+        CannedServer.responding(
             request ->
                 request.startsWith("GET /keys/no")
                     ? new CannedServer.Reply(404, missing)

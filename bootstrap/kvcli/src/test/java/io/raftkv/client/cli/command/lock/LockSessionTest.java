@@ -50,13 +50,13 @@ final class LockSessionTest {
   }
 
   /** Runs kvcli against a server that grants each request for which there is no other response. */
-  private Ended run(Function<String, @Nullable Reply> answers, String... arguments)
+  private Ended run(Function<String, @Nullable Reply> replies, String... arguments)
       throws IOException {
     try (CannedServer server =
-        CannedServer.answering(
+        CannedServer.responding(
             request -> {
               requests.add(request.strip());
-              Reply reply = answers.apply(request);
+              Reply reply = replies.apply(request);
               return reply == null ? grant(request) : reply;
             })) {
       return Ended.of(Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()), arguments);

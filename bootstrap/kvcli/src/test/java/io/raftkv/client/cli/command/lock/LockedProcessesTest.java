@@ -56,7 +56,7 @@ final class LockedProcessesTest {
     }
   }
 
-  private Reply answer(String request) {
+  private Reply reply(String request) {
     if (request.startsWith("DELETE /leases/")) {
       releases.add(worker().isPresent());
     }
@@ -70,7 +70,7 @@ final class LockedProcessesTest {
     arguments.addAll(List.of("job", "--grace", "200ms", "--", "sh", "-c"));
     arguments.add("exec </dev/null >/dev/null 2>&1; " + script);
     arguments.add(folder.resolve("worker").toString());
-    try (CannedServer server = CannedServer.answering(this::answer)) {
+    try (CannedServer server = CannedServer.responding(this::reply)) {
       return Ended.of(
           Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()), arguments.toArray(String[]::new));
     }

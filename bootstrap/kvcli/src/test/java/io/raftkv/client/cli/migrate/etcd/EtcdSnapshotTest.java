@@ -121,9 +121,9 @@ final class EtcdSnapshotTest {
 
   private void assertRefused(byte[] content, String reason) throws IOException {
     Files.write(file, content);
-    CliException fault = assertThrows(CliException.class, () -> EtcdSnapshot.open(cli, file));
-    assertEquals(CliException.USAGE, fault.exitCode());
-    assertTrue(fault.text().startsWith(file + " cannot be imported: " + reason), fault.text());
+    CliException error = assertThrows(CliException.class, () -> EtcdSnapshot.open(cli, file));
+    assertEquals(CliException.USAGE, error.exitCode());
+    assertTrue(error.text().startsWith(file + " cannot be imported: " + reason), error.text());
   }
 
   @Test

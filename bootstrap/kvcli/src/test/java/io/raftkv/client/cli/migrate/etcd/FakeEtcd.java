@@ -53,7 +53,7 @@ public final class FakeEtcd implements AutoCloseable {
   private final NavigableMap<ByteString, KeyValue> keys =
       new ConcurrentSkipListMap<>(ByteString.unsignedLexicographicalComparator());
   private final Map<Long, Long> leases = new ConcurrentSkipListMap<>();
-  private final BlockingQueue<BiConsumer<WatchRequest, StreamObserver<WatchResponse>>> answers =
+  private final BlockingQueue<BiConsumer<WatchRequest, StreamObserver<WatchResponse>>> responses =
       new LinkedBlockingQueue<>();
   private final AtomicLong revision = new AtomicLong(7);
 
@@ -120,8 +120,8 @@ public final class FakeEtcd implements AutoCloseable {
   }
 
   /** Sets the response to the next message of a watch. */
-  public FakeEtcd answering(BiConsumer<WatchRequest, StreamObserver<WatchResponse>> answer) {
-    answers.add(answer);
+  public FakeEtcd responding(BiConsumer<WatchRequest, StreamObserver<WatchResponse>> response) {
+    responses.add(response);
     return this;
   }
 
@@ -154,7 +154,7 @@ public final class FakeEtcd implements AutoCloseable {
     var _ = server.shutdownNow();
   }
 
-  private static <T> void answer(StreamObserver<T> to, T message) {
+  private static <T> void response(StreamObserver<T> to, T message) {
     to.onNext(message);
     to.onCompleted();
   }
@@ -166,7 +166,7 @@ public final class FakeEtcd implements AutoCloseable {
           request.getRangeEnd().isEmpty()
               ? List.copyOf(keys.subMap(request.getKey(), true, request.getKey(), true).values())
               : List.copyOf(keys.tailMap(request.getKey()).values());
-      answer(
+      response(
           to,
           RangeResponse.newBuilder()
               .setHeader(header(revision.get()))
@@ -198,7 +198,7 @@ public final class FakeEtcd implements AutoCloseable {
           keys.remove(each.getRequestDeleteRange().getKey());
         }
       }
-      answer(to, TxnResponse.newBuilder().setHeader(header(next)).setSucceeded(true).build());
+      response(to, TxnResponse.newBuilder().setHeader(header(next)).setSucceeded(true).build());
     }
 
     private boolean isKnown(long lease) {
@@ -211,27 +211,27 @@ public final class FakeEtcd implements AutoCloseable {
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> to) {
       long id = request.getID() == 0 ? 1_000 + leases.size() : request.getID();
       leases.put(id, request.getTTL());
-      answer(to, LeaseGrantResponse.newBuilder().setID(id).setTTL(request.getTTL()).build());
+      response(to, LeaseGrantResponse.newBuilder().setID(id).setTTL(request.getTTL()).build());
     }
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> to) {
       LeaseLeasesResponse.Builder all = LeaseLeasesResponse.newBuilder();
       leases.keySet().forEach(id -> all.addLeasesBuilder().setID(id));
-      answer(to, all.build());
+      response(to, all.build());
     }
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> to) {
       leases.remove(request.getID());
-      answer(to, LeaseRevokeResponse.getDefaultInstance());
+      response(to, LeaseRevokeResponse.getDefaultInstance());
     }
 
     @Override
     public void leaseTimeToLive(
         LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> to) {
       long seconds = leases.getOrDefault(request.getID(), -1L);
-      answer(
+      response(
           to,
           LeaseTimeToLiveResponse.newBuilder()
               .setID(request.getID())
@@ -259,7 +259,7 @@ public final class FakeEtcd implements AutoCloseable {
         }
 
         @Override
-        public void onError(Throwable fault) {
+        public void onError(Throwable error) {
           // the client has gone
         }
 
@@ -277,7 +277,7 @@ public final class FakeEtcd implements AutoCloseable {
       return new StreamObserver<>() {
         @Override
         public void onNext(WatchRequest request) {
-          var next = answers.poll();
+          var next = responses.poll();
           if (next == null) {
             to.onError(Status.INVALID_ARGUMENT.withDescription("unexpected").asException());
           } else {
@@ -286,7 +286,7 @@ public final class FakeEtcd implements AutoCloseable {
         }
 
         @Override
-        public void onError(Throwable fault) {
+        public void onError(Throwable error) {
           // the client has closed the watch
         }
 

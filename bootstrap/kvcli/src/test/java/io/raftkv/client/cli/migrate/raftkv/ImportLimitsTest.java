@@ -105,7 +105,7 @@ final class ImportLimitsTest {
 
   @Test
   void learnsTheLimitsOfAnOlderServer() throws IOException {
-    try (CannedServer server = CannedServer.answering(ImportLimitsTest::ofOlderServer)) {
+    try (CannedServer server = CannedServer.responding(ImportLimitsTest::ofOlderServer)) {
       String binaryKey = "{\"key_base64\":\"/w==\",\"value\":\"" + "v".repeat(1_000) + "\"}\n";
       String err = importing(server, line("abcdefghijk", "") + binaryKey).err();
       assertTrue(err.contains("refuses 2 keys; nothing was written"), err);

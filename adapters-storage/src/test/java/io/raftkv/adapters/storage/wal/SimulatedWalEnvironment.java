@@ -6,7 +6,7 @@ import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import java.util.function.IntSupplier;
 
 /** The environment of a log on a simulated disk, without threads of its own. */
-record SimulatedPlace(SimulatedDisk disk) implements WalEnvironment {
+record SimulatedWalEnvironment(SimulatedDisk disk) implements WalEnvironment {
   static final int SALT = 0x5EA50A17;
 
   @Override

@@ -20,10 +20,10 @@ import java.util.Locale;
  *
  * <p>Run {@code main} on an idle machine, with a heap of at least 2 GB.
  */
-final class RangeRemovalCost {
+final class DeleteRangeCost {
   private static final int KEYS = 1_000_000;
 
-  private RangeRemovalCost() {}
+  private DeleteRangeCost() {}
 
   /** Prints a line for each size of a step. */
   public static void main(String[] args) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests one group's part in two-phase commit. */
-final class ClaimStepsTest {
+final class TwoPhaseCommandTest {
   private static final UUID ID = new UUID(1, 2);
   private static final Key KEY = Key.of("k");
   private static final KeyRanges KEYS = KeyRanges.of(List.of(KeyRange.of(KEY)));
@@ -42,7 +42,7 @@ final class ClaimStepsTest {
   private final LoggedState group = new LoggedState();
 
   @BeforeEach
-  void claimAKeyWithADeadlineAndALease() {
+  void prepareAKeyWithADeadlineAndALease() {
     assertEquals(WAITS, group.apply(TAKE), "a new group has no keys");
     group.apply(new ShardCommand.Acquire(1, new RangeTransfer(1, false), KeyRange.ALL, 0));
     group.apply(new Command.GrantLease(7, 1_000));
@@ -122,6 +122,6 @@ final class ClaimStepsTest {
     assertTrue(done(group.apply(release)).hasMore(), "other groups still need the decision");
     done(group.apply(new TwoPhaseCommand.Forget(ID)));
     assertFalse(done(group.apply(release)).hasMore());
-    assertFalse(group.machine.territory().holds(KEY));
+    assertFalse(group.machine.ownership().owns(KEY));
   }
 }

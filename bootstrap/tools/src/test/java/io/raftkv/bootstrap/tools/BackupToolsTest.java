@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the tools that read backups from a backup store. */
-final class ArchiveToolsTest {
+final class BackupToolsTest {
   private static final String PUBLIC =
       "age1s7n9685dwqnc39e2u9r807rw0tvern8sanxmpxd8njtwvzxag3jsvza7cy";
   private static final String SECRET =
@@ -47,7 +47,7 @@ final class ArchiveToolsTest {
   private static final long YEAR_3000 = 32_503_680_000_000L;
 
   @TempDir Path folder;
-  private Path place;
+  private Path location;
   private Path identity;
   private byte[] plain;
   private byte[] encrypted;
@@ -77,9 +77,9 @@ final class ArchiveToolsTest {
       in.write(plain);
     }
     encrypted = out.toByteArray();
-    place = Files.createDirectory(folder.resolve("place"));
-    Files.write(place.resolve(OLDER), plain);
-    Files.write(place.resolve(NEWER), encrypted);
+    location = Files.createDirectory(folder.resolve("place"));
+    Files.write(location.resolve(OLDER), plain);
+    Files.write(location.resolve(NEWER), encrypted);
     identity = Files.writeString(folder.resolve("key.txt"), SECRET);
   }
 
@@ -112,23 +112,24 @@ final class ArchiveToolsTest {
             run(
                 "restore",
                 "--from",
-                place,
+                location,
                 "--identity",
                 identity,
                 "--dry-run",
                 "--data-dir",
                 target));
-    assertTrue(output.startsWith(place + "/" + NEWER + " is sound: " + plain.length + " bytes\n"));
+    assertTrue(
+        output.startsWith(location + "/" + NEWER + " is sound: " + plain.length + " bytes\n"));
     assertTrue(output.contains("\n4 keys at revision 4, 2 with a time to live\n"), output);
     assertFalse(Files.exists(target));
     output =
-        succeeded(run("restore", "--from", place, "--identity", identity, "--data-dir", target));
+        succeeded(run("restore", "--from", location, "--identity", identity, "--data-dir", target));
     assertTrue(output.startsWith("Restored 4 keys at revision 4 "), output);
     assertTrue(succeeded(run("verify", "--data-dir", target)).endsWith("sound\n"));
     assertRefused(
-        "holds a snapshot already", run("restore", "--from", place, "--data-dir", target));
+        "holds a snapshot already", run("restore", "--from", location, "--data-dir", target));
     Path again = folder.resolve("again");
-    succeeded(run("restore", "--from", place.resolve(OLDER), "--data-dir", again));
+    succeeded(run("restore", "--from", location.resolve(OLDER), "--data-dir", again));
   }
 
   @Test
@@ -136,7 +137,7 @@ final class ArchiveToolsTest {
     Path work = Files.createDirectory(folder.resolve("work"));
     assertRefused(
         "no server starts with the restored data: unit tests have none",
-        run("drill", "--from", place, "--identity", identity, "--work-dir", work));
+        run("drill", "--from", location, "--identity", identity, "--work-dir", work));
     try (Stream<Path> left = Files.list(work)) {
       assertEquals(0, left.count());
     }
@@ -144,7 +145,7 @@ final class ArchiveToolsTest {
 
   @Test
   void backupsAreListed() throws IOException {
-    Files.writeString(place.resolve("notes.txt"), "not a backup");
+    Files.writeString(location.resolve("notes.txt"), "not a backup");
     assertEquals(
         List.of(
             OLDER + ": taken at 2026-12-16T00:00:00Z, revision 1, " + plain.length + " bytes",
@@ -152,22 +153,22 @@ final class ArchiveToolsTest {
                 + ": taken at 2026-12-17T00:00:00Z, revision 4, "
                 + encrypted.length
                 + " bytes, encrypted"),
-        succeeded(run("backups", "--at", place)).lines().toList());
+        succeeded(run("backups", "--at", location)).lines().toList());
     assertRefused("has no backup", run("backups", "--at", folder));
     assertRefused("no such file", run("backups", "--at", folder.resolve("none")));
     assertEquals(2, run("backups", "--at", "gs://bucket").code());
-    Files.write(place.resolve("raftkv-ffffffff-20261218T000000Z-r1.rkv"), plain);
+    Files.write(location.resolve("raftkv-ffffffff-20261218T000000Z-r1.rkv"), plain);
     assertRefused(
         "has backups of several stores: 0a1b2c3d, the newest of 2026-12-17T00:00:00Z at revision 4;"
             + " ffffffff, the newest of 2026-12-18T00:00:00Z at revision 1. Choose one by --store",
-        run("restore", "--from", place, "--dry-run"));
-    succeeded(run("restore", "--from", place, "--dry-run", "--store", "ffffffff"));
+        run("restore", "--from", location, "--dry-run"));
+    succeeded(run("restore", "--from", location, "--dry-run", "--store", "ffffffff"));
     assertEquals(
-        2, succeeded(run("backups", "--at", place, "--store", "0a1b2c3d")).lines().count());
+        2, succeeded(run("backups", "--at", location, "--store", "0a1b2c3d")).lines().count());
     assertFalse(succeeded(run("backups", "--help")).contains("--identity"));
     assertTrue(succeeded(run("export", "--help")).contains("--identity"));
-    succeeded(run("backups", "--at", place, "--identity", identity)); // scripts may pass it
-    assertRefused("of the store 00000000", run("backups", "--at", place, "--store", "00000000"));
+    succeeded(run("backups", "--at", location, "--identity", identity)); // scripts may pass it
+    assertRefused("of the store 00000000", run("backups", "--at", location, "--store", "00000000"));
   }
 
   /** A store that was created again under the same name has later backups with lower revisions. */
@@ -185,7 +186,7 @@ final class ArchiveToolsTest {
   @Test
   void keysAreExportedWithTheirRemainingTimeToLive() {
     List<String> lines =
-        succeeded(run("export", "--from", place.resolve(OLDER), "--prefix", "team-a/"))
+        succeeded(run("export", "--from", location.resolve(OLDER), "--prefix", "team-a/"))
             .lines()
             .toList();
     assertEquals("{\"key\":\"team-a/x\",\"value\":\"ä\\n\"}", lines.getFirst());
@@ -193,7 +194,7 @@ final class ArchiveToolsTest {
         lines.get(1).matches("\\{\"key\":\"team-a/y\",\"value_base64\":\"gA==\",\"ttl\":\\d+\\}"),
         lines.get(1));
     assertEquals(2, lines.size(), "expired keys are left out");
-    assertEquals(3, succeeded(run("export", "--from", place.resolve(OLDER))).lines().count());
+    assertEquals(3, succeeded(run("export", "--from", location.resolve(OLDER))).lines().count());
   }
 
   @Test
@@ -222,21 +223,23 @@ final class ArchiveToolsTest {
         assertRefused(file.toString(), ended);
         assertEquals("", ended.out());
       }
-      succeeded(run("restore", "--from", place.resolve(OLDER), "--dry-run", "--data-dir", target));
+      succeeded(
+          run("restore", "--from", location.resolve(OLDER), "--dry-run", "--data-dir", target));
     }
   }
 
   @Test
   void unreadableBackupsAreRefusedAtOnce() throws IOException {
-    assertRefused("is encrypted: give", run("restore", "--from", place, "--dry-run"));
+    assertRefused("is encrypted: give", run("restore", "--from", location, "--dry-run"));
     Path other = Files.writeString(folder.resolve("other.txt"), "no key");
     assertRefused(
-        "AGE-SECRET-KEY-1...", run("restore", "--from", place, "--identity", other, "--dry-run"));
+        "AGE-SECRET-KEY-1...",
+        run("restore", "--from", location, "--identity", other, "--dry-run"));
     assertRefused(
         "neither a file nor a folder", run("restore", "--from", "/dev/null", "--dry-run"));
     assertRefused("is a pipe or a device", run("dump", "--from", "/dev/null"));
     Path links = Files.createDirectory(folder.resolve("links"));
-    Files.createSymbolicLink(links.resolve(OLDER), place.resolve(OLDER));
+    Files.createSymbolicLink(links.resolve(OLDER), location.resolve(OLDER));
     assertRefused("has no backup", run("restore", "--from", links, "--dry-run"));
   }
 }

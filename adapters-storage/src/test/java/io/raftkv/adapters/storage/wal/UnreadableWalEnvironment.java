@@ -8,7 +8,7 @@ import java.lang.reflect.Proxy;
 import java.util.function.IntSupplier;
 
 /** The environment of a log in which the file with this name cannot be read. */
-record UnreadablePlace(CraftedFolder folder, String name, IOException fault)
+record UnreadableWalEnvironment(CraftedFolder folder, String name, IOException error)
     implements WalEnvironment {
   @Override
   public Folder log() {
@@ -27,7 +27,7 @@ record UnreadablePlace(CraftedFolder folder, String name, IOException fault)
 
   @Override
   public IntSupplier salts() {
-    return () -> SimulatedPlace.SALT;
+    return () -> SimulatedWalEnvironment.SALT;
   }
 
   @Override
@@ -42,7 +42,7 @@ record UnreadablePlace(CraftedFolder folder, String name, IOException fault)
             new Class<?>[] {Folder.class},
             (_, method, arguments) -> {
               if (method.getName().equals("openToRead") && name.equals(arguments[0])) {
-                throw fault;
+                throw error;
               }
               try {
                 return method.invoke(good, arguments);

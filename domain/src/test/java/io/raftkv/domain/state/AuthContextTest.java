@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests commands with a sender, whose rights are checked when the command is applied. */
-final class AuthorityTest {
+final class AuthContextTest {
   private static final User WRITER = Access.user(2, "writer", Role.WRITE, "app/");
   private static final User OTHER = Access.user(3, "other", Role.WRITE);
   private static final Actor BY_WRITER = Access.byToken(WRITER);
@@ -62,12 +62,12 @@ final class AuthorityTest {
         Key.of(key), Value.wrap(new byte[] {1}), Command.NO_DEADLINE, Precondition.NONE);
   }
 
-  private static Command by(Actor actor, long directoryRevision, Command command) {
-    return new Command.Authenticated(new AuthContext(actor, directoryRevision), command);
+  private static Command by(Actor actor, long authRevision, Command command) {
+    return new Command.Authenticated(new AuthContext(actor, authRevision), command);
   }
 
   private Command now(Actor actor, Command command) {
-    return by(actor, machine.directory().revision(), command);
+    return by(actor, machine.authState().revision(), command);
   }
 
   @Test
@@ -77,7 +77,7 @@ final class AuthorityTest {
 
   @Test
   void deniesACommandWhoseSenderHasLostTheRight() {
-    long before = machine.directory().revision();
+    long before = machine.authState().revision();
     apply(new Command.ChangeAccess(new AccessChange.SetDisabled(WRITER.id(), true, 9)));
     long revision = machine.view().revision();
     assertEquals(
@@ -95,14 +95,14 @@ final class AuthorityTest {
 
   @Test
   void appliesACommandAfterAChangeOfAnotherUser() {
-    long before = machine.directory().revision();
+    long before = machine.authState().revision();
     apply(new Command.ChangeAccess(new AccessChange.SetDisabled(OTHER.id(), true, 9)));
     assertInstanceOf(Outcome.Written.class, apply(by(BY_WRITER, before, put("app/a"))));
   }
 
   @Test
   void deniesAWholeBatchForOneKeyOutsideTheScope() {
-    long before = machine.directory().revision();
+    long before = machine.authState().revision();
     apply(
         new Command.ChangeAccess(
             new AccessChange.SetScope(WRITER.id(), Access.scope("app/x/"), 9)));
@@ -137,7 +137,7 @@ final class AuthorityTest {
   @Test
   void forgetsDeniedRequests() {
     RequestId id = new RequestId("client", 1);
-    long before = machine.directory().revision();
+    long before = machine.authState().revision();
     apply(new Command.ChangeAccess(new AccessChange.SetDisabled(WRITER.id(), true, 9)));
     assertEquals(
         new Outcome.Denied(Denial.USER_DISABLED),
@@ -154,12 +154,12 @@ final class AuthorityTest {
     assertNotEquals(before, machine.view().hash());
     try (StateImage image = machine.image()) {
       StateLoader loader = machine.loader();
-      image.directory().forEach(loader::add);
+      image.authEntries().forEach(loader::add);
       assertEquals(machine.view().hash(), loader.hash());
       StateMachine other = new StateMachine(new Retention(100, 1 << 20), ChangeListener.NONE);
       other.install(loader, machine.view());
-      assertEquals(machine.directory().entries(), other.directory().entries());
-      assertEquals(machine.directory().revision(), other.directory().revision());
+      assertEquals(machine.authState().entries(), other.authState().entries());
+      assertEquals(machine.authState().revision(), other.authState().revision());
     }
   }
 
@@ -168,7 +168,7 @@ final class AuthorityTest {
     assertInstanceOf(Outcome.Written.class, apply(put("a")));
     User root = Access.user(4, "root", Role.ADMIN);
     apply(new Command.ChangeAccess(new AccessChange.AddUser(root)));
-    apply(new Command.ChangeAccess(new AccessChange.EnableAuth(Access.DEMAND)));
+    apply(new Command.ChangeAccess(new AccessChange.EnableAuth(Access.AUTH_ENABLED)));
     Outcome denied = new Outcome.Denied(Denial.NO_CREDENTIAL);
     for (Command command :
         List.of(
@@ -207,7 +207,7 @@ final class AuthorityTest {
                     Key.of("app/a"), Comparison.Relation.EQUAL, new Comparison.Operand.Version(0))),
             List.of(),
             List.of());
-    long before = machine.directory().revision();
+    long before = machine.authState().revision();
     apply(new Command.ChangeAccess(new AccessChange.SetRole(WRITER.id(), Role.READ, 9)));
     assertInstanceOf(Outcome.TxnApplied.class, apply(by(BY_WRITER, before, compare)));
     NamedRole secret =

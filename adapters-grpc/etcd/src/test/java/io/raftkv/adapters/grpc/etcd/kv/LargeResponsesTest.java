@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Responses that exceed the node's budget for them, and its history. */
 @Timeout(120)
-final class LargeAnswersTest {
+final class LargeResponsesTest {
   private static final int KEYS = 40;
   private static final int VALUE_BYTES = 400_000;
   private static final long BUDGET = 4 << 20;

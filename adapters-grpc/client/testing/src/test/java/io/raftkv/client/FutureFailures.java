@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /** Assertions about failed futures. */
-final class Faults {
-  private Faults() {}
+final class FutureFailures {
+  private FutureFailures() {}
 
   /** Waits until the future fails, and returns the client's exception. */
   static RaftKvException of(CompletableFuture<?> future) {

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys move from one group to another, step by step, and nothing of them is lost. */
-final class ShardStepsTest {
+final class ShardCommandTest {
   private static final KeyRange MOVED = KeyRange.prefix("m".getBytes(StandardCharsets.UTF_8));
   private static final RangeTransfer OUT = new RangeTransfer(1, false);
   private static final Outcome REFUSED = new Outcome.ShardCommandRejected();
@@ -48,7 +48,7 @@ final class ShardStepsTest {
     return new Command.Put(Key.of(key), Value.of(value), 0, Precondition.NONE, lease);
   }
 
-  private static TransferredKey arrival(Key key, VersionedValue v) {
+  private static TransferredKey transferredKey(Key key, VersionedValue v) {
     return new TransferredKey(
         key,
         v.isTombstone()
@@ -85,7 +85,7 @@ final class ShardStepsTest {
     List<TransferredKey> all = new ArrayList<>();
     from.machine
         .keySpace()
-        .scan(MOVED, copied, false, e -> all.add(arrival(e.key(), e.versioned())));
+        .scan(MOVED, copied, false, e -> all.add(transferredKey(e.key(), e.versioned())));
     List<TransferredKey.LeaseCopy> leases = List.of(new TransferredKey.LeaseCopy(7, 60_000));
     to.apply(new ShardCommand.Ingest(1, leases, all, copied));
     to.checkImage();
@@ -98,7 +98,7 @@ final class ShardStepsTest {
     for (long revision = copied + 1; revision < released.number(); revision++) {
       for (KeyChange change : from.changes(revision)) {
         if (MOVED.contains(change.key())) {
-          TransferredKey later = arrival(change.key(), change.now());
+          TransferredKey later = transferredKey(change.key(), change.now());
           to.apply(new ShardCommand.Ingest(1, leases, List.of(later), revision));
         }
       }
@@ -183,7 +183,7 @@ final class ShardStepsTest {
     from.apply(new ShardCommand.Ingest(2, List.of(), List.of(), 5));
     from.apply(new ShardCommand.Acquire(2, back, MOVED, 5));
     assertEquals(REFUSED, from.apply(release));
-    assertTrue(from.machine.territory().held().isAll());
+    assertTrue(from.machine.ownership().ownedRanges().isAll());
     from.apply(new ShardCommand.Release(3, new RangeTransfer(2, false), MOVED));
     assertEquals(REFUSED, from.apply(new ShardCommand.Acquire(2, back, MOVED, 5)));
     assertEquals(REFUSED, from.apply(new ShardCommand.Discard(2, MOVED, 5)));
@@ -263,7 +263,7 @@ final class ShardStepsTest {
         new Outcome.ShardCommandApplied(2, false),
         from.apply(new ShardCommand.Add(within, Map.of())));
     from.apply(new ShardCommand.Remove(1));
-    assertEquals(2, from.machine.territory().shards().getFirst().id());
+    assertEquals(2, from.machine.ownership().shards().getFirst().id());
     from.checkImage();
   }
 
@@ -271,14 +271,14 @@ final class ShardStepsTest {
   void aShardFollowsTheAuthState() {
     User ann = new User(new UUID(1, 1), "ann", "h", Role.WRITE, Scope.ALL, false, false, 0, 1, 1);
     from.apply(new Command.ChangeAccess(new AccessChange.AddUser(ann)));
-    List<AuthEntry> first = from.machine.directory().entries();
+    List<AuthEntry> first = from.machine.authState().entries();
     to.apply(new ShardCommand.InstallAuthState(first));
-    assertEquals(first, to.machine.directory().entries());
+    assertEquals(first, to.machine.authState().entries());
     from.apply(new Command.ChangeAccess(new AccessChange.SetDisabled(ann.id(), true, 2)));
-    List<AuthEntry> second = from.machine.directory().entries();
+    List<AuthEntry> second = from.machine.authState().entries();
     to.apply(new ShardCommand.InstallAuthState(second));
     to.apply(new ShardCommand.InstallAuthState(first)); // it comes late
-    assertEquals(second, to.machine.directory().entries());
+    assertEquals(second, to.machine.authState().entries());
     to.checkImage();
   }
 

@@ -3,12 +3,12 @@ package io.raftkv.operator.control;
 import io.raftkv.operator.plan.Problem;
 
 /** Thrown for a problem that keeps the operator from observing a cluster at all. */
-final class Blocked extends RuntimeException {
+final class BlockedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final Problem.Kind kind;
 
-  Blocked(Problem problem) {
+  BlockedException(Problem problem) {
     super(problem.message());
     kind = problem.kind();
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The rules by which shards are split, merged and kept whole. */
-final class ShardTableTest {
+final class ShardMapTest {
   private static final Outcome REFUSED = new Outcome.ShardCommandRejected();
 
   private final LoggedState first = new LoggedState();
@@ -43,7 +43,7 @@ final class ShardTableTest {
   }
 
   private ShardMap map() {
-    return first.machine.territory().map();
+    return first.machine.ownership().map();
   }
 
   private Shard shard(long id) {
@@ -51,17 +51,17 @@ final class ShardTableTest {
   }
 
   /** Ends the transfer of the shard, and returns its epoch. */
-  private long move(long id) {
-    long attempt = done(new ShardCommand.SetStage(id, shard(id).stage(), true));
+  private long transfer(long id) {
+    long epoch = done(new ShardCommand.SetStage(id, shard(id).stage(), true));
     done(
         new ShardCommand.SetStage(
-            id, shard(id).move().back() ? Shard.Stage.ENDED : Shard.Stage.SERVING, false));
-    return attempt;
+            id, shard(id).transfer().back() ? Shard.Stage.ENDED : Shard.Stage.SERVING, false));
+    return epoch;
   }
 
   @Test
   void aShardGivesAwayOnlyOneOfItsEnds() {
-    move(done(add("b", "y")));
+    transfer(done(add("b", "y")));
     for (ShardCommand wrong : List.of(add("c", "d"), add("b", "y"), add("a", "c"), add("a", "z"))) {
       assertEquals(REFUSED, first.apply(wrong));
     }
@@ -72,13 +72,13 @@ final class ShardTableTest {
         map().live().stream().map(Shard::range).toList());
     assertEquals(shard(middle), map().shardOf(Key.of("c")));
     assertNull(map().shardOf(Key.of("y")));
-    assertTrue(map().hasTurn(shard(tail)));
-    assertFalse(map().hasTurn(shard(middle)));
+    assertTrue(map().mayTransferNow(shard(tail)));
+    assertFalse(map().mayTransferNow(shard(middle)));
   }
 
   @Test
   void aSplitThatHasNotBegunCanBeGivenUp() {
-    move(done(add("b", "y")));
+    transfer(done(add("b", "y")));
     long tail = done(add("d", "y"));
     long middle = done(add("c", "d"));
     assertEquals(
@@ -91,19 +91,19 @@ final class ShardTableTest {
 
   @Test
   void onlyNeighboursThatAreNotBusyMerge() {
-    move(done(add("a", "b")));
-    move(done(add("b", "c")));
-    move(done(add("c", "d")));
+    transfer(done(add("a", "b")));
+    transfer(done(add("b", "c")));
+    transfer(done(add("c", "d")));
     assertEquals(REFUSED, first.apply(new ShardCommand.Merge(1, 3)));
     assertEquals(REFUSED, first.apply(new ShardCommand.Merge(1, 1)));
     done(new ShardCommand.Merge(1, 2));
     assertEquals(REFUSED, first.apply(new ShardCommand.Merge(2, 3)));
     assertEquals(REFUSED, first.apply(add("b", "bb")));
-    long attempt = move(1);
+    long epoch = transfer(1);
     assertEquals(range("a", "c"), shard(2).range());
     done(new ShardCommand.Remove(1));
     done(new ShardCommand.Merge(2, 3));
-    assertTrue(move(2) > attempt, "the number of an attempt is never used again");
+    assertTrue(transfer(2) > epoch, "the number of an attempt is never used again");
   }
 
   @Test
@@ -111,7 +111,7 @@ final class ShardTableTest {
     done(new ShardCommand.KeepTogether(new ShardEntry.NoSplitRange(range("m", "n"), 0)));
     assertEquals(REFUSED, first.apply(add("a", "mm")));
     assertEquals(REFUSED, first.apply(add("ma", "mb")));
-    move(done(add("m", "n")));
+    transfer(done(add("m", "n")));
     assertEquals(REFUSED, first.apply(add("mm", "n")));
     assertEquals(
         REFUSED,
