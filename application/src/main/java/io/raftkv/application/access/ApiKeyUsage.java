@@ -13,9 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Records when API keys were last used. Each use is noted in memory. At intervals the notes go to
- * the directory, many keys in one command, so that no request costs a write. If the node stops, its
- * notes since the last report are lost.
+ * Records when API keys were last used. Each use is recorded in memory. At intervals the records go
+ * to the auth state, many keys in one command, so that no request costs a write. If the node stops,
+ * its records since the last report are lost.
  *
  * <p>Thread-safe.
  */
@@ -29,13 +29,13 @@ public final class ApiKeyUsage {
   private final Supplier<AuthState> directory;
   private final GroupCommit groupCommit;
 
-  /** Creates the record. Its reports go to the directory through the log. */
+  /** Creates the tracker, whose reports reach the auth state through the log. */
   public ApiKeyUsage(Supplier<AuthState> directory, GroupCommit groupCommit) {
     this.directory = directory;
     this.groupCommit = groupCommit;
   }
 
-  /** Notes that the key is used now. The directory must have the key. Cheap. */
+  /** Notes that the key is used now. The auth state must have the key. Cheap. */
   void note(ApiKey key, long nowMillis) {
     if (nowMillis - key.lastUsedMillis() >= PRECISION_MILLIS) {
       Long before = noted.get(key.id());
@@ -50,7 +50,7 @@ public final class ApiKeyUsage {
     return Math.max(key.lastUsedMillis(), noted.getOrDefault(key.id(), 0L));
   }
 
-  /** Reports new uses to the directory. Call this method at regular intervals. Does not block. */
+  /** Reports new uses to the auth state. Call this method at regular intervals. Does not block. */
   public void report() {
     List<AccessChange.Use> uses = new ArrayList<>();
     noted.entrySet().removeIf(this::isReported);

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges credentials by the directory that this node has applied. Another node may have
- * acknowledged changes that this node does not know yet. Thread-safe.
+ * Authenticates credentials against the auth state that this node has applied. Another node may
+ * have acknowledged changes that this node does not know yet. Thread-safe.
  */
 final class Authenticator {
   private static final int KEY_CHARS_MAX = 512;
@@ -34,7 +34,7 @@ final class Authenticator {
     this.clock = clock;
   }
 
-  /** The directory's verdict on credentials. */
+  /** The result of authenticating credentials. */
   sealed interface Result {
     /** The credentials belong to a user. */
     record Known(Principal principal, long directoryRevision, long expiresMillis)
@@ -49,7 +49,7 @@ final class Authenticator {
 
   Result judged(Credentials credentials) {
     AuthState now = directory.get();
-    long revision = now.revision(); // read first: a concurrent change is judged again
+    long revision = now.revision(); // read first: a concurrent change is checked again
     Shown shown = shown(credentials, now);
     if (shown == null) {
       String reason = whyUnknown(credentials);

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leases as one caller may see them. Granting, renewing and revoking need the right to write;
- * the state machine also checks the keys of a revoked lease. Reads are judged again afterwards, as
- * in a {@link AuthorizingStore}.
+ * the state machine also checks the keys of a revoked lease. Reads are authorized again afterwards,
+ * as in an {@link AuthorizingStore}.
  */
 final class AuthorizingLeases implements Leases {
   private final Leases leases;
@@ -153,7 +153,7 @@ final class AuthorizingLeases implements Leases {
     return read(now -> now.hasOnlyOwn(id, keys));
   }
 
-  /** Answers without telling anything about the leases of other roots. */
+  /** Responds without revealing anything about the leases of other roots. */
   private CompletableFuture<LeaseReply<Boolean>> hasOnlyOwn(long id, KeyRanges keys) {
     if (id == ANY_ID) {
       return leases.hasOnly(id, keys.or(reach().below().complement()));
@@ -175,7 +175,7 @@ final class AuthorizingLeases implements Leases {
     return leases.within(visible.and(caller.rights().readable()));
   }
 
-  /** Reads again if the directory has changed, because the first result may show too much. */
+  /** Reads again if the auth state has changed, because the first result may show too much. */
   private <T> CompletableFuture<LeaseReply<T>> read(
       Function<AuthorizingLeases, CompletableFuture<LeaseReply<T>>> request) {
     if (AccessPolicy.decide(caller.rights(), Action.READ_KEYS)

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The locks as one caller may use them. The caller needs access to the whole queue: whoever saw
- * only a part of the contenders could take itself for the first one. So each result is judged again
- * if the directory has changed meanwhile.
+ * only a part of the contenders could take itself for the first one. So each result is authorized
+ * again if the auth state has changed meanwhile.
  */
 final class AuthorizingLocks implements Locks {
   private final Locks locks;
@@ -56,7 +56,7 @@ final class AuthorizingLocks implements Locks {
         who.rights(), Stream.of(new KeyAccess(action, queue), KeyAccess.toRead(queue)));
   }
 
-  /** Judges the caller again if the directory has changed. */
+  /** Authorizes the caller again if the auth state has changed. */
   private @Nullable Denial laterDenial(Action action, Key name) {
     if (access.callers().isCurrent(caller)) {
       return null;
@@ -111,7 +111,7 @@ final class AuthorizingLocks implements Locks {
 
   @Override
   public CompletableFuture<LockReply<Boolean>> release(Key name, long lease, long token) {
-    return locks.release(name, lease, token); // concerns one key, which the store judges
+    return locks.release(name, lease, token); // concerns one key, which the store authorizes
   }
 
   @Override
@@ -174,7 +174,7 @@ final class AuthorizingLocks implements Locks {
     public void cancel() {}
   }
 
-  /** A request whose result is judged again. */
+  /** A request whose result is authorized again. */
   private final class Judged<T> implements Pending<T> {
     private final Pending<T> request;
     private final CompletableFuture<LockReply<T>> reply;

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The key-value store as one caller may see it.
  *
- * <p>A write is judged here. If the directory has changed by the time the write is applied, the
- * state machine judges the write again. A read is judged before it starts. If this node has applied
- * a change of the directory meanwhile, the read is judged again afterwards.
+ * <p>A write is authorized here. If the auth state has changed by the time the write is applied,
+ * the state machine authorizes the write again. A read is authorized before it starts. If this node
+ * has applied a change of the auth state meanwhile, the read is authorized again afterwards.
  *
  * <p>A linearizable read waits for everything that was acknowledged before it. So it obeys every
  * revocation that was acknowledged before it, at any node.
@@ -123,7 +123,9 @@ final class AuthorizingStore implements KeyValueStore {
     return denial(action, AccessPolicy.decide(caller.rights(), action));
   }
 
-  /** Returns why the caller may not change the key. A precondition tells about the key. */
+  /**
+   * Returns why the caller may not change the key. A precondition reveals something about the key.
+   */
   private @Nullable Denial changeDenial(Key key, Precondition precondition) {
     Denial why = denial(caller, Action.WRITE_KEYS, key);
     return why == null && !precondition.equals(Precondition.NONE)

@@ -10,8 +10,8 @@ import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /**
- * Judges callers who were admitted earlier, by the directory that this node has applied now.
- * Thread-safe.
+ * Authenticates callers again who were admitted earlier, against the auth state that this node has
+ * applied now. Thread-safe.
  */
 public final class CallerRevalidator {
   private final Supplier<AuthState> directory;
@@ -22,7 +22,7 @@ public final class CallerRevalidator {
     this.clock = clock;
   }
 
-  /** A caller as the directory knows it now. */
+  /** A caller as the auth state knows it now. */
   public sealed interface Refreshed {
     /** The caller is still known, perhaps with another role or scope. */
     record Valid(Caller caller) implements Refreshed {}
@@ -31,7 +31,7 @@ public final class CallerRevalidator {
     record Rejected(Denial why) implements Refreshed {}
   }
 
-  /** Returns whether the directory is unchanged since the caller was judged. */
+  /** Returns whether the auth state is unchanged since the caller was authenticated. */
   boolean isCurrent(Caller caller) {
     return directory.get().revision() == caller.directoryRevision();
   }
@@ -43,10 +43,10 @@ public final class CallerRevalidator {
         && known.expiresMillis() <= clock.millis();
   }
 
-  /** Judges the caller anew. */
+  /** Authenticates the caller again. */
   public Refreshed refreshed(Caller caller) {
     AuthState now = directory.get();
-    long revision = now.revision(); // read first: a concurrent change is judged again
+    long revision = now.revision(); // read first: a concurrent change is checked again
     return switch (caller) {
       case Caller.Known known ->
           switch (now.resolve(known.principal().actor(), clock.millis())) {

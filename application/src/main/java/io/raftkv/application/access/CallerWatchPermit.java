@@ -8,7 +8,7 @@ import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.KeyRange;
 
-/** The permit for a watch of one caller. Only the watch thread uses it. */
+/** The {@link WatchPermit} of one authenticated caller. Only the watch thread uses it. */
 final class CallerWatchPermit implements WatchPermit {
   private final UserAuth access;
   private Caller caller;

@@ -14,7 +14,10 @@ import io.raftkv.domain.key.KeyRange;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** The watches of a root, which count against its quota while they are open. */
+/**
+ * The watches of a user with a root prefix, which count against the root's quota while they are
+ * open.
+ */
 record CountedWatches(PermittedWatches watches, TenantQuotas tenants, Key root)
     implements PermittedWatches {
   /** Ends a watch before it opens. So a refusal comes on the thread of all other signals. */

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which leases exist for a caller. The lease of another root is answered like a lease that
+ * Decides which leases exist for a caller. The lease of another root is treated like a lease that
  * does not exist.
  *
  * <p>A lease may have no owner: it is older than the first root, or a node that knows no owners was
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGenerator random) {
   private static final WriteReply NOT_FOUND = new WriteReply.Applied(new Outcome.LeaseNotFound());
 
-  /** Returns whether the caller is kept from no lease, given the keys that it is allowed. */
+  /** Returns whether the caller may access every lease, given the keys that it is allowed. */
   boolean reachesAll(KeyRanges allowed) {
     return caller.root() == null && allowed.isAll();
   }
@@ -49,7 +49,7 @@ record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGen
     if (reachesAll(allowed)) {
       return CompletableFuture.completedFuture(null);
     }
-    // The question also lets this node catch up, so that it knows the lease and its owner.
+    // The request also lets this node catch up, so that it knows the lease and its owner.
     return ask(
         id,
         demanded,
@@ -115,8 +115,8 @@ record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGen
    * Sends a write that attaches keys to leases, unless a lease has a key that the caller may not
    * change. With one key more, such a lease could no longer be renewed or revoked by its owner.
    *
-   * <p>The state machine answers for leases that do not exist for the caller, because the write may
-   * be a retry, or name them in a list that does not run.
+   * <p>The state machine produces the outcome for leases that do not exist for the caller, because
+   * the write may be a retry, or name them in a list that does not run.
    */
   <T> CompletableFuture<T> attach(
       Stream<Long> ids,
@@ -125,7 +125,7 @@ record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGen
     if (reachesAll(caller.rights().writable())) {
       return write.apply(new MissingLeases(Set.of(), random));
     }
-    Set<Long> missing = new HashSet<>(); // each question follows the answer to the one before
+    Set<Long> missing = new HashSet<>(); // each request waits for the response to the one before
     CompletableFuture<@Nullable WriteReply> obstacle = CompletableFuture.completedFuture(null);
     for (long id : ids.distinct().toList()) {
       obstacle =

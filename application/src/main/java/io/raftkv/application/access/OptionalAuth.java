@@ -18,11 +18,13 @@ import io.raftkv.domain.shard.ShardMap;
 import java.util.function.Supplier;
 
 /**
- * Access control for the time in which clients get their credentials. It checks credentials, and
- * also serves callers who send none. Such callers cannot manage users, roles or API keys.
+ * Access control for the transition during which clients get their credentials. It checks
+ * credentials, and also serves callers who send none. Such callers cannot manage users, roles or
+ * API keys.
  *
- * @param strict the access control that always demands credentials
- * @param open the access control that demands credentials only if the directory does
+ * @param strict the access control that always requires credentials
+ * @param open the access control that requires credentials only if the auth state enables
+ *     authentication
  */
 public record OptionalAuth(
     AccessControl strict, AccessControl open, Supplier<AuthState> directory, AuthObserver observer)

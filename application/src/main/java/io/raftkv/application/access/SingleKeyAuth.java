@@ -15,7 +15,7 @@ import java.security.MessageDigest;
 
 /**
  * Access control for a server that is private to the program that started it. The holder of one API
- * key may do everything, and everybody else nothing, whatever the directory says.
+ * key may do everything, and everybody else nothing, whatever the auth state says.
  */
 public final class SingleKeyAuth implements AccessControl {
   private final byte[] key;

@@ -8,15 +8,15 @@ import java.util.function.Supplier;
 /** Provides the key-value store for the requests of a caller. Thread-safe; cheap. */
 @FunctionalInterface
 public interface StoreProvider {
-  /** Returns the store for the caller. Its writes carry the caller's authority and trace. */
+  /** Returns the store for the caller. Its writes carry the caller's auth context and trace. */
   KeyValueStore forCaller(Caller caller);
 
-  /** Returns the table of shards as this node knows it now. */
+  /** Returns the shard map as this node knows it now. */
   default ShardMap shards() {
     return ShardMap.EMPTY;
   }
 
-  /** Returns the same stores with a table of shards. */
+  /** Returns the same stores with a shard map. */
   default StoreProvider in(Supplier<ShardMap> table) {
     return new StoreProvider() {
       @Override

@@ -16,7 +16,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory that the users with a root take, and the owners of leases. Thread-safe.
+ * Accounts for the memory of users with a root prefix, and looks up the owners of leases.
+ * Thread-safe.
  *
  * <p>The quota of a root is that of the shard in which it lies. The shard's group counts the keys
  * and the remembered requests. This class counts what lies outside of that group: leases and API
@@ -40,10 +41,10 @@ public final class TenantQuotas {
   private final NavigableMap<Key, Long> watches = new TreeMap<>();
   private final NavigableMap<Key, Long> apiKeys = new TreeMap<>();
   private long watchBytes;
-  private long apiKeysRevision; // the revision of the directory by which they were counted
+  private long apiKeysRevision; // the auth revision by which they were counted
 
   /**
-   * Creates the accounts of a node.
+   * Creates the quotas of a node.
    *
    * @param first the state of the first group
    * @param shardBytes returns the memory that the group of a shard uses, wherever it is

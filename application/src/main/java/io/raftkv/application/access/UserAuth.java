@@ -43,9 +43,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Identifies and judges callers by the directory that this node has applied. Callers need
- * credentials if the configuration or the directory says so. The directory can change that at any
- * time, for all nodes.
+ * Access control with users: authenticates and authorizes callers by the auth state that this node
+ * has applied. Callers need credentials if the configuration or the auth state says so. The auth
+ * state can change that at any time, for all nodes.
  */
 public final class UserAuth implements AccessControl {
   private static final String AUTHENTICATE = "authenticate";
@@ -68,11 +68,11 @@ public final class UserAuth implements AccessControl {
   /**
    * Creates access control.
    *
-   * @param always whether callers need credentials even if the directory does not demand them
-   * @param directory returns the current directory, which is a new one after a snapshot was
+   * @param always whether callers need credentials even if the auth state does not require them
+   * @param directory returns the current auth state, which is a new one after a snapshot was
    *     installed
    * @param readGate the gate through which this node learns what others have acknowledged; no
-   *     credential is judged before the directory has caught up with the log
+   *     credential is checked before the auth state has caught up with the log
    */
   public UserAuth(
       boolean always,
@@ -139,7 +139,7 @@ public final class UserAuth implements AccessControl {
 
   /**
    * Returns whether these credentials could be the reason why the caller is let in, although this
-   * node demands none. Their sender may know from another node that credentials are demanded.
+   * node requires none. Their sender may know from another node that credentials are required.
    */
   private boolean mayCount(Credentials credentials) {
     return switch (credentials) {
@@ -151,11 +151,11 @@ public final class UserAuth implements AccessControl {
   }
 
   /**
-   * Lets in a caller who needs no credentials.
+   * Admits a caller who needs no credentials.
    *
    * @param fresh whether this node must first learn whether another one has acknowledged that
-   *     credentials are demanded. A node without a leader cannot learn that
-   * @param otherwise returns the reply if credentials are demanded
+   *     credentials are required. A node without a leader cannot learn that
+   * @param otherwise returns the reply if credentials are required
    */
   private AuthReply open(Origin origin, boolean fresh, Supplier<AuthReply> otherwise) {
     if (!fresh) {
@@ -177,19 +177,19 @@ public final class UserAuth implements AccessControl {
   }
 
   private AuthReply open(Origin origin) {
-    long revision = directory.get().revision(); // read first: a concurrent change is judged again
+    long revision = directory.get().revision(); // read first: a concurrent change is checked again
     return isEnabled()
         ? rejected(Method.NONE, origin, NO_CREDENTIAL)
         : new AuthReply.Admitted(new Caller.Unchecked(origin, revision));
   }
 
   /**
-   * Judges the credentials by this node's directory. If {@code fresh} is set, or another node may
-   * know more, the reply waits for everything that was acknowledged. Credentials that are certainly
-   * invalid are refused at once if the configuration demands credentials.
+   * Authenticates the credentials against this node's auth state. If {@code fresh} is set, or
+   * another node may know more, the reply waits for everything that was acknowledged. Credentials
+   * that are certainly invalid are refused at once if the configuration requires credentials.
    *
-   * <p>After a start every reply waits until the directory has caught up. Before that, the
-   * directory may contain withdrawn credentials and lack new ones.
+   * <p>After a start every reply waits until the auth state has caught up. Before that, the auth
+   * state may contain withdrawn credentials and lack new ones.
    */
   private AuthReply authenticate(Credentials credentials, Origin origin, boolean fresh) {
     if (!readGate.hasCaughtUp()) {
@@ -203,7 +203,7 @@ public final class UserAuth implements AccessControl {
         switch (judged) {
           case Authenticator.Result.Known _ -> fresh;
           case Authenticator.Result.Uncertain _ -> true;
-          case Authenticator.Result.Refused _ -> !always; // the demand may have ended
+          case Authenticator.Result.Refused _ -> !always; // authentication may have been disabled
         };
     return waits
         ? replyAfter(
@@ -369,7 +369,7 @@ public final class UserAuth implements AccessControl {
         : AccessPolicy.decide(caller.rights(), action);
   }
 
-  /** Returns the store with its own keys, whatever the caller takes for the root. */
+  /** Returns the authorizing store, whose keys still include the caller's root prefix. */
   KeyValueStore guarded(Caller caller) {
     return new AuthorizingStore(stores.forCaller(caller), caller, this);
   }
@@ -387,7 +387,7 @@ public final class UserAuth implements AccessControl {
         new KeyLocks(store(caller), watches(caller), environment.scheduler()), caller, this);
   }
 
-  /** Returns the judge of callers who were admitted earlier. */
+  /** Returns the revalidator of callers who were admitted earlier. */
   CallerRevalidator callers() {
     return callers;
   }

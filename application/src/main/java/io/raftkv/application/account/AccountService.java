@@ -32,7 +32,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Manages users and API keys in the replicated directory. */
+/** Manages users and API keys in the replicated auth state. */
 public final class AccountService implements Accounts {
   private static final int PREFIXES_MAX = 100;
 
@@ -44,7 +44,6 @@ public final class AccountService implements Accounts {
   private final Environment environment;
   private final boolean anyPassword;
 
-  /** Creates the service over the directory. */
   public AccountService(
       AuthStore directory,
       Passwords passwords,

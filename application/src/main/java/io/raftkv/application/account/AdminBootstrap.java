@@ -66,9 +66,9 @@ public final class AdminBootstrap {
   }
 
   /**
-   * Creates the use case over a directory, which may have users already.
+   * Creates the use case over an auth state, which may have users already.
    *
-   * @param readGate the gate that tells when the directory has caught up with the log
+   * @param readGate the gate that reports when the auth state has caught up with the log
    * @param leads whether this node leads, or is alone
    */
   public AdminBootstrap(
@@ -90,7 +90,7 @@ public final class AdminBootstrap {
   }
 
   /**
-   * Returns whether nothing is left to do. The directory must have caught up with the log first:
+   * Returns whether nothing is left to do. The auth state must have caught up with the log first:
    * until then it may lack users, or have old passwords.
    */
   public boolean isDone() {

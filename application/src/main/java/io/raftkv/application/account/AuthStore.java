@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated directory of users. Reads see everything that was acknowledged, and changes go
- * through the log. Thread-safe.
+ * The replicated auth state: users, roles and API keys. Reads see everything that was acknowledged,
+ * and changes go through the log. Thread-safe.
  */
 public final class AuthStore {
   private final boolean always;
@@ -40,11 +40,11 @@ public final class AuthStore {
   private final Auditor audit;
 
   /**
-   * Creates the directory over the state that this node has applied.
+   * Creates the store over the state that this node has applied.
    *
-   * @param always whether callers need credentials even if the directory does not demand them
-   * @param spread makes the groups of all shards know the directory as this node does, and tells
-   *     whether they do
+   * @param always whether callers need credentials even if the auth state does not require them
+   * @param spread propagates this node's auth state to the groups of all shards, and returns
+   *     whether they have it
    * @param clock the clock by which credentials expire
    */
   public AuthStore(
@@ -64,14 +64,15 @@ public final class AuthStore {
     this.audit = new Auditor(audit);
   }
 
-  /** Returns the directory as this node has applied it. */
+  /** Returns the auth state as this node has applied it. */
   AuthState now() {
     return applied.get();
   }
 
   /**
-   * Completes with whether callers need credentials. Another node may have acknowledged a demand
-   * that this node does not know yet, so a "no" waits until this node has caught up.
+   * Completes with whether callers need credentials. Another node may have acknowledged that
+   * authentication is enabled before this node knows it, so a "no" waits until this node has caught
+   * up.
    */
   CompletableFuture<Boolean> whenDemandKnown() {
     return always || now().isAuthEnabled()
@@ -87,15 +88,15 @@ public final class AuthStore {
   }
 
   /**
-   * Returns whether the configuration makes callers need credentials, so that nobody can end it.
+   * Returns whether the configuration enables authentication, so that no request can disable it.
    */
   boolean alwaysDemandsCredentials() {
     return always;
   }
 
   /**
-   * Completes with null once callers can be judged by this directory, or with the reason why they
-   * cannot.
+   * Completes with null once callers can be authenticated against this auth state, or with the
+   * reason why they cannot.
    */
   CompletableFuture<@Nullable Refusal> whenCaughtUp() {
     return readGate
@@ -119,10 +120,10 @@ public final class AuthStore {
   }
 
   /**
-   * Reads the directory once this node has applied everything that was acknowledged before the
+   * Reads the auth state once this node has applied everything that was acknowledged before the
    * call. The read is denied if the caller's credential was withdrawn by then.
    *
-   * @param read gets the caller as the directory knows it by then
+   * @param read gets the caller as the auth state knows it by then
    */
   <T> CompletableFuture<AccountReply<T>> fresh(
       Caller caller, Function<Caller, AccountReply<T>> read) {
@@ -146,7 +147,7 @@ public final class AuthStore {
    * Makes the change in the caller's name. The reply {@code Done} means that this node has applied
    * the change.
    *
-   * @param result returns the value of the reply from the changed directory; null if the object of
+   * @param result returns the value of the reply from the changed auth state; null if the object of
    *     the change is not there. If the object is deleted before the reply, the value is the last
    *     one that this node has seen
    */

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Manages named roles and the demand for credentials in the replicated directory. */
+/** Manages named roles in the replicated auth state, and enables and disables authentication. */
 public final class RoleService implements Roles {
   private static final int SECRET_BYTES = 32;
 
@@ -31,7 +31,6 @@ public final class RoleService implements Roles {
   private final InstantSource clock;
   private final RandomGenerator random;
 
-  /** Creates the service over the directory. */
   public RoleService(AuthStore directory, Environment environment) {
     this.directory = directory;
     this.clock = environment.clock();
@@ -169,7 +168,7 @@ public final class RoleService implements Roles {
     return user == null ? id.toString() : user.name();
   }
 
-  /** The configuration decides first, so the directory then keeps its switch. */
+  /** If the configuration enables authentication, the switch in the auth state stays as it is. */
   @Override
   public CompletableFuture<AccountReply<Long>> demandCredentials(Caller caller) {
     if (directory.alwaysDemandsCredentials()) {

@@ -39,7 +39,7 @@ public final class SessionService implements Sessions {
   private final Environment environment;
 
   /**
-   * Creates the use cases over the directory.
+   * Creates the use cases over the auth state.
    *
    * @param tokenLife the lifetime of a token, at least a second
    */
@@ -107,7 +107,7 @@ public final class SessionService implements Sessions {
   }
 
   /**
-   * Completes the login by the current directory. It may have changed while the password was
+   * Completes the login by the current auth state. It may have changed while the password was
    * checked.
    */
   private AccountReply<Session> loggedIn(

@@ -19,16 +19,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The answer of the {@link AdmissionControl} to a request. An API only translates it. */
+/** The decision of the {@link AdmissionControl} on a request. An API only translates it. */
 public sealed interface Admission {
   /** The request is refused. */
   record Refused(Problem why) implements Admission {}
 
   /**
-   * The answer depends on what other nodes have acknowledged. The API waits for the reply without
+   * The decision depends on what other nodes have acknowledged. The API waits for the reply without
    * blocking, and continues on a thread of its choice.
    *
-   * @param next returns the answer once the reply is there
+   * @param next returns the decision once the reply is there
    */
   record Later(CompletableFuture<AuthReply> reply, Function<AuthReply, Admission> next)
       implements Admission {}
@@ -42,7 +42,7 @@ public sealed interface Admission {
     private final boolean judged;
 
     /**
-     * Creates an answer.
+     * Creates an admission.
      *
      * @param judged whether the caller's rights were checked
      */
@@ -54,7 +54,6 @@ public sealed interface Admission {
       this.judged = judged;
     }
 
-    /** Returns the caller. */
     public Caller caller() {
       return caller;
     }
@@ -73,7 +72,7 @@ public sealed interface Admission {
 
     /**
      * Checks the caller again, because the rest of the request has arrived later than its head.
-     * Returns this answer if nothing has changed.
+     * Returns this admission if nothing has changed.
      */
     public Admission confirm() {
       return entrance.confirm(this);
@@ -107,8 +106,8 @@ public sealed interface Admission {
     }
 
     /**
-     * Returns the answer to a request that copies nothing but the caller's {@link #store}. A caller
-     * with a shard of its own needs only the right to read for that.
+     * Returns the admission of a request that copies nothing but the caller's {@link #store}. A
+     * caller with a shard of its own needs only the right to read for that.
      */
     public Granted copyingOwnStore() {
       return tenancy().ownShard() == null

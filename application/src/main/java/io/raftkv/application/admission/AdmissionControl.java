@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entrance to the use cases, which every request of every API passes. It identifies the caller,
+ * Admits requests to the use cases; every request of every API passes it. It identifies the caller,
  * counts the request against the rate limit, and checks whether the caller may do what it asks for.
  * {@link AccessControl} records denials and the actions of admins in the audit log.
  *
@@ -36,14 +36,13 @@ public final class AdmissionControl {
   private final Scheduler scheduler;
   private final RateLimiter limiter;
 
-  /** Creates the entrance of a node. */
   public AdmissionControl(AccessControl access, RateLimiter limiter, Scheduler scheduler) {
     this.access = access;
     this.scheduler = scheduler;
     this.limiter = limiter;
   }
 
-  /** Returns the same entrance without the rate limit, for monitoring. */
+  /** Returns the same admission control without the rate limit, for monitoring. */
   public AdmissionControl unlimited() {
     return new AdmissionControl(access, RateLimiter.NONE, scheduler);
   }
@@ -65,7 +64,7 @@ public final class AdmissionControl {
 
   /**
    * Returns whether a caller of metrics that are open to everybody gets those of single shards. In
-   * a store with tenants, that needs the right to read metrics. Credentials that cannot be judged
+   * a store with tenants, that needs the right to read metrics. Credentials that cannot be checked
    * at once count as none, because a node without a leader must give metrics, too.
    */
   public boolean showsShardMetrics(Credentials credentials, Origin origin) {

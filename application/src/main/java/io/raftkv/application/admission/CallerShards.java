@@ -11,7 +11,10 @@ import io.raftkv.domain.shard.ShardMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells whose revisions a caller sees, since each shard counts its own. Immutable. */
+/**
+ * Finds the shards of a caller's keys, and so whose revisions it sees: each shard counts its own.
+ * Immutable.
+ */
 public record CallerShards(Caller caller, ShardMap map) {
   /** Stands for the first group. */
   public static final long FIRST = 0;

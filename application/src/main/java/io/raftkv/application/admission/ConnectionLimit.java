@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Limits how many connections of one listener are open. Every connection takes an open file, and a
  * process without files can write no log. Thread-safe.
  *
- * <p>If all places are taken, a connection whose client has not sent anything gives its place to a
- * new one. So idle connections keep nobody out. A few spare places serve health checks while all
+ * <p>If all slots are taken, a connection whose client has not sent anything gives its slot to a
+ * new one. So idle connections keep nobody out. A few spare slots serve health checks while all
  * others are busy.
  */
 public final class ConnectionLimit {
@@ -46,7 +46,7 @@ public final class ConnectionLimit {
     this.nanoTime = nanoTime;
   }
 
-  /** The place of one open connection. */
+  /** The slot of one open connection. */
   public final class Slot {
     private final Runnable close;
     private final boolean isSpare;
@@ -65,8 +65,8 @@ public final class ConnectionLimit {
     }
 
     /**
-     * Notes that the client has sent something: the connection keeps its place from now on. A spare
-     * place is kept only until others need it, since one answer is all that it is for.
+     * Notes that the client has sent something: the connection keeps its slot from now on. A spare
+     * slot is kept only until others need it, since one response is all that it is for.
      */
     public void speaks() {
       synchronized (ConnectionLimit.this) {
@@ -106,10 +106,10 @@ public final class ConnectionLimit {
   }
 
   /**
-   * Gives a new connection a place. A silent connection may be closed for it.
+   * Gives a new connection a slot. A silent connection may be closed for it.
    *
    * @param close closes the new connection, once, on the thread of a later call
-   * @return null if there is no place: the connection is to be closed
+   * @return null if there is no slot: the connection is to be closed
    */
   public @Nullable Slot admit(Runnable close) {
     Slot evicted = null;
@@ -161,7 +161,7 @@ public final class ConnectionLimit {
     return regularOpen + spares.size();
   }
 
-  /** Returns how many connections came while all places were taken. */
+  /** Returns how many connections came while all slots were taken. */
   public synchronized long crowded() {
     return crowded;
   }

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLContext;
  */
 public record ServerTls(
     Supplier<SSLContext> context, boolean clientCertificates, boolean allowsPlain) {
-  /** Checks that no plain connection gets around the demand for certificates. */
+  /** Checks that no plain connection gets around the requirement of certificates. */
   public ServerTls {
     if (clientCertificates && allowsPlain) {
       throw new IllegalArgumentException("a plain connection has no client certificate");

@@ -23,9 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Filters the figures about the store and the cluster for one caller. A tenant sees the figures of
+ * Filters the statistics of the store and the cluster for one caller. A tenant sees the figures of
  * its own keys and shards, and which nodes lead and serve. All other figures are 0 for it, because
- * they tell what other users do. Other callers see all figures.
+ * they reveal what other users do. Other callers see all figures.
  */
 public final class StatusFilter {
   /** The longest wait for the revision. Operators need the other figures without a quorum, too. */

@@ -15,15 +15,12 @@ public sealed interface Caller {
   /** Returns the origin of the request. */
   Origin origin();
 
-  /**
-   * Returns the revision of the directory by which the caller was judged, or 0 if it was not
-   * judged.
-   */
+  /** Returns the auth revision at which the caller was authenticated, or 0 if it was not. */
   default long directoryRevision() {
     return 0;
   }
 
-  /** Returns what the caller may do, according to the directory of that revision. */
+  /** Returns what the caller may do, according to the auth state of that revision. */
   Rights rights();
 
   /**
@@ -37,7 +34,7 @@ public sealed interface Caller {
   /**
    * A caller of a server that requires no credentials. The caller may do everything.
    *
-   * @param directoryRevision the revision of the directory that demanded no credentials
+   * @param directoryRevision the auth revision at which authentication was disabled
    */
   record Unchecked(Origin origin, long directoryRevision) implements Caller {
     /** Creates a caller of a server that will never require credentials. */
@@ -62,13 +59,13 @@ public sealed interface Caller {
   /**
    * A caller with a valid credential.
    *
-   * @param directoryRevision the revision of the directory by which the credential was judged
+   * @param directoryRevision the auth revision at which the credential was checked
    * @param expiresMillis the time when the token or API key expires, in milliseconds since the
    *     epoch; {@code Long.MAX_VALUE} if never
    */
   record Known(Principal principal, long directoryRevision, long expiresMillis, Origin origin)
       implements Caller {
-    /** Returns the authority that the caller's commands carry. */
+    /** Returns the auth context that the caller's commands carry. */
     public AuthContext authority() {
       return new AuthContext(principal.actor(), directoryRevision);
     }

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 public final class Deadlines {
   private final InstantSource clock;
 
-  /** Creates a converter that uses this clock. */
   public Deadlines(InstantSource clock) {
     this.clock = clock;
   }

@@ -2,7 +2,10 @@ package io.raftkv.application.api;
 
 import io.raftkv.application.trace.RequestTrace;
 
-/** The origin of a request. Thread-safe. The first call of a method may cost a little. */
+/**
+ * The origin of a request: the client's address and the request's ids. Thread-safe. The first call
+ * of a method may cost a little.
+ */
 public interface Origin {
   /**
    * Returns the client's address, as far as it is known. The address is for people, and for

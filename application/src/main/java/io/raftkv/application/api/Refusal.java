@@ -16,7 +16,7 @@ public enum Refusal {
   STORE_FULL,
   /**
    * The keys use up the quota of their shard, so more memory would not help. Only the node that
-   * answers the client gives this reason: nodes tell each other {@link #STORE_FULL}, which all
+   * responds to the client gives this reason: nodes send each other {@link #STORE_FULL}, which all
    * versions know.
    */
   OVER_QUOTA,
@@ -52,8 +52,8 @@ public enum Refusal {
   /** The command is larger than a log entry may be. */
   TOO_LARGE,
   /**
-   * The keys are moving to another group, have moved, or are claimed by a transaction over several
-   * shards.
+   * The keys are moving to another group, have moved, or have an intent of a transaction over
+   * several shards.
    */
   MOVED,
 

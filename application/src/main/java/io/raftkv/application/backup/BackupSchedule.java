@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a backup when the newest one in the place gets too old, whichever node took that. Every
- * node of a cluster checks. The leader acts as soon as a backup is due. Each of the others waits
- * longer, for a random time between a tenth and a fifth of the interval.
+ * Takes a backup when the newest one in the backup store gets too old, whichever node took that.
+ * Every node of a cluster checks. The leader acts as soon as a backup is due. Each of the others
+ * waits longer, for a random time between a tenth and a fifth of the interval.
  *
- * <p>So a shared place gets one backup at a time, and another node steps in if the leader cannot
- * reach the place. If each node has a folder of its own, each folder gets its own backups.
+ * <p>So a shared backup store gets one backup at a time, and another node steps in if the leader
+ * cannot reach that store. If each node has a folder of its own, each folder gets its own backups.
  *
  * <p>A node without a quorum waits longest, because its backup may lack acknowledged writes. It
  * takes one only if that has more in it than all others. One thread runs the schedule; any thread
@@ -61,7 +61,7 @@ public final class BackupSchedule implements Backups {
    *
    * @param every the greatest age of the newest backup
    * @param leads whether this node leads, and therefore acts first
-   * @param reasons describes a fault of the place for people
+   * @param reasons describes an error of the backup store for people
    */
   public BackupSchedule(
       StoreBackups backups,
@@ -97,7 +97,7 @@ public final class BackupSchedule implements Backups {
     return request;
   }
 
-  /** Answers all waiting calls of {@link #takeNow} with this failure. */
+  /** Completes all waiting calls of {@link #takeNow} with this failure. */
   private void refuseRequests(String why) {
     waiting().forEach(request -> request.complete(new State(backups.place(), newest, why)));
   }

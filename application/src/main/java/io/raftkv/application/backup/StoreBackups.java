@@ -25,8 +25,8 @@ import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The backups of one store, in a place that other stores may use as well. Only the store's own
- * backups are listed, counted and removed. Not thread-safe.
+ * The backups of one key-value store, in a folder or bucket that other stores may use as well. Only
+ * the store's own backups are listed, counted and removed. Not thread-safe.
  */
 public final class StoreBackups {
   private final BackupStore place;
@@ -38,14 +38,14 @@ public final class StoreBackups {
   private final RandomGenerator random;
 
   /**
-   * The names of failed backups that may exist all the same, because a place can carry out a
-   * request that it never answers.
+   * The names of failed backups that may exist all the same, because a backup store can carry out a
+   * request without responding.
    */
   private final Set<String> doubtful = new HashSet<>();
 
   /** The result of an attempt to take a backup. */
   public sealed interface Result {
-    /** The backup is in its place, and was read back unchanged. */
+    /** The backup is in the backup store, and was read back unchanged. */
     record Kept(BackupName name, long bytes) implements Result {}
 
     /** No backup was taken, and the others are unchanged. The text says why in a few words. */
@@ -67,7 +67,6 @@ public final class StoreBackups {
    */
   public record Cleared(int removed, int spared) {}
 
-  /** Creates the backups of the store with this identity in this place. */
   public StoreBackups(
       BackupStore place,
       BackupFormat format,
@@ -117,8 +116,8 @@ public final class StoreBackups {
    * @param withoutQuorum whether to take a backup even if this node has no quorum, so that the
    *     backup may lack acknowledged writes. Its name then says so
    * @param progress receives the size of each piece that is written
-   * @throws IOException if the place fails, or has changed what it was given; older backups are
-   *     unchanged
+   * @throws IOException if the backup store fails, or has changed what it was given; older backups
+   *     are unchanged
    */
   public Result take(boolean withoutQuorum, LongConsumer progress) throws IOException {
     if (withoutQuorum && identity.name().isEmpty()) {
@@ -170,7 +169,7 @@ public final class StoreBackups {
             : "the node cannot confirm that its state is current (" + why + ")");
   }
 
-  /** Reports a damaged snapshot through the place, which then keeps nothing. */
+  /** Reports a damaged snapshot through the backup store, which then keeps nothing. */
   private static final class Damaged extends IOException {
     private static final long serialVersionUID = 1L;
 

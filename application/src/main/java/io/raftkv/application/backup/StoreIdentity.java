@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of a store, which tells its backups apart from those of other stores in the same
- * place. It is drawn at random for the first backup. The identity is part of the state, so all
- * nodes share it. No two stores have the same one, even if their settings are the same, or one was
- * created anew or restored.
+ * folder or bucket. It is drawn at random for the first backup. The identity is part of the state,
+ * so all nodes share it. No two stores have the same one, even if their settings are the same, or
+ * one was created anew or restored.
  */
 public final class StoreIdentity {
   private static final int NAME_DIGITS = 8;
@@ -41,7 +41,7 @@ public final class StoreIdentity {
   }
 
   /**
-   * Returns the first digits of the identity, for an {@link BackupName}; empty if there is no
+   * Returns the first digits of the identity, for a {@link BackupName}; empty if there is no
    * identity yet.
    */
   Optional<String> name() {

@@ -13,7 +13,6 @@ public final class ByteBudget {
   private final long bytesMax;
   private final AtomicLong taken = new AtomicLong();
 
-  /** Creates a budget of this many bytes. */
   public ByteBudget(long bytesMax) {
     this.bytesMax = bytesMax;
   }

@@ -10,8 +10,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the {@link ResponseBudget} that one request holds, from before its answer is built
- * until the answer has left the node. Thread-safe; no method blocks. After a wait, the futures
+ * The part of the {@link ResponseBudget} that one request holds, from before its response is built
+ * until the response has left the node. Thread-safe; no method blocks. After a wait, the futures
  * complete on a thread of the common pool.
  */
 public final class Reservation implements AutoCloseable {
@@ -36,10 +36,10 @@ public final class Reservation implements AutoCloseable {
   }
 
   /**
-   * Reads, and reserves the memory for the answer. If the memory is taken, the reply is dropped and
-   * read again later, so that a waiting request holds no keys.
+   * Reads, and reserves the memory for the response. If the memory is taken, the reply is dropped
+   * and read again later, so that a waiting request holds no keys.
    *
-   * @param size returns the memory for the answer to a reply, in bytes
+   * @param size returns the memory for the response that is built from a reply, in bytes
    * @return the reply; empty if the request has waited in vain, or its client is gone
    */
   public <T> CompletableFuture<Optional<T>> read(
@@ -62,18 +62,18 @@ public final class Reservation implements AutoCloseable {
   }
 
   /**
-   * Writes, and reserves the memory for the answer. A write is refused only before it is made.
-   * Afterwards its answer waits as long as necessary, ahead of all other requests.
+   * Writes, and reserves the memory for the response. A write is refused only before it is made.
+   * Afterwards its response waits as long as necessary, ahead of all other requests.
    *
-   * @param keys the most keys that the answer can have
-   * @param size returns the memory for the answer to a reply, in bytes
+   * @param keys the most keys that the response can have
+   * @param size returns the memory for the response that is built from a reply, in bytes
    * @return the reply; empty if the write was not made, or its client is gone
    */
   public <T> CompletableFuture<Optional<T>> write(
       long keys, Supplier<CompletableFuture<T>> write, ToLongFunction<T> size) {
     long listBytes =
         Math.min(keys, WRITE_BYTES_MAX / ResponseBudget.KEY_BYTES) * ResponseBudget.KEY_BYTES;
-    // The waiting answers of writes hold their values, so their number must not grow without end.
+    // The waiting responses of writes hold their values, so their number must not grow without end.
     long first =
         keys > 0 && budget.isBehindWrites()
             ? Math.max(listBytes, ResponseBudget.SMALL_BYTES + 1)
@@ -115,7 +115,7 @@ public final class Reservation implements AutoCloseable {
             });
   }
 
-  /** Reserves the memory for an answer that cannot wait. Returns false if it must be refused. */
+  /** Reserves the memory for a response that cannot wait. Returns false if it must be refused. */
   public boolean tryReserve(long needed) {
     boolean fits = resize(needed);
     if (!fits) {
@@ -124,7 +124,7 @@ public final class Reservation implements AutoCloseable {
     return fits;
   }
 
-  /** Counts an answer that exists already and must not be refused, even beyond the budget. */
+  /** Counts a response that exists already and must not be refused, even beyond the budget. */
   public void force(long needed) {
     if (needed > ResponseBudget.UNCOUNTED_BYTES) {
       isUsed = true;
@@ -147,7 +147,7 @@ public final class Reservation implements AutoCloseable {
   }
 
   /**
-   * Returns the buffer for a request that is answered by the events of watches. Call this method
+   * Returns the buffer for a request that responds with the events of watches. Call this method
    * once. The buffer ends with the reservation.
    *
    * @param isRead returns whether the client has read most of what was sent; any thread may ask
@@ -166,14 +166,16 @@ public final class Reservation implements AutoCloseable {
     return isUsed;
   }
 
-  /** Notes that the answer is built, and waits only for its client to read it. */
+  /** Notes that the response is built, and waits only for its client to read it. */
   public void startSending() {
     if (isUsed) {
       budget.startSending(this);
     }
   }
 
-  /** Notes that the client is gone. An answer that is being built keeps its memory until closed. */
+  /**
+   * Notes that the client is gone. A response that is being built keeps its memory until closed.
+   */
   public void cancel() {
     isCancelled = true;
   }

@@ -16,36 +16,36 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The memory for all answers under way in a node, whichever API sends them. Each request has a
+ * The memory for all responses under way in a node, whichever API sends them. Each request has a
  * {@link Reservation}. Thread-safe; no method blocks.
  *
- * <p>An eighth of the budget is kept for small answers, so that they never wait for large ones.
- * Answers wait in the order of their arrival. An answer that is larger than the budget is sent when
- * no other large one is under way. While answers wait, clients that read too slowly lose their
- * connections.
+ * <p>An eighth of the budget is kept for small responses, so that they never wait for large ones.
+ * Responses wait in the order of their arrival. A response that is larger than the budget is sent
+ * when no other large one is under way. While responses wait, clients that read too slowly lose
+ * their connections.
  */
 public final class ResponseBudget {
-  /** The memory for the objects of one key in an answer, in bytes. */
+  /** The memory for the objects of one key in a response, in bytes. */
   public static final int KEY_BYTES = 280;
 
-  /** The most keys of one answer. Their objects take about a quarter of the heap. */
+  /** The most keys of one response. Their objects take about a quarter of the heap. */
   public static final int KEYS_MAX =
       Math.clamp(Runtime.getRuntime().maxMemory() / 1024, 20_000, Integer.MAX_VALUE - 1);
 
-  /** The largest answer that is not counted. The request's own objects take as much. */
+  /** The largest response that is not counted. The request's own objects take as much. */
   public static final int UNCOUNTED_BYTES = 2 << 10;
 
-  /** The largest answer that may use the part for small ones. */
+  /** The largest response that may use the part for small ones. */
   public static final int SMALL_BYTES = 64 << 10;
 
   private static final Duration WAIT = Duration.ofSeconds(10);
   private static final long CHECK_MILLIS = 250;
   private static final long WATCH_CHECK_MILLIS = 5;
 
-  /** The time in which a client must read an answer of any size while others wait. */
+  /** The time in which a client must read a response of any size while others wait. */
   private static final long READ_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /** The further time for each byte, which demands 4 MB a second. */
+  /** The further time for each byte, which requires 4 MB a second. */
   private static final long READ_NANOS_PER_BYTE = 250;
 
   private static final long READ_NANOS_MAX = Duration.ofSeconds(30).toNanos();
@@ -68,7 +68,7 @@ public final class ResponseBudget {
   static final class Pool {
     private final long limit;
     private final Set<Reservation> holders = new HashSet<>();
-    private final Queue<Waiter> written = new ArrayDeque<>(); // answers of writes come first
+    private final Queue<Waiter> written = new ArrayDeque<>(); // responses of writes come first
     private final Queue<Waiter> waiting = new ArrayDeque<>();
     private long taken;
     private long writtenBytes;
@@ -95,10 +95,10 @@ public final class ResponseBudget {
   }
 
   /**
-   * Creates a budget in which answers wait for ten seconds at most.
+   * Creates a budget in which responses wait for ten seconds at most.
    *
-   * @param bytes the memory for all answers
-   * @param largestBytes the memory for a single answer that cannot be divided
+   * @param bytes the memory for all responses
+   * @param largestBytes the memory for a single response that cannot be divided
    */
   public ResponseBudget(long bytes, long largestBytes, Scheduler scheduler) {
     this(
@@ -138,13 +138,13 @@ public final class ResponseBudget {
             disconnected::increment);
   }
 
-  /** Returns the memory that an answer takes for a key, at most. JSON has bytes as Base64. */
+  /** Returns the memory that a response takes for a key, at most. JSON has bytes as Base64. */
   public static long bytesOf(KeyEntry entry, boolean withValue) {
     long bytes = (long) entry.key().size() + (withValue ? entry.versioned().value().size() : 0);
     return KEY_BYTES + bytes + bytes / 3;
   }
 
-  /** Returns the memory that an answer takes for these keys, at most. */
+  /** Returns the memory that a response takes for these keys, at most. */
   public static long bytesOf(List<KeyEntry> entries, boolean withValues) {
     long bytes = 0;
     for (KeyEntry entry : entries) {
@@ -162,7 +162,7 @@ public final class ResponseBudget {
     return new Reservation(this, disconnect);
   }
 
-  /** Returns the memory for all answers, in bytes. */
+  /** Returns the memory for all responses, in bytes. */
   public long limitBytes() {
     return small.limit + large.limit;
   }
@@ -172,12 +172,12 @@ public final class ResponseBudget {
     return large.limit;
   }
 
-  /** Returns the memory for a single answer that cannot be divided. */
+  /** Returns the memory for a single response that cannot be divided. */
   public long largestBytes() {
     return largestBytes;
   }
 
-  /** Returns the memory that answers take now. */
+  /** Returns the memory that responses take now. */
   public synchronized long takenBytes() {
     return small.taken + large.taken;
   }
@@ -187,7 +187,7 @@ public final class ResponseBudget {
     return refused.sum();
   }
 
-  /** Returns the number of answers that were dropped because their clients read too slowly. */
+  /** Returns the number of responses that were dropped because their clients read too slowly. */
   public long disconnected() {
     return disconnected.sum();
   }
@@ -200,7 +200,7 @@ public final class ResponseBudget {
     return nanos.getAsLong() + waitNanos;
   }
 
-  /** Returns whether the waiting answers of writes alone exceed the budget. */
+  /** Returns whether the waiting responses of writes alone exceed the budget. */
   synchronized boolean isBehindWrites() {
     return large.writtenBytes > large.limit;
   }
@@ -242,7 +242,7 @@ public final class ResponseBudget {
    * Waits until an empty reservation has this size. The result is false after the deadline, or if
    * the client is gone.
    *
-   * @param isWritten whether the answer is that of a write that was made, which has no deadline
+   * @param isWritten whether the response is that of a write that was made, which has no deadline
    */
   synchronized CompletableFuture<Boolean> await(
       Reservation reservation, long bytes, long deadline, boolean isWritten) {

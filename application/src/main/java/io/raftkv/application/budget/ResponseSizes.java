@@ -9,23 +9,25 @@ import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.List;
 
-/** The memory that answers take at most, in bytes, as {@link ResponseBudget#bytesOf} counts it. */
+/**
+ * The memory that responses take at most, in bytes, as {@link ResponseBudget#bytesOf} counts it.
+ */
 public final class ResponseSizes {
   private ResponseSizes() {}
 
-  /** Returns the size of the answer to a read of one key. */
+  /** Returns the size of the response to a read of one key. */
   public static long of(ReadReply reply) {
     return reply instanceof ReadReply.Found found ? found.versioned().value().size() : 0;
   }
 
-  /** Returns the size of the answer to a deletion. */
+  /** Returns the size of the response to a deletion. */
   public static long of(RangeDeletionReply reply) {
     return reply instanceof RangeDeletionReply.Done done
         ? ResponseBudget.bytesOf(done.previous(), true)
         : 0;
   }
 
-  /** Returns the size of the answer to a transaction. */
+  /** Returns the size of the response to a transaction. */
   public static long of(Transaction transaction, TxnReply reply) {
     if (!(reply instanceof TxnReply.Done done)) {
       return 0;
@@ -41,7 +43,7 @@ public final class ResponseSizes {
     return bytes;
   }
 
-  /** Returns the size of the answer to an ordered transaction. */
+  /** Returns the size of the response to an ordered transaction. */
   public static long of(OrderedTxnReply reply) {
     return reply instanceof OrderedTxnReply.Done done ? of(done.chosen()) : 0;
   }

@@ -20,7 +20,7 @@ final class WatchBudget {
   /** The time in which a client must read events of any size while the memory is taken. */
   private static final long READ_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** The further time for each byte, which demands 4 MB a second. */
+  /** The further time for each byte, which requires 4 MB a second. */
   private static final long READ_NANOS_PER_BYTE = 250;
 
   private final long limit;

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * The reading of one page in which a folder stands for all its keys. It consists of short scans,
- * each of which begins behind the last folder. So the size of a folder does not matter.
+ * Reads one page of a key listing in which a folder stands for all its keys. It consists of short
+ * scans, each of which begins behind the last folder. So the size of a folder does not matter.
  *
  * <p>The entry of a folder has the folder's name as its key, and no meaningful value. The work for
  * a page is bounded, so a page can be shorter than its limit although more entries follow.
@@ -45,7 +45,7 @@ public final class FolderScan {
   private int scans;
 
   /**
-   * Creates the reading.
+   * Creates the scan.
    *
    * @param query its {@link PageQuery#valueBytes} limit names and values together
    * @param values whether the entries of keys need their values and versions

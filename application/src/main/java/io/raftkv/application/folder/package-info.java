@@ -1,3 +1,3 @@
-/** Lists in which a folder stands for all its keys. */
+/** Key listings in which a folder, that is a common prefix, stands for all its keys. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.application.folder;

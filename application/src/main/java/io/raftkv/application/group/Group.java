@@ -108,7 +108,7 @@ public final class Group {
   public LogStart start() throws IOException {
     LogStart start = replication.start(state);
     if (start instanceof LogStart.Ready) {
-      var _ = readGate.whenCaughtUp(); // has an answer at once if there are no peers
+      var _ = readGate.whenCaughtUp(); // completes at once if there are no peers
       if (readGate.hasCaughtUp()) {
         removeExpiredKeys();
       }
@@ -139,57 +139,46 @@ public final class Group {
     return state.image();
   }
 
-  /** Returns this node's time and random numbers. */
   public Environment environment() {
     return environment;
   }
 
-  /** Returns the state. */
   public StateMachine stateMachine() {
     return stateMachine;
   }
 
-  /** Returns the way in which the log is kept. */
   public Replication replication() {
     return replication;
   }
 
-  /** Returns the queue of writes. */
   public GroupCommit commit() {
     return commit;
   }
 
-  /** Returns the gate of linearizable reads. */
   public ReadGate readGate() {
     return readGate;
   }
 
-  /** Returns the barrier that bounds the lag of the state. */
   public RecentBarrier recentBarrier() {
     return recentBarrier;
   }
 
-  /** Returns the keys and values. */
   public ReplicatedStore store() {
     return store;
   }
 
-  /** Returns the clock of the leases. */
   public LeaseExpirer leaseClock() {
     return leaseClock;
   }
 
-  /** Returns the removal of expired keys. */
   public TtlSweeper expiry() {
     return expiry;
   }
 
-  /** Returns the snapshots of the state. */
   public Snapshots snapshots() {
     return snapshots;
   }
 
-  /** Returns the watches of the keys. */
   public WatchHub watches() {
     return watches;
   }

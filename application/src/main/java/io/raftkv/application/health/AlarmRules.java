@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The judge of what is an alarm. One thread calls its methods every {@link HealthEvaluator#PERIOD};
- * each of them begins, updates or ends the alarms about its subject.
+ * The rules that raise and clear a node's alarms. One thread calls its methods every {@link
+ * HealthEvaluator#PERIOD}; each of them begins, updates or ends the alarms about its subject.
  */
 public final class AlarmRules {
   /** The shortest time without a leader that is an alarm. */
@@ -54,7 +54,7 @@ public final class AlarmRules {
   private Set<String> otherSecret = Set.of();
 
   /**
-   * Creates a judge that notes its alarms in the list.
+   * Creates rules that record their alarms in the list.
    *
    * @param electionTimeout the longest time that a follower waits for a silent leader
    */
@@ -65,7 +65,7 @@ public final class AlarmRules {
   }
 
   /**
-   * Judges the size of the store.
+   * Evaluates the size of the store.
    *
    * @param refusedForRoom the number of writes that were refused because the store was full
    */
@@ -95,7 +95,7 @@ public final class AlarmRules {
         almost ? taken + "writes that no longer fit will be refused; " + advice : null);
   }
 
-  /** Judges the room on the disk. Both numbers are -1 while unknown. */
+  /** Evaluates the room on the disk. Both numbers are -1 while unknown. */
   public void disk(long freeBytes, long sizeBytes) {
     long share = sizeBytes <= 0 ? 0 : percent(sizeBytes - freeBytes, sizeBytes);
     alarms.set(
@@ -118,7 +118,7 @@ public final class AlarmRules {
   }
 
   /**
-   * Judges whether the cluster has a leader, and which members answer.
+   * Evaluates whether the cluster has a leader, and which members answer.
    *
    * @param members the members by their latest reports; empty if this node takes no part
    */
@@ -152,10 +152,10 @@ public final class AlarmRules {
   }
 
   /**
-   * Judges whether this node and the others accept each other's tokens. A member that does not
+   * Evaluates whether this node and the others accept each other's tokens. A member that does not
    * answer still has the secret that it had.
    *
-   * @param mine the marks of this node's secrets; empty if it checks no credentials
+   * @param mine the fingerprints of this node's secrets; empty if it checks no credentials
    */
   public void secrets(List<String> mine, List<Member> members) {
     Set<String> others = new TreeSet<>();
@@ -182,7 +182,8 @@ public final class AlarmRules {
 
   /**
    * Returns whether two nodes accept each other's tokens. The first secret signs, and all verify,
-   * so nodes agree while a secret is being replaced. A node without marks agrees with every other.
+   * so nodes agree while a secret is being replaced. A node without fingerprints agrees with every
+   * other.
    */
   static boolean secretsAgree(List<String> mine, List<String> theirs) {
     return mine.isEmpty()
@@ -191,7 +192,7 @@ public final class AlarmRules {
   }
 
   /**
-   * Judges the node's data and clock by those of the other members.
+   * Evaluates the node's data and clock by those of the other members.
    *
    * @param mismatches the number of nodes with other data after the same entry
    * @param aheadMillis how far this clock is ahead of those of most members
@@ -214,7 +215,7 @@ public final class AlarmRules {
                 + " those of most members; set it");
   }
 
-  /** Judges the certificate by its expiry. */
+  /** Evaluates the certificate by its expiry. */
   public void certificate(Instant ends, Instant now) {
     boolean expired = !now.isBefore(ends);
     String advice = "; renew it: the server uses the new one without a restart";
@@ -230,7 +231,7 @@ public final class AlarmRules {
             : null);
   }
 
-  /** Judges the master key by the reason why its last use failed; null if it did not. */
+  /** Evaluates the master key by the reason why its last use failed; null if it did not. */
   public void masterKey(@Nullable String problem) {
     alarms.set(
         AlarmCode.MASTER_KEY_UNUSABLE,
@@ -242,7 +243,7 @@ public final class AlarmRules {
                 + " node restarts");
   }
 
-  /** Judges the ports by the warning about a full one; null if none is full. */
+  /** Evaluates the ports by the warning about a full one; null if none is full. */
   public void connections(@Nullable String warning) {
     alarms.set(
         AlarmCode.CONNECTIONS_FULL,

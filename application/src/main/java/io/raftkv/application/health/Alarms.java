@@ -18,7 +18,6 @@ public final class Alarms {
   private final ServerLog log;
   private final Map<AlarmCode, Alarm> raised = new EnumMap<>(AlarmCode.class); // guarded by this
 
-  /** Creates a list without any alarm. */
   public Alarms(InstantSource clock, ServerLog log) {
     this.clock = clock;
     this.log = log;

@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The judge of a node's health. Checks that the parts which have work to do make progress; an idle
+ * Evaluates a node's health. Checks that the parts which have work to do make progress; an idle
  * node is healthy. A part that stops is given some time first. One thread calls {@link #judge}
  * every {@link #PERIOD}.
  */
@@ -39,7 +39,7 @@ public final class HealthEvaluator {
   private final StallTimer contact = standstill();
 
   /**
-   * Creates the judge of a node, which is healthy at first.
+   * Creates the evaluator of a node, which is healthy at first.
    *
    * @param electionTimeout the longest time that a follower waits for a silent leader
    */

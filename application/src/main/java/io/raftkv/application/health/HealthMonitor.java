@@ -9,9 +9,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * A regular check of the node's health, which keeps the last judgement for callers. If the disk of
- * a leader hangs, it hands the leadership to another node. One thread calls {@link #look}; any
- * thread may read the judgement.
+ * A regular check of the node's health, which keeps the last status for callers. If the disk of a
+ * leader hangs, it hands the leadership to another node. One thread calls {@link #look}; any thread
+ * may read the status.
  */
 public final class HealthMonitor {
   /** The number of checks, in ten seconds, between two attempts to hand over the leadership. */
@@ -75,7 +75,6 @@ public final class HealthMonitor {
         replication.participation().ended());
   }
 
-  /** Returns the last judgement. */
   HealthStatus judgement() {
     return judgement;
   }

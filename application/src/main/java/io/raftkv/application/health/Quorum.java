@@ -4,7 +4,7 @@ import io.raftkv.application.api.admin.Cluster.Member;
 import java.util.List;
 
 /**
- * The members of a cluster by whether they answer.
+ * The members of a cluster, divided into those that respond and those that do not.
  *
  * @param answering the names of those that do, with this node
  * @param silent the names of those that do not

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads that a node makes after its start until one is answered promptly. The first read ends
+ * Makes linearizable reads after a node's start until one returns promptly. The first read ends
  * once the node has applied all that was acknowledged before. Under load it lacks later entries
  * then, and the next read waits for those.
  */
@@ -18,18 +18,17 @@ public final class ReadWarmup {
   static final Duration PROMPT = Duration.ofSeconds(1);
 
   /**
-   * The time after the first answer when the node counts as ready all the same. If every read takes
-   * long, a slow node is better than none.
+   * The time after the first response when the node counts as ready all the same. If every read
+   * takes long, a slow node is better than none.
    */
   static final Duration PATIENCE = Duration.ofSeconds(15);
 
   private final ReadGate readGate;
   private final LongSupplier nanoTime;
   private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
-  private volatile @Nullable Long answeredNanos; // the time of the first answer
+  private volatile @Nullable Long answeredNanos; // the time of the first response
   private volatile boolean prompt;
 
-  /** Creates a warmup that has made no read yet. */
   public ReadWarmup(ReadGate readGate, LongSupplier nanoTime) {
     this.readGate = readGate;
     this.nanoTime = nanoTime;

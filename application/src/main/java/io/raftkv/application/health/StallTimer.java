@@ -3,7 +3,7 @@ package io.raftkv.application.health;
 import java.time.Duration;
 
 /**
- * A measurement of how long something has not progressed although it should. One thread checks it
+ * Measures how long some work has made no progress although it should. One thread checks it
  * regularly. A gap between two checks, because the process was stopped or the machine busy, counts
  * as one step at most: nothing could progress then.
  */
@@ -14,7 +14,7 @@ final class StallTimer {
   private long stillNanos;
   private boolean begun;
 
-  /** Creates a measurement. The step is the most time that counts between two checks. */
+  /** Creates a timer. The step is the most time that counts between two checks. */
   StallTimer(Duration step) {
     stepNanos = step.toNanos();
   }

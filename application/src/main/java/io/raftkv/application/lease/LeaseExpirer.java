@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  *       void unless it is applied in the term in which it was decided.
  * </ul>
  *
- * <p>A renewal takes effect at once, and is answered after a quorum has confirmed that this node
- * led when the renewal came. So a later leader has taken over after that moment, and cannot end the
- * lease within the answered time.
+ * <p>A renewal takes effect at once, and is acknowledged after a quorum has confirmed that this
+ * node led when the renewal came. So a later leader has taken over after that moment, and cannot
+ * end the lease within the time in that response.
  */
 public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   /** The time between two ticks. */
@@ -96,7 +96,7 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   }
 
   /**
-   * Creates a clock, which must be told the changes of the leases.
+   * Creates an expirer, which must be notified of the changes of the leases.
    *
    * @param log proposes a command, and returns its outcome
    */
@@ -207,7 +207,7 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
         log.apply(new Command.EndLeases(began, leases))
             .whenComplete(
                 (reply, _) -> {
-                  // A lease stays for now if a transaction over several shards has claimed its
+                  // A lease stays for now if a transaction over several shards has intents on its
                   // keys.
                   boolean applied =
                       reply instanceof WriteReply.Applied(Outcome.LeasesEnded all)
@@ -265,7 +265,7 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
     }
   }
 
-  /** Answers as the leader. */
+  /** Responds as the leader. */
   @Override
   public CompletableFuture<Response> ask(Request question) {
     long current = leader.current();

@@ -13,13 +13,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers what the clients of this node ask about leases, and asks the leader in batches, because
- * the leader has to confirm its leadership for each batch. An idle queue sends a single question at
- * once. Under load the next batch waits for {@link #PERIOD}. It waits less if the callers of the
- * last one come back at once with the next question, because they would only wait. Thread-safe.
+ * Sends the lease renewals and time-to-live requests of this node's clients to the leader in
+ * batches, because the leader has to confirm its leadership for each batch. An idle queue sends a
+ * single request at once. Under load the next batch waits for {@link #PERIOD}. It waits less if the
+ * callers of the last one come back at once with the next request, because they would only wait.
+ * Thread-safe.
  */
 public final class LeaseRenewalBatcher {
-  /** The time between two batches in which questions of many callers gather. */
+  /** The time between two batches in which requests of many callers gather. */
   private static final Duration PERIOD = Duration.ofMillis(20);
 
   /** The time in which a caller that has nothing else to do asks again. */
@@ -49,7 +50,7 @@ public final class LeaseRenewalBatcher {
       long sinceNanos,
       CompletableFuture<Reply> reply) {}
 
-  /** The reply to one question. */
+  /** The reply to one request. */
   public sealed interface Reply {
     /** The lease exists. Its remaining time counts from the moment of the reply. */
     record Remaining(Duration time) implements Reply {}
@@ -57,7 +58,7 @@ public final class LeaseRenewalBatcher {
     /** The lease does not exist. */
     record Gone() implements Reply {}
 
-    /** The directory has changed since the caller was judged. Nothing was renewed. */
+    /** The auth state has changed since the caller was authorized. Nothing was renewed. */
     record AccessChanged() implements Reply {}
 
     /** The leader could not be asked. */
@@ -65,7 +66,7 @@ public final class LeaseRenewalBatcher {
   }
 
   /**
-   * Creates a queue that repeats a question for as long as the patience lasts.
+   * Creates a queue that repeats a request until the timeout.
    *
    * @param timer runs a short task after the time
    */
@@ -83,7 +84,7 @@ public final class LeaseRenewalBatcher {
   /**
    * Renews the lease.
    *
-   * @param directoryRevision the revision by which the caller was judged, as in {@link
+   * @param directoryRevision the revision by which the caller was authorized, as in {@link
    *     LeaseRenewer.Request}
    */
   public CompletableFuture<Reply> renew(long lease, long directoryRevision) {
@@ -202,7 +203,7 @@ public final class LeaseRenewalBatcher {
     }
   }
 
-  /** Returns the reply for a time that counts from before the question was sent. */
+  /** Returns the reply for a time that counts from before the request was sent. */
   private static Reply reply(long leftMillis, long tookNanos) {
     return leftMillis == LeaseRenewer.GONE
         ? new Reply.Gone()
@@ -210,7 +211,7 @@ public final class LeaseRenewalBatcher {
             Duration.ofMillis(Math.max(0, leftMillis - (tookNanos + 999_999) / 1_000_000)));
   }
 
-  /** Queues the questions again, in front, unless they have waited for too long. */
+  /** Queues the requests again, in front, unless they have waited for too long. */
   private boolean repeat(List<Waiting> again) {
     long now = nanoTime.getAsLong();
     List<Waiting> late = new ArrayList<>();

@@ -29,7 +29,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The locks and elections in a key-value store. */
+/** Implements locks and elections with the keys, leases and watches of a store, as etcd does. */
 public final class KeyLocks implements Locks {
   private final KeyValueStore store;
   private final Watches watches;

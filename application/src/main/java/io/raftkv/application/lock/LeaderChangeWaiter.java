@@ -12,7 +12,7 @@ import io.raftkv.domain.mvcc.KeyChange.Kind;
 import java.time.Duration;
 import java.util.Set;
 
-/** A request that waits until a queue has another first contender. */
+/** A request that waits until a lock or an election has another first contender. */
 final class LeaderChangeWaiter extends LockQueueWaiter<Queue> {
   private final Key name;
   private final long known;

@@ -103,7 +103,7 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
             pause,
             () -> {
               if (!isOver()) {
-                var _ = store.leases().renew(lease); // the watch of the key tells if it has ended
+                var _ = store.leases().renew(lease); // the watch of the key shows if it has ended
                 renewLater(held);
               }
             });
@@ -151,7 +151,7 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
       }
       case OrderedTxnReply.Unread _ -> retry(this::join);
       case OrderedTxnReply.Failed(WriteReply.Unknown why) -> {
-        // A repetition finds the key if the write was applied. So it tells the outcome.
+        // A repetition finds the key if the write was applied. So it reveals the outcome.
         if (repeats++ < REPEATS_MAX) {
           retry(this::join);
         } else {
@@ -188,7 +188,7 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
     }
   }
 
-  /** Returns the place of this request's contender, from 0; -1 if it has gone. */
+  /** Returns the position of this request's contender, from 0; -1 if it has gone. */
   private int placeIn(List<Contender> contenders) {
     for (int place = 0; place < contenders.size(); place++) {
       if (contenders.get(place).lease() == lease && contenders.get(place).token() == token) {
@@ -220,7 +220,7 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
         });
   }
 
-  /** Answers the request. A contender with a lease of the caller can continue at another node. */
+  /** Fails the request. A contender with a lease of the caller can continue at another node. */
   @Override
   void fail(LockReply<Acquired> why) {
     boolean isRefused =

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the contenders for one name. */
+/** Reads the queue of contenders for one lock or election. */
 final class LockQueueReader {
   /** The most keys that one thread visits without a break for other work. */
   private static final int PAGE_KEYS = 1_000;
@@ -95,10 +95,8 @@ final class LockQueueReader {
 
   /** The result of a reading. */
   sealed interface Reading {
-    /** The queue was read. */
     record Read(Queue queue) implements Reading {}
 
-    /** The queue was not read. */
     record Failed(ReadFailure why) implements Reading {}
   }
 

@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A request that reads a queue, and reads it again when a key that matters changes, until it has
- * its result. Its steps take {@linkplain SerialExecutor turns}, so only one runs at a time.
+ * A request that reads a lock's queue, and reads it again when a key that matters changes, until it
+ * has its result. Its steps run on a {@link SerialExecutor}, so only one runs at a time.
  *
  * @param <T> the result of the request
  */
@@ -106,7 +106,7 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
   /** Undoes what the request did, because nobody needs its result. */
   abstract void leave();
 
-  /** Returns whether the wait is over. The next answer of the store decides the result. */
+  /** Returns whether the wait is over. The next reply of the store decides the result. */
   final boolean isLate() {
     return late;
   }
@@ -120,7 +120,7 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
     return cancelled || reply.isDone();
   }
 
-  /** Continues with the result, in a turn of this request. No other step runs meanwhile. */
+  /** Continues with the result, as a step of this request. No other step runs meanwhile. */
   final <R> void await(CompletableFuture<R> result, Consumer<R> step) {
     busy = true;
     var _ =
@@ -219,7 +219,7 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
     if (opened != generation || isOver()) {
       return;
     }
-    closeWatches(); // a move ends all of them at once, and one reading is enough
+    closeWatches(); // a transfer of keys ends all of them at once, and one reading is enough
     switch (signal) {
       case WatchSignal.Compacted _ -> retry(this::look);
       case WatchSignal.Refused(Refusal why) when mayPass(why) -> retry(this::look);
@@ -228,7 +228,7 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
     }
   }
 
-  /** Answers the request, and undoes what it did. */
+  /** Fails the request, and undoes what it did. */
   void fail(LockReply<T> why) {
     settle(why);
     leave();

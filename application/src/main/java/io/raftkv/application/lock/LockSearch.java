@@ -126,7 +126,7 @@ final class LockSearch {
               if (reply instanceof LockReply.Failed<Queue>(var why)) {
                 return CompletableFuture.completedFuture(new LockReply.Failed<>(why));
               }
-              // A queue that a border of shards divides has no holder, and is left out.
+              // A queue that a split key divides has no holder, and is left out.
               if (reply instanceof LockReply.Done<Queue>(Queue queue)) {
                 add(name, queue);
               }

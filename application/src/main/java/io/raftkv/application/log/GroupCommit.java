@@ -78,7 +78,7 @@ public final class GroupCommit {
     }
   }
 
-  /** Returns the time after which a caller gets an answer in any case. */
+  /** Returns the time after which a caller gets a reply in any case. */
   public Duration deadline() {
     return options.deadline();
   }
@@ -257,7 +257,7 @@ public final class GroupCommit {
   }
 
   /**
-   * Answers the callers whose deadline has passed. Waiting commands are refused and will not be
+   * Replies to the callers whose deadline has passed. Waiting commands are refused and will not be
    * proposed. Commands in progress get an unknown outcome. If the log has no leader, the waiting
    * callers are told so. Call this method at regular intervals.
    */

@@ -12,12 +12,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The root of what a caller sees. Below a prefix, the caller's keys are those of the store without
- * the prefix. The key that consists of the prefix alone has no name there, so the caller does not
- * see it. Immutable.
+ * The keys that a caller sees: those below its root prefix, or the whole store. Below a prefix, the
+ * caller's keys are those of the store without the prefix. The key that consists of the prefix
+ * alone has no name there, so the caller does not see it. Immutable.
  */
 public final class Namespace {
-  /** The root of callers who see the whole store. */
+  /** The namespace of callers who see the whole store. */
   public static final Namespace NONE = new Namespace(new byte[0]);
 
   private final byte[] prefix;
@@ -33,7 +33,7 @@ public final class Namespace {
             : new KeyRange(Key.wrap(prefix), false, Key.afterPrefix(prefix), false);
   }
 
-  /** Returns the root of a caller who sees the keys below the prefix; null if it sees all. */
+  /** Returns the namespace of a caller who sees the keys below the prefix; null if it sees all. */
   public static Namespace of(@Nullable Key prefix) {
     return prefix == null ? NONE : new Namespace(prefix.toByteArray());
   }

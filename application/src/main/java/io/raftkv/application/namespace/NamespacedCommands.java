@@ -7,7 +7,10 @@ import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.TxnTree;
 import java.util.List;
 
-/** Converts what a caller asks for into requests about the store's keys. */
+/**
+ * Converts a caller's commands and transactions from the keys of its {@link Namespace} to the
+ * store's keys.
+ */
 final class NamespacedCommands {
   private final Namespace root;
 

@@ -6,7 +6,7 @@ import io.raftkv.domain.key.KeyRanges;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The leases with their keys below a root. */
+/** The leases as seen from a {@link Namespace}, whose keys lack the root prefix. */
 final class NamespacedLeases implements Leases {
   private final Leases leases;
   private final Namespace root;

@@ -22,7 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The keys below a root, as a store of their own. The revisions are those of their shard. */
+/**
+ * The keys of a {@link Namespace}, as a store of their own. The revisions are those of their shard.
+ */
 final class NamespacedStore implements KeyValueStore {
   private final KeyValueStore store;
   private final Namespace root;
@@ -130,7 +132,7 @@ final class NamespacedStore implements KeyValueStore {
     return id == null || needs.allMatch(need -> root.toStore(need.range()).isEmpty()) ? null : id;
   }
 
-  /** Returns whether the needs are all about keys that the store can have. */
+  /** Returns whether the accesses are all about keys that the store can have. */
   private boolean hasRoomFor(Stream<KeyAccess> needs) {
     return needs
         .map(need -> need.range().soleKey())

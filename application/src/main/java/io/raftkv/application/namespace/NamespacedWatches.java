@@ -12,7 +12,7 @@ import io.raftkv.domain.mvcc.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The watches of the keys below a root. */
+/** The watches as seen from a {@link Namespace}, whose keys lack the root prefix. */
 final class NamespacedWatches implements Watches {
   private final Watches watches;
   private final Namespace root;

@@ -4,7 +4,6 @@ package io.raftkv.application.port;
 public class MalformedBytesException extends Exception {
   private static final long serialVersionUID = 1;
 
-  /** Creates the exception with a message for people. */
   public MalformedBytesException(String message) {
     super(message);
   }

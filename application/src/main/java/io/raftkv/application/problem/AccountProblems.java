@@ -8,7 +8,7 @@ import io.raftkv.domain.access.User;
 import java.time.Duration;
 import java.util.Map;
 
-/** The problems of requests about users, passwords, tokens and API keys. */
+/** Maps failed requests about users, passwords, tokens and API keys to {@link Problem}s. */
 public final class AccountProblems {
   private AccountProblems() {}
 
@@ -48,7 +48,7 @@ public final class AccountProblems {
         Map.of("retry_after_seconds", Long.toString(seconds)));
   }
 
-  /** Returns the problem of a change that the directory does not allow. */
+  /** Returns the problem of a change that the auth state does not allow. */
   public static Problem of(AccessRefusal why) {
     return switch (why) {
       case NAME_TAKEN -> conflict("username_taken", "a user has that name; choose another one");

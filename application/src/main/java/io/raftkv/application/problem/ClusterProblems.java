@@ -3,7 +3,7 @@ package io.raftkv.application.problem;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.problem.Problem.Kind;
 
-/** The problems of changes to the cluster. */
+/** Maps failed changes of the cluster to {@link Problem}s. */
 public final class ClusterProblems {
   private ClusterProblems() {}
 

@@ -4,7 +4,7 @@ import io.raftkv.application.api.lock.LockReply;
 import io.raftkv.application.problem.Problem.Kind;
 import java.util.Map;
 
-/** The problems of locks and elections. */
+/** Maps failed requests about locks and elections to {@link Problem}s. */
 public final class LockProblems {
   private LockProblems() {}
 

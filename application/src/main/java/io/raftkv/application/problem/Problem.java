@@ -14,7 +14,6 @@ import java.util.function.Function;
  */
 public record Problem(
     Kind kind, String code, String message, Remedy remedy, Map<String, String> details) {
-  /** Keeps its own copy of the details. */
   public Problem {
     details = Map.copyOf(details);
   }
@@ -71,7 +70,7 @@ public record Problem(
     UNAVAILABLE,
     /** The request may have been carried out, or may still be. */
     OUTCOME_UNKNOWN,
-    /** The request failed because of a fault in the server. */
+    /** The request failed because of an error in the server. */
     INTERNAL
   }
 }

@@ -15,7 +15,10 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 
-/** The problems that several APIs report. */
+/**
+ * Maps refusals, denials and failed reads and writes to the {@link Problem}s that several APIs
+ * report.
+ */
 public final class Problems {
   private static final String FORBIDDEN = "forbidden";
 
@@ -238,7 +241,7 @@ public final class Problems {
     return unread(unread.revision(), unread.reason());
   }
 
-  /** Returns the problem of a request whose answer found no room in the node's budget. */
+  /** Returns the problem of a request whose response found no room in the node's budget. */
   public static Problem noMemoryForAnswer() {
     return new Problem(
         Kind.UNAVAILABLE,

@@ -1,3 +1,3 @@
-/** The problems that callers are told, with the same codes and texts in every API. */
+/** The problems that are reported to callers, with the same codes and texts in every API. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.application.problem;

@@ -48,7 +48,7 @@ public final class StandaloneBarrier implements ReadBarrier, LeaderTerm {
       if (refusal == Refusal.RECOVERING || refusal == Refusal.SHUTTING_DOWN) {
         return CompletableFuture.completedFuture(new Reached(refusal));
       }
-      recovered = true; // no other obstacle, such as a full disk, stops reads
+      recovered = true; // no other refusal, such as a full disk, stops reads
     }
     return ReadBarrier.ALONE.reach();
   }

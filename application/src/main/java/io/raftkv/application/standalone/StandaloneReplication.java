@@ -20,7 +20,6 @@ public final class StandaloneReplication implements Replication {
   private final StandaloneBarrier barrier;
   private final InstantSource clock;
 
-  /** Creates the replication of a log on this node alone. */
   public StandaloneReplication(ReplicatedLog log, StandaloneCluster cluster, InstantSource clock) {
     this.log = log;
     this.cluster = cluster;

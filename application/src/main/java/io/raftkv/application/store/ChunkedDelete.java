@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The deletion of ranges for one request. It proposes one command after the other until no key is
- * left. Commands of other callers are applied in between.
+ * Deletes key ranges in steps, for one request. It proposes one command after the other until no
+ * key is left. Commands of other callers are applied in between.
  */
 final class ChunkedDelete {
   /** The greatest number of keys to delete in one step. A step takes about a millisecond. */
@@ -58,7 +58,7 @@ final class ChunkedDelete {
     return reply;
   }
 
-  /** Takes steps until one has to wait. A loop avoids recursion if the log answers at once. */
+  /** Takes steps until one has to wait. A loop avoids recursion if the log replies at once. */
   private void run() {
     while (true) {
       CompletableFuture<Boolean> step = step();

@@ -29,8 +29,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how fast a root adds to the history of a group that it shares. History is cut for the
- * whole group, so the root would otherwise push out what other users still need. Thread-safe.
+ * Limits how fast the users of one root prefix add to the history of a group that it shares.
+ * History is cut for the whole group, so the root would otherwise push out what other users still
+ * need. Thread-safe.
  *
  * <p>Each root has a leaky bucket, which the changes in the group's history fill. So all writes
  * count, whichever node proposed them, and so do deletions and the ends of leases.
@@ -109,7 +110,7 @@ final class HistoryThrottle {
     if (permit == null) {
       return refused(Refusal.OVERLOADED);
     }
-    return CompletableFuture.completedFuture(permit.delay()) // a fault must release it, too
+    return CompletableFuture.completedFuture(permit.delay()) // an exception must release it, too
         .thenCompose(delay -> delay.isZero() ? proposal.get() : after(delay, proposal))
         .whenComplete((_, _) -> permit.release().run());
   }

@@ -13,8 +13,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The wait of a linearizable read for the transactions over several shards that had claimed its
- * keys when it began. Later claims do not count, so that a stream of them cannot starve the read.
+ * Makes a linearizable read wait for the cross-shard transactions that had intents on its keys when
+ * it began. Later intents do not count, so that a stream of them cannot starve the read.
  */
 final class IntentWait {
   private static final Duration PAUSE = Duration.ofMillis(1);

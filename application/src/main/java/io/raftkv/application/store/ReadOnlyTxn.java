@@ -42,7 +42,7 @@ final class ReadOnlyTxn {
                         new OrderedTxnReply.Failed(new WriteReply.Refused(reached.refusal()))));
   }
 
-  /** Returns whether the group serves all keys of the transaction, and none is claimed. */
+  /** Returns whether the group serves all keys of the transaction, and none has an intent. */
   private static boolean isFree(ShardOwnership territory, OrderedTransaction transaction) {
     List<KeyRange> ranges = transaction.needs().map(KeyAccess::range).toList();
     return territory.owns(ranges) && territory.intents().pending(ranges).isEmpty();
@@ -61,7 +61,7 @@ final class ReadOnlyTxn {
           return new OrderedTxnReply.Failed(new WriteReply.Refused(Refusal.MOVED));
         }
         if (stateMachine.view().revision() != view.revision()) {
-          continue; // a claim may have been settled meanwhile
+          continue; // an intent may have been resolved meanwhile
         }
       }
       TxnPath path = TxnPath.of(conditions, keySpace, view.revision(), visitsAtMost);

@@ -48,8 +48,8 @@ final class ReplicatedLeases implements Leases {
    * Creates the leases for one caller.
    *
    * @param store the caller's view of the store
-   * @param authority the caller's rights; null if the caller needs none, as long as the directory
-   *     demands no credentials
+   * @param authority the caller's rights; null if the caller needs none, as long as authentication
+   *     is disabled
    * @param visible the keys that the caller may see
    */
   ReplicatedLeases(
@@ -171,12 +171,13 @@ final class ReplicatedLeases implements Leases {
   }
 
   /**
-   * Judges the caller by the directory of this node, and renews the lease if the caller may. The
-   * leader renews nothing if its directory is newer; then this node catches up and judges again.
+   * Authorizes the caller by the auth state of this node, and renews the lease if the caller may.
+   * The leader renews nothing if its auth state is newer; then this node catches up and authorizes
+   * again.
    */
   private CompletableFuture<LeaseReply<Held>> renewIfAllowed(long id) {
     AuthState directory = machine.authState();
-    long revision = directory.revision(); // read first: a concurrent change is judged again
+    long revision = directory.revision(); // read first: a concurrent change is checked again
     Denial denial = authority == null ? anonymous(directory) : denial(directory, authority.actor());
     return denial == null ? renew(id, revision) : failed(new WriteReply.Denied(denial));
   }
@@ -305,7 +306,8 @@ final class ReplicatedLeases implements Leases {
 
   /**
    * Returns whether to list the lease. Without an owner, only its keys show that it belongs to a
-   * root. This group cannot judge keys in shards, so it leaves those leases to the caller's guard.
+   * root. This group cannot see keys in shards, so it leaves those leases to the authorizing
+   * decorator.
    */
   private boolean isVisible(Lease lease, @Nullable Key root) {
     LeaseOwner owner = lease.owner();

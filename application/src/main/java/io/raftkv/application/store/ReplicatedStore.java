@@ -171,7 +171,8 @@ public final class ReplicatedStore implements KeyValueStore {
   }
 
   /**
-   * Returns a view of the store for one caller. Its writes carry the caller's authority and trace.
+   * Returns a view of the store for one caller. Its writes carry the caller's auth context and
+   * trace.
    */
   public ReplicatedStore forCaller(Caller caller) {
     return forSender(RequestContext.of(caller));
@@ -184,7 +185,7 @@ public final class ReplicatedStore implements KeyValueStore {
         : new ReplicatedStore(base, sender.authority(), sender.trace(), Fence.ANY_EPOCH);
   }
 
-  /** Works as {@link #forCaller}, for a sender that has chosen this group by a table of shards. */
+  /** Works as {@link #forCaller}, for a sender that has chosen this group by a shard map. */
   public ReplicatedStore forSender(RequestContext sender, long nextAttempt) {
     return new ReplicatedStore(base, sender.authority(), sender.trace(), nextAttempt);
   }
@@ -230,7 +231,8 @@ public final class ReplicatedStore implements KeyValueStore {
   CompletableFuture<ReadBarrier.Reached> whenApplied() {
     CompletableFuture<ReadBarrier.Reached> applied = whenReadable(ReadConsistency.STALE);
     if (!applied.isDone()) {
-      var _ = whenReadable(ReadConsistency.LINEARIZABLE); // the leader then tells what is committed
+      var _ =
+          whenReadable(ReadConsistency.LINEARIZABLE); // the leader then reports what is committed
     }
     return applied;
   }
@@ -417,7 +419,6 @@ public final class ReplicatedStore implements KeyValueStore {
     return counts.refusedForRoom.sum();
   }
 
-  /** Returns the current revision. */
   public long revision() {
     return stateMachine.view().revision();
   }

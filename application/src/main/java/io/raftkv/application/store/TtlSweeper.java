@@ -30,7 +30,7 @@ public final class TtlSweeper {
   private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
 
   /**
-   * Creates an expiry that compares the deadlines in the state with the clock.
+   * Creates a sweeper that compares the deadlines in the state with the clock.
    *
    * @param leads whether this node leads or stands alone; must not block
    */
@@ -64,7 +64,7 @@ public final class TtlSweeper {
     if (!leads.getAsBoolean()) {
       return CompletableFuture.completedFuture(null);
     }
-    // Copies of keys that move, and claimed keys, cannot expire now. They must not fill the
+    // Copies of keys that move, and keys with an intent, cannot expire now. They must not fill the
     // command.
     List<Command.ExpiredKey> due =
         stateMachine

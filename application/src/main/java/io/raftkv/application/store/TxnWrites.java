@@ -21,7 +21,7 @@ import io.raftkv.domain.state.StateMachine;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The run of one transaction that goes through the log, from its check to its results. */
+/** Runs one transaction through the log, from its check to its results. */
 record TxnWrites(
     ReplicatedStore store,
     StateMachine state,

@@ -17,14 +17,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text of resume tokens: a version, and then numbers of variable length in Base64. Each mark is
- * the difference from the one before. A checksum covers the watched range as well, so that a token
- * does not resume another watch by mistake. A token grants no rights, so it needs no signature.
+ * Encodes and parses resume tokens: a version, and then numbers of variable length in Base64. Each
+ * position is the difference from the one before. A checksum covers the watched range as well, so
+ * that a token does not resume another watch by mistake. A token grants no rights, so it needs no
+ * signature.
  */
 public final class ResumeTokens {
   private static final String VERSION = "w1";
 
-  /** The greatest number of marks, and of departures. */
+  /** The greatest number of positions, and of pending transfers. */
   private static final int COUNT_MAX = 2_048;
 
   private static final long NUMBER_MAX = Long.MAX_VALUE / 2;

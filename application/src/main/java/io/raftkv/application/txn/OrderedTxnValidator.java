@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Checks an ordered transaction, and makes the branches to propose for it, which have no reads. */
+/** Checks an ordered transaction, and makes the tree to propose for it, which has no reads. */
 public final class OrderedTxnValidator {
   private int operations;
 
@@ -113,7 +113,7 @@ public final class OrderedTxnValidator {
     return reach;
   }
 
-  /** Returns the branches of a valid transaction. */
+  /** Returns the tree of a valid transaction. */
   public static TxnTree branches(OrderedTransaction transaction) {
     return new TxnTree(
         transaction.conditions(), steps(transaction.then()), steps(transaction.otherwise()));

@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The check, before a transaction is proposed, that its reads will fit into an answer. The reads
- * are done only after the writes, when a refusal would come too late.
+ * Checks, before a transaction is proposed, that its reads will fit into a response. The reads are
+ * done only after the writes, when a refusal would come too late.
  */
 public final class ReadPreview {
   /** The bytes by which other writes may enlarge the reads beyond their limit after the check. */

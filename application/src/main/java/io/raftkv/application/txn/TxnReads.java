@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The reads of a transaction that also writes. They are done afterwards, from history. In a store
- * with shards the command must name their keys, so that it is not applied while they are elsewhere
- * or claimed.
+ * with shards the command must name their keys, so that it is not applied while they are in another
+ * shard or have an intent.
  */
 public final class TxnReads {
   private final StateMachine state;
@@ -82,7 +82,7 @@ public final class TxnReads {
    * Returns the keys to read from after the barrier; null if they cannot be read here.
    *
    * @param created the revision that the transaction has created, or 0. A node that has it needs no
-   *     leader to answer
+   *     leader to respond
    */
   @Nullable KeySpace keySpace(ReadBarrier.Reached reached, long created) {
     boolean isApplied =

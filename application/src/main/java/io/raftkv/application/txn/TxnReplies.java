@@ -10,7 +10,7 @@ import io.raftkv.domain.mvcc.KeySpace;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The commands and results of transactions, for those that no single group applies. */
+/** Builds the commands and replies of transactions that span several groups. */
 public final class TxnReplies {
   private TxnReplies() {}
 

@@ -8,15 +8,14 @@ import io.raftkv.domain.state.ChangeListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes every change to a listener, and runs an action whenever readers can see a new state.
- * Thread-safe.
+ * Passes every change of the state machine to a listener, and runs an action whenever readers can
+ * see a new state. Thread-safe.
  */
 public final class ChangePublisher implements ChangeListener {
   private final ChangeListener changes;
   private volatile ChangeListener leases = ChangeListener.NONE;
   private volatile @Nullable Runnable action;
 
-  /** Creates a publication that has no action yet. */
   public ChangePublisher(ChangeListener changes) {
     this.changes = changes;
   }
@@ -26,7 +25,7 @@ public final class ChangePublisher implements ChangeListener {
     action = newAction;
   }
 
-  /** Sets the listener that is told the changes of leases. */
+  /** Sets the listener that is notified of the changes of leases. */
   public void onLeases(ChangeListener listener) {
     leases = listener;
   }

@@ -64,7 +64,6 @@ final class RangeIndex<T> {
     return order == 0 ? Boolean.compare(other.fromInclusive(), one.fromInclusive()) : order;
   }
 
-  /** Adds a holder to a range. */
   void add(KeyRange range, T holder) {
     Node<T> node = nodes.get(range);
     if (node == null) {
@@ -91,7 +90,6 @@ final class RangeIndex<T> {
         : tree.with(tree.left, right);
   }
 
-  /** Removes a holder from a range. */
   void remove(KeyRange range, T holder) {
     Node<T> node = nodes.get(range);
     if (node != null && node.holders.remove(holder) && node.holders.isEmpty()) {

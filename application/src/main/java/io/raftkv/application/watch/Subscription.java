@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The state of one watch in the loop. Only the loop's thread may call its methods. */
+/** The state of one watch in the {@link WatchLoop}. Only the loop's thread may call its methods. */
 final class Subscription {
   final WatchQuery query;
   final WatchPermit permit;
@@ -113,14 +113,14 @@ final class Subscription {
     watcher.next(signal);
   }
 
-  /** Notes that the watcher gets signals in this turn, and returns whether this is news. */
+  /** Notes that the watcher gets signals in this turn, and returns whether it is the first time. */
   boolean joinTurn() {
     boolean joins = !inTurn;
     inTurn = true;
     return joins;
   }
 
-  /** Tells the watcher that it gets no more signals in this turn. */
+  /** Notifies the watcher that it gets no more signals in this turn. */
   void endTurn() {
     inTurn = false;
     watcher.pause();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The watches that have been told everything so far, by the keys that they watch. */
+/** The watches that have received everything so far, by the keys that they watch. */
 final class SyncedWatches {
   private final RangeIndex<Subscription> index = new RangeIndex<>();
 
@@ -38,7 +38,7 @@ final class SyncedWatches {
     index.visit(key, visitor);
   }
 
-  /** Returns the changes of one revision that each watch is to be told, in their order. */
+  /** Returns the changes of one revision that each watch is to receive, in their order. */
   Map<Subscription, List<KeyChange>> shown(Changes changes) {
     Map<Subscription, List<KeyChange>> shown = new LinkedHashMap<>();
     int position = 0;

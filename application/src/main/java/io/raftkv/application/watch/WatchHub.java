@@ -32,7 +32,7 @@ public final class WatchHub implements PermittedWatches {
   private static final int WATCHES_MAX = 100_000;
 
   /**
-   * The interval at which the loop reports progress and judges callers again while nothing is
+   * The interval at which the loop reports progress and authorizes callers again while nothing is
    * published.
    */
   private static final Duration TICK = Duration.ofMillis(500);
@@ -97,12 +97,11 @@ public final class WatchHub implements PermittedWatches {
     return gate.obstacle();
   }
 
-  /** Reports the fault of a watch that runs outside the hub. */
+  /** Reports the error of a watch that runs outside the hub. */
   public void failed(RuntimeException fault) {
     observer.failed(fault);
   }
 
-  /** Returns the number of watches. */
   public int watches() {
     return loop.count();
   }
@@ -171,7 +170,7 @@ public final class WatchHub implements PermittedWatches {
         });
   }
 
-  /** Answers all waiting requests in one turn, and so at one revision. */
+  /** Responds to all waiting requests in one turn, and so at one revision. */
   private void reportProgress() {
     List<Subscription> asked;
     synchronized (askedForProgress) {

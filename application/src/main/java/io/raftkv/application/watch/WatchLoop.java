@@ -38,7 +38,7 @@ final class WatchLoop {
   private final List<Subscription> matching = new ArrayList<>();
   private final List<Subscription> toldInTurn = new ArrayList<>();
   private volatile int count;
-  private long dispatched; // synced watches have been told everything up to this revision
+  private long dispatched; // synced watches have received everything up to this revision
 
   /**
    * Creates a loop without watches.
@@ -58,7 +58,6 @@ final class WatchLoop {
     return count;
   }
 
-  /** Begins a watch. */
   void begin(Subscription watch) {
     step(watch, this::start);
   }
@@ -114,7 +113,8 @@ final class WatchLoop {
       Changes changes = history.at(dispatched + 1);
       long next = history.afterBump(dispatched + 1);
       if (changes == null && next > dispatched + 1) {
-        dispatched = Math.min(next - 1, published); // the rest of a leap may not be applied yet
+        dispatched =
+            Math.min(next - 1, published); // the rest of a revision bump may not be applied yet
       } else if (changes == null) { // dropped too early, or skipped by an installed snapshot
         long floor = Math.max(history.floor(), dispatched + 1);
         for (Subscription watch : List.copyOf(all)) {
@@ -161,14 +161,15 @@ final class WatchLoop {
             });
   }
 
-  /** Returns whether the watch was told. If not, it is behind from here on, or has ended. */
+  /** Returns whether the signal was delivered. If not, it is behind from here on, or has ended. */
   private boolean tellIfReady(Subscription watch, WatchSignal.Changed signal) {
     step(watch, one -> tellOrLeaveBehind(one, signal));
     return watch.state() == Subscription.State.SYNCED;
   }
 
   private void tellOrLeaveBehind(Subscription watch, WatchSignal.Changed signal) {
-    if (watch.state() != Subscription.State.SYNCED) { // ended or fell behind while others were told
+    if (watch.state()
+        != Subscription.State.SYNCED) { // ended or fell behind during the delivery to others
       return;
     }
     boolean current = watch.permit.isCurrent();
@@ -190,7 +191,7 @@ final class WatchLoop {
     watch.state(Subscription.State.BEHIND);
   }
 
-  /** Reports the progress of each watch, as soon as its watcher has been told everything before. */
+  /** Reports the progress of each watch, as soon as its watcher has received everything before. */
   void askProgress(List<Subscription> watches) {
     watches.forEach(watch -> watch.progressAsked(true));
     dispatch();
@@ -205,7 +206,7 @@ final class WatchLoop {
   }
 
   /**
-   * Returns whether the watch has been told everything. A watch that begins in the future waits
+   * Returns whether the watch has received everything. A watch that begins in the future waits
    * until then: its watcher knows that revision already, as after the restart of a node that now
    * reads its log. An earlier one would take the watcher back.
    */
@@ -315,7 +316,7 @@ final class WatchLoop {
   }
 
   /**
-   * Judges the caller by what this node has applied now, and returns whether the watch may
+   * Authorizes the caller by what this node has applied now, and returns whether the watch may
    * continue.
    */
   private boolean isAllowed(Subscription watch) {
@@ -358,7 +359,7 @@ final class WatchLoop {
     toldInTurn.clear();
   }
 
-  /** Ends all watches after a fault of the loop itself, because each may have missed changes. */
+  /** Ends all watches after an error in the loop itself, because each may have missed changes. */
   void fail(RuntimeException fault) {
     observer.failed(fault);
     endAll(new WatchSignal.Failed());
@@ -385,7 +386,7 @@ final class WatchLoop {
     return true;
   }
 
-  /** Tells the watcher, and returns whether its watch goes on. */
+  /** Delivers a signal, and returns whether its watch goes on. */
   private boolean tell(Subscription watch, WatchSignal signal) {
     if (watch.joinTurn()) {
       toldInTurn.add(watch);

@@ -21,10 +21,10 @@ public interface WatchObserver {
       };
 
   /**
-   * Notes that watchers were told of a revision, or of part of the history.
+   * Notes that watchers received a revision, or part of the history.
    *
    * @param watchers the number of watchers
-   * @param changes the number of changes that each watcher was told of
+   * @param changes the number of changes that each watcher received
    */
   void told(int watchers, int changes);
 
@@ -47,6 +47,6 @@ public interface WatchObserver {
    */
   void ended(String why);
 
-  /** Notes the fault because of which a watch failed and ended. */
+  /** Notes the error because of which a watch failed and ended. */
   void failed(RuntimeException fault);
 }

@@ -26,7 +26,7 @@ public interface WatchPermit {
   /** Returns whether the last verdict still holds for what this node has applied. Cheap. */
   boolean isCurrent();
 
-  /** Judges which part of the range the caller may see now. */
+  /** Returns which part of the range the caller may see now. */
   Verdict judge(KeyRange asked);
 
   /** Returns a permit for the same caller, for a watch that goes on elsewhere. */

@@ -38,7 +38,7 @@ final class AdmissionControlTest {
   private static final UUID USER = new UUID(1, 2);
   private static final Action ACTION = Action.READ_KEYS;
 
-  /** The steps that the entrance has made, in order. */
+  /** The steps that admission control has made, in order. */
   private final List<String> steps = new ArrayList<>();
 
   private final ScriptedAccess access = new ScriptedAccess();
@@ -131,7 +131,7 @@ final class AdmissionControlTest {
   }
 
   @Test
-  void identifiesCountsAndJudgesInThisOrder() {
+  void identifiesCountsAndAuthorizesInThisOrder() {
     assertInstanceOf(Admission.Granted.class, admit(ACTION));
     assertSteps("identify", "count user:" + USER, "judge GET /");
     assertInstanceOf(Admission.Granted.class, admit(Action.MANAGE_CLUSTER));
@@ -139,7 +139,7 @@ final class AdmissionControlTest {
   }
 
   @Test
-  void judgesACompleteRequestOnce() {
+  void authorizesACompleteRequestOnce() {
     Admission.Granted identified =
         assertInstanceOf(
             Admission.Granted.class,
@@ -150,7 +150,7 @@ final class AdmissionControlTest {
   }
 
   @Test
-  void judgesAgainOnlyIfTheDirectoryHasChanged() {
+  void authorizesAgainOnlyIfTheAuthStateHasChanged() {
     Admission.Granted admitted = assertInstanceOf(Admission.Granted.class, admit(ACTION));
     steps.clear();
     assertSame(admitted, admitted.confirm());

@@ -51,7 +51,7 @@ final class ConnectionLimitTest {
   }
 
   @Test
-  void aSilentConnectionGivesUpItsPlace() {
+  void aSilentConnectionGivesUpItsSlot() {
     ConnectionLimit limit = limit(3, 0);
     admitBusy(limit, "busy");
     admit(limit, "idle 1");
@@ -65,7 +65,7 @@ final class ConnectionLimitTest {
   }
 
   @Test
-  void keepsASparePlaceForHealthChecks() {
+  void keepsASpareSlotForHealthChecks() {
     ConnectionLimit limit = limit(1, 2);
     admitBusy(limit, "busy");
     for (int i = 0; i < 10; i++) {
@@ -73,7 +73,7 @@ final class ConnectionLimitTest {
     }
     assertEquals(3, limit.open());
     assertEquals(8, closed.size());
-    admitBusy(limit, "check"); // its answer is sent long before two others have connected
+    admitBusy(limit, "check"); // its response is sent long before two others have connected
     assertFalse(closed.contains("check"));
   }
 }

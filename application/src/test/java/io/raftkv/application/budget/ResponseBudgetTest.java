@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Checks who gets memory for an answer, and when. */
+/** Checks who gets memory for a response, and when. */
 @Timeout(60)
 final class ResponseBudgetTest {
   private static final long MIB = 1 << 20;
@@ -61,7 +61,7 @@ final class ResponseBudgetTest {
   }
 
   @Test
-  void answerBeyondTheBudgetGoesAloneAndSmallOnesPass() {
+  void responseBeyondTheBudgetGoesAloneAndSmallOnesPass() {
     Reservation huge = holding(20 * MIB);
     assertFalse(read(open(), MIB).isDone());
     assertTrue(read(open(), 100).isDone());
@@ -71,7 +71,7 @@ final class ResponseBudgetTest {
   }
 
   @Test
-  void smallAnswersAreBoundedToo() {
+  void smallResponsesAreBoundedToo() {
     for (int i = 0; i < 16; i++) {
       var _ = holding(ResponseBudget.SMALL_BYTES);
     }

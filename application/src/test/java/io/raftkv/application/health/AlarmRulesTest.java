@@ -54,7 +54,7 @@ final class AlarmRulesTest {
     return alarms.all().getFirst().message();
   }
 
-  /** Judges the members as often as a server does in this time. */
+  /** Evaluates the members as often as a server does in this time. */
   private void watch(boolean hasLeader, List<Member> members, Duration time) {
     for (long i = 0; i <= time.dividedBy(HealthEvaluator.PERIOD); i++) {
       now = now.plus(HealthEvaluator.PERIOD);
@@ -139,7 +139,7 @@ final class AlarmRulesTest {
   }
 
   @Test
-  void certificateDiskAndConnectionsAreJudged() {
+  void certificateDiskAndConnectionsAreEvaluated() {
     Instant ends = BEGIN.plus(Duration.ofDays(29));
     judge.certificate(ends, BEGIN);
     assertEquals("certificate_expiring", codes());

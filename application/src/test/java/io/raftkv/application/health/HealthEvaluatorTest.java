@@ -15,7 +15,7 @@ final class HealthEvaluatorTest {
   private final HealthEvaluator judge = new HealthEvaluator(Duration.ofSeconds(2));
   private long now;
 
-  /** Judges the vitals once in each period of this time, and returns the last judgement. */
+  /** Evaluates a sample once in each period of this time, and returns the last status. */
   private HealthStatus judgeFor(Duration time, Supplier<ProgressSample> vitals) {
     HealthStatus last = HealthStatus.WELL;
     for (Duration d = Duration.ZERO; d.compareTo(time) <= 0; d = d.plus(HealthEvaluator.PERIOD)) {

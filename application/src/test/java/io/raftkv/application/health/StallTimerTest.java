@@ -15,7 +15,7 @@ final class StallTimerTest {
   }
 
   @Test
-  void progressAndIdlenessAreNoStandstill() {
+  void progressAndIdlenessAreNoStall() {
     assertEquals(Duration.ZERO, look(true, 1, 500));
     assertEquals(Duration.ZERO, look(true, 2, 500));
     assertEquals(Duration.ZERO, look(false, 2, 500));

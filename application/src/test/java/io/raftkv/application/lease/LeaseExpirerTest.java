@@ -36,7 +36,7 @@ final class LeaseExpirerTest {
   }
 
   @Test
-  void aRenewalGivesTheFullTimeFromTheMomentOfTheQuestion() {
+  void aRenewalGivesTheFullTimeFromTheMomentOfTheRequest() {
     world.grant(7, 1_000);
     world.grant(8, 1_000);
     for (int i = 0; i < 10; i++) {
@@ -175,7 +175,7 @@ final class LeaseExpirerTest {
   }
 
   @Test
-  void nobodyIsServedByAnOldDirectory() {
+  void nobodyIsServedByAnOldAuthState() {
     world.grant(7, 1_000);
     User admin =
         new User(new UUID(1, 1), "admin", "hash", Role.ADMIN, Scope.ALL, false, false, 0, 1, 1);

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
-/** A node with a clock of leases, whose time, log and leadership belong to the test. */
+/** A test node with a {@link LeaseExpirer}, whose time, log and leadership the test controls. */
 final class LeaseFixture implements LeaderTerm {
   static final long TICK_MILLIS = LeaseExpirer.PERIOD.toMillis();
 
@@ -76,7 +76,7 @@ final class LeaseFixture implements LeaderTerm {
         .getFirst();
   }
 
-  /** Applies the oldest command that was held back, and answers it. */
+  /** Applies the oldest command that was held back, and replies to it. */
   void release() {
     Held next = held.remove();
     next.reply().complete(new WriteReply.Applied(apply(next.command())));

@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Lets random pauses, partitions and changes of leader happen to the clock of leases, while clients
- * renew and stop. No lease may end within an answered time, and none may outlive its client.
+ * renew and stop. No lease may end within the time that a renewal has returned, and none may
+ * outlive its client.
  */
 final class LeaseHistoryTest {
   private static final int LEASES = 20;

@@ -34,7 +34,7 @@ final class LeaseRenewalBatcherTest {
     return answer;
   }
 
-  /** Answers, and lets time pass until the next question is sent or nothing is left to do. */
+  /** Responds, and lets time pass until the next request is sent or nothing is left to do. */
   private void answer(Response answer) {
     int before = asked.size();
     answers.remove().complete(answer);
@@ -48,7 +48,7 @@ final class LeaseRenewalBatcherTest {
   }
 
   @Test
-  void questionsThatComeMeanwhileShareTheNextBatch() {
+  void requestsThatComeMeanwhileShareTheNextBatch() {
     CompletableFuture<Reply> first = questions.renew(1, 9);
     CompletableFuture<Reply> second = questions.remaining(2);
     CompletableFuture<Reply> third = questions.renew(3, 8);
@@ -65,7 +65,7 @@ final class LeaseRenewalBatcherTest {
     assertTrue(later.isEmpty(), "an idle queue needs no timer");
   }
 
-  /** Each batch costs the leader a question to the other nodes, however many renewals it has. */
+  /** Each batch costs the leader a request to the other nodes, however many renewals it has. */
   @Test
   void aBatchWaitsForMoreUnlessTheSameCallersAreBack() {
     var _ = questions.renew(0, 9);
@@ -95,7 +95,7 @@ final class LeaseRenewalBatcherTest {
   }
 
   @Test
-  void aQuestionIsRepeatedUntilThereIsALeader() {
+  void aRequestIsRepeatedUntilThereIsALeader() {
     CompletableFuture<Reply> renewed = questions.renew(1, 9);
     answer(LeaseFixture.noLeader());
     answer(LeaseFixture.remain(LeaseRenewer.ENDING));
@@ -108,7 +108,7 @@ final class LeaseRenewalBatcherTest {
   }
 
   @Test
-  void onlyJudgedCallersAreJudgedAgain() {
+  void onlyAuthorizedCallersAreAuthorizedAgain() {
     CompletableFuture<Reply> first = questions.remaining(1);
     CompletableFuture<Reply> open = questions.remaining(2);
     CompletableFuture<Reply> judged = questions.renew(3, 9);

@@ -39,7 +39,7 @@ final class LockAttemptTest {
       world.settle();
       replies.add(reply.join());
     }
-    // Other attempts got as far as the renewal, which nobody serves in this world.
+    // Other attempts got as far as the renewal, which nobody serves in this fixture.
     replies.remove(new LockReply.Failed<>(new WriteReply.Refused(Refusal.SHUTTING_DOWN)));
     assertEquals(Set.of(new LockReply.Lost<>()), replies);
   }

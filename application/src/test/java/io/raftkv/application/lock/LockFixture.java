@@ -39,7 +39,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real store and watches, over a log and a clock that belong to the test. Every answer waits
+ * The real store and watches, over a log and a clock that belong to the test. Every reply waits
  * until the test lets it arrive, in any order.
  */
 final class LockFixture {
@@ -48,7 +48,7 @@ final class LockFixture {
   final WatchHub watches;
   final KeyLocks locks;
 
-  /** The answers, timers and signals that have not arrived yet. */
+  /** The replies, timers and signals that have not arrived yet. */
   private final List<Runnable> coming = new ArrayList<>();
 
   private final SplittableRandom random;
@@ -106,7 +106,7 @@ final class LockFixture {
     return later(() -> new ReadBarrier.Reached(fails() ? Refusal.NO_LEADER : null));
   }
 
-  /** Refuses the batch, or applies it now or later, perhaps without an answer that says so. */
+  /** Refuses the batch, or applies it now or later, perhaps without a reply that says so. */
   private CompletableFuture<AppendReply> append(CommandBatch batch) {
     return later(
         () -> {

@@ -74,7 +74,7 @@ final class LockHistoryTest {
     private final List<Locks.Pending<Acquired>> requests = new ArrayList<>();
     private long lease;
     private boolean leaseEnds;
-    private long releasing; // the lease whose release has no answer yet
+    private long releasing; // the lease whose release has no reply yet
 
     Contender(LockFixture world) {
       this.world = world;

@@ -23,7 +23,7 @@ public final class HeldLog implements ReplicatedLog {
   /** The replies to the next requests for a snapshot, in order. */
   final ArrayDeque<SnapshotReply> snapshots = new ArrayDeque<>();
 
-  /** The obstacle that the log reports. Appends are held all the same. */
+  /** The refusal that the log reports. Appends are held all the same. */
   @Nullable Refusal obstacle;
 
   private final ArrayDeque<Held> held = new ArrayDeque<>();

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** The ids that an environment draws. */
 final class EnvironmentTest {
   @Test
   void anIdIsAUuidOfVersion4FromTheSecureSource() {

@@ -69,7 +69,7 @@ final class StandaloneClusterTest {
   }
 
   @Test
-  void theObstacleIsReported() {
+  void theUnavailableReasonIsReported() {
     obstacle = "disk_full";
     Member self = cluster.members().join().getFirst();
     assertEquals("disk_full", self.obstacle());

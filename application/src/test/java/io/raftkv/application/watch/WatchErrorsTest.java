@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.ArgumentCaptor;
 
-/** Faults in the callbacks of one watch, and in the loop itself. */
+/** Errors in the callbacks of one watch, and in the loop itself. */
 final class WatchErrorsTest extends WatchLoopTestCase {
   /** A watcher with its permit. The test can make one of their methods throw. */
   private static final class Fragile extends Recorder implements WatchPermit {
@@ -102,7 +102,7 @@ final class WatchErrorsTest extends WatchLoopTestCase {
 
   /** The clock stands for anything in the loop that can fail outside of a single watch. */
   @Test
-  void aFaultOfTheLoopEndsAllWatchesButNotTheLoop() throws InterruptedException {
+  void anErrorOfTheLoopEndsAllWatchesButNotTheLoop() throws InterruptedException {
     BlockingQueue<WatchSignal> told = new LinkedBlockingQueue<>();
     try (ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor()) {
       int[] calls = {0};

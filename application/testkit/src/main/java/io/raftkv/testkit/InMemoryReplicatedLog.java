@@ -21,7 +21,6 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
   private @Nullable ReplicatedState state;
   private boolean closed;
 
-  /** Creates a log that keeps its entries in the list. */
   public InMemoryReplicatedLog(List<CommandBatch> disk) {
     this.disk = disk;
   }

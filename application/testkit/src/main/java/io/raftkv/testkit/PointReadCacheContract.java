@@ -61,7 +61,6 @@ public abstract class PointReadCacheContract {
     machine = new StateMachine(new Retention(1_000, 1 << 20), cache);
   }
 
-  /** Creates the suite, for the test of an adapter. */
   protected PointReadCacheContract() {}
 
   /** Returns an empty cache with room for at least ten keys. */

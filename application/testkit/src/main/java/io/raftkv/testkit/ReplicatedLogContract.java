@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
 public abstract class ReplicatedLogContract {
   private final List<LogEntry> applied = Collections.synchronizedList(new ArrayList<>());
 
-  /** Creates the suite, for the test of an adapter. */
   protected ReplicatedLogContract() {}
 
   /**

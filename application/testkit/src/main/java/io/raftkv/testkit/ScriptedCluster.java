@@ -12,7 +12,6 @@ public final class ScriptedCluster implements Cluster {
   /** The requests, each as a word with its arguments. */
   public final Queue<String> asked = new ConcurrentLinkedQueue<>();
 
-  /** The leadership that is reported. */
   public volatile Leadership leadership =
       new Leadership(
           "n1",
@@ -32,10 +31,8 @@ public final class ScriptedCluster implements Cluster {
           0,
           0);
 
-  /** The members that are reported. */
   public volatile List<Member> members = List.of();
 
-  /** The elections that are reported. */
   public volatile List<Election> elections = List.of();
 
   /** The reply to each change. */

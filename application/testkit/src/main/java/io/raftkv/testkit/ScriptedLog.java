@@ -35,7 +35,6 @@ public final class ScriptedLog implements ReplicatedLog {
 
   private volatile boolean appending;
 
-  /** Creates a log that applies to this state. */
   public ScriptedLog(ReplicatedState state) {
     this.state = state;
   }

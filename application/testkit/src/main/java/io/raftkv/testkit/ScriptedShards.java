@@ -11,19 +11,15 @@ public final class ScriptedShards implements Shards {
   /** The requests, oldest first. */
   public final Queue<Request> asked = new ConcurrentLinkedQueue<>();
 
-  /** The groups that are listed. */
   public volatile List<View> views = List.of();
 
-  /** The nodes that are listed. */
   public volatile List<Host> hosts = List.of();
 
-  /** The ranges that are listed as kept together. */
   public volatile List<NoSplitRange> kept = List.of();
 
   /** The reply to each change. */
   public volatile Reply answer = new Reply.Begun(3);
 
-  /** Creates an empty list of shards. */
   public ScriptedShards() {}
 
   @Override

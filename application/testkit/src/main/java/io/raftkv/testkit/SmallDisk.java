@@ -65,7 +65,6 @@ public final class SmallDisk implements AutoCloseable {
     }
   }
 
-  /** Returns the folder in which the file system is mounted. */
   public Path folder() {
     return folder;
   }

@@ -28,7 +28,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The real use cases and watches over a log that the test provides. Thread-safe. */
+/**
+ * A store for tests: the real use cases and watches over a log that the test provides. Thread-safe.
+ */
 public final class TestStore implements AutoCloseable {
   private final StateMachine machine;
   private final GroupCommit groupCommit;
@@ -52,7 +54,7 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Opens the store of a node whose state may be behind what it has answered.
+   * Opens the store of a node whose state may be behind what it has acknowledged.
    *
    * @param log creates the log for a replicated state; the log must not be started yet
    * @param barrier makes the state fresh for linearizable reads
@@ -96,12 +98,10 @@ public final class TestStore implements AutoCloseable {
     open = new AccessUseCases(false, machine, groupCommit, store, gate, watches, clock);
   }
 
-  /** Returns the state machine. */
   public StateMachine machine() {
     return machine;
   }
 
-  /** Returns the group commit through which writes go. */
   public GroupCommit groupCommit() {
     return groupCommit;
   }
@@ -124,7 +124,7 @@ public final class TestStore implements AutoCloseable {
   /**
    * Returns the use cases of access control.
    *
-   * @param always whether callers need credentials even if the directory does not demand them
+   * @param always whether callers need credentials even if the auth state does not require them
    */
   public AccessUseCases access(boolean always) {
     return always ? access : open;

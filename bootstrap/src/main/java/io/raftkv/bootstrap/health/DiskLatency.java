@@ -17,7 +17,6 @@ public final class DiskLatency implements SyncObserver {
   private final AtomicLong ended = new AtomicLong();
   private final Recorder syncs = new Recorder(DIGITS);
 
-  /** Creates the measurement, without any writes. */
   public DiskLatency() {}
 
   /**

@@ -10,11 +10,11 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * A watch over the log's disk. Writes to the server's log when the disk becomes slow, and when it
- * no longer is. For one thread.
+ * Monitors the log's disk. Writes to the server's log when the disk becomes slow, and when it no
+ * longer is. For one thread.
  */
 public final class DiskMonitor {
-  /** The time between two calls of {@link #look}, and so the period that each call judges. */
+  /** The time between two calls of {@link #look}, and so the period that each call evaluates. */
   public static final Duration PERIOD = Duration.ofMinutes(1);
 
   private static final Logger LOG = LogManager.getLogger(DiskMonitor.class);
@@ -26,7 +26,7 @@ public final class DiskMonitor {
   private final GcMonitor heap = GcMonitor.ofThisProcess();
 
   /**
-   * Creates a watch.
+   * Creates a monitor.
    *
    * @param folder the folder of the log
    * @param threshold the time within which 99 of 100 syncs should end
@@ -39,8 +39,8 @@ public final class DiskMonitor {
   }
 
   /**
-   * Judges the disk, every {@link #PERIOD}. May block while the disk does. Collections of garbage
-   * delay syncs as well, so while they take much time, the log names them and not the disk.
+   * Evaluates the disk, every {@link #PERIOD}. May block while the disk does. Collections of
+   * garbage delay syncs as well, so while they take much time, the log names them and not the disk.
    */
   public void look() {
     DiskLatency.Recent recent = pace.recent(threshold);

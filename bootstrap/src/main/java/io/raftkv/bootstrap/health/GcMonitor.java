@@ -12,9 +12,10 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch over the heap. Writes to the server's log when the garbage collector stops the server for
- * much of the time. That happens if the heap is too small for its content, or if the collector gets
- * too little processor time. All work is then slow, also the syncs of the disk. For one thread.
+ * Monitors garbage collection. Writes to the server's log when the garbage collector stops the
+ * server for much of the time. That happens if the heap is too small for its content, or if the
+ * collector gets too little processor time. All work is then slow, also the syncs of the disk. For
+ * one thread.
  */
 final class GcMonitor {
   private static final Logger LOG = LogManager.getLogger(GcMonitor.class);
@@ -35,7 +36,7 @@ final class GcMonitor {
   private boolean isShort;
 
   /**
-   * Creates a watch.
+   * Creates a monitor.
    *
    * @param stoppedMillis returns for how long collections have stopped the server since its start
    * @param contentBytes returns how much of the heap was in use after the last collections
@@ -49,7 +50,6 @@ final class GcMonitor {
     this.lookedNanos = nanoTime;
   }
 
-  /** Creates a watch over the heap of this process. */
   static GcMonitor ofThisProcess() {
     return new GcMonitor(
         GcMonitor::collectedMillis,
@@ -74,7 +74,7 @@ final class GcMonitor {
         .sum();
   }
 
-  /** Judges the time since the last call. Returns whether collections took much of it. */
+  /** Evaluates the time since the last call. Returns whether collections took much of it. */
   boolean look(long nanoTime) {
     long stopped = stoppedMillis.getAsLong();
     long period = Math.max(1, Duration.ofNanos(nanoTime - lookedNanos).toMillis());

@@ -14,7 +14,7 @@ import java.time.Duration;
  * collects rarely, and one with much data leaves the decision to the JVM. For one thread.
  */
 public final class HeapTrimmer {
-  /** The time between two looks. */
+  /** The time between two ticks. */
   public static final Duration PERIOD = Duration.ofSeconds(1);
 
   /** The serial collector's name for its old generation. */
@@ -31,7 +31,7 @@ public final class HeapTrimmer {
   /** The garbage for which a busy server collects, even if it has little content. */
   private static final long GARBAGE_BUSY = 96 * MIB;
 
-  /** The number of looks without a change after which the server counts as idle. */
+  /** The number of ticks without a change after which the server counts as idle. */
   private static final int IDLE_LOOKS = 10;
 
   private final Heap heap;
@@ -54,7 +54,6 @@ public final class HeapTrimmer {
     this.heap = heap;
   }
 
-  /** Creates the keeper of this process's heap. */
   public static HeapTrimmer ofThisProcess() {
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(pool -> pool.getName().equals(OLD_GENERATION))

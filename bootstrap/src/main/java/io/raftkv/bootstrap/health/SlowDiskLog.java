@@ -4,9 +4,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The judge of when to log that the disk is slow, and when that it has recovered. A few slow syncs
- * are not reported, and a disk that stays slow is reported every ten minutes. For one thread,
- * period by period.
+ * Decides when to log that the disk is slow, and when that it has recovered. A few slow syncs are
+ * not reported, and a disk that stays slow is reported every ten minutes. For one thread, period by
+ * period.
  */
 final class SlowDiskLog {
   private static final Duration SAID_AGAIN = Duration.ofMinutes(10);
@@ -27,7 +27,7 @@ final class SlowDiskLog {
     OVER
   }
 
-  /** Creates a judge. At most one of 100 syncs should take longer than the threshold. */
+  /** Creates an instance. At most one of 100 syncs should take longer than the threshold. */
   SlowDiskLog(Duration threshold) {
     this.threshold = threshold;
   }

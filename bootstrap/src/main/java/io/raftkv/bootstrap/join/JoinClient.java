@@ -23,9 +23,9 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to a member to add this node to its cluster. It is repeated until the node has joined,
- * since the member may start later, or have no leader yet. Each attempt asks at the next place. For
- * one thread at a time; does not block.
+ * Asks a member of a cluster to add this node. The request is repeated until the node has joined,
+ * since the member may start later, or have no leader yet. Each attempt goes to the next target.
+ * For one thread at a time; does not block.
  */
 public final class JoinClient {
   private static final Logger LOG = LogManager.getLogger(JoinClient.class);
@@ -43,11 +43,10 @@ public final class JoinClient {
   private CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
 
   /**
-   * Creates the request to the members of {@code raft.join_addr}.
+   * Creates a client of the members of {@code raft.join_addr}.
    *
    * @param waiting whether the node still waits to become a member
-   * @param tls the TLS of the connection; without it, an https URL is verified by the JDK's own
-   *     authorities
+   * @param tls the TLS of the connection; without it, an https URL is verified by the JDK's own CAs
    */
   JoinClient(
       BooleanSupplier waiting,
@@ -66,7 +65,6 @@ public final class JoinClient {
     this.token = configuration.value(Settings.CLUSTER_TOKEN);
   }
 
-  /** Creates the request of a node. */
   public static JoinClient of(
       Replication replication, Configuration configuration, Optional<NodeTls> tls) {
     return new JoinClient(
@@ -135,7 +133,7 @@ public final class JoinClient {
     }
   }
 
-  /** Logs a failure, once for a series of equal ones at the same place. */
+  /** Logs a failure, once for a series of equal ones at the same target. */
   private void failed(URI uri, String what) {
     if (!what.equals(lastFailures.put(uri, what))) {
       LOG.warn("could not join through {}: {}; trying again", uri, what);

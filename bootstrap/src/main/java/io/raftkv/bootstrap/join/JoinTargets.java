@@ -10,8 +10,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places at which a node asks to join its cluster, in turn: each URL of {@code raft.join_addr},
- * and each address of a host name that has several. Not thread-safe.
+ * The addresses to which a node sends its request to join a cluster, in turn: each URL of {@code
+ * raft.join_addr}, and each address of a host name that has several. Not thread-safe.
  */
 final class JoinTargets {
   private final List<String> urls;
@@ -25,7 +25,7 @@ final class JoinTargets {
   }
 
   /**
-   * A place to ask.
+   * An address to ask.
    *
    * @param host the host that the certificate at the URL must name; null if it is that of the URL
    */
@@ -40,7 +40,7 @@ final class JoinTargets {
     return new JoinTargets(urls, InetAddress::getAllByName);
   }
 
-  /** Returns the next place. Looks up the host names before each round, which may block. */
+  /** Returns the next target. Looks up the host names before each round, which may block. */
   Target next() {
     if (left.isEmpty()) {
       urls.forEach(this::add);

@@ -13,8 +13,8 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch over the connections of each listener. It exports their number as metrics, and warns when
- * a listener has reached its limit. Thread-safe, but only one thread may call {@link #look}.
+ * Monitors the connections of each listener. It exports their number as metrics, and warns when a
+ * listener has reached its limit. Thread-safe, but only one thread may call {@link #look}.
  */
 public final class ConnectionMonitor {
   /** The time without a refused connection after which a listener no longer counts as full. */
@@ -28,7 +28,7 @@ public final class ConnectionMonitor {
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
   /**
-   * Creates a watch without any listeners.
+   * Creates a monitor without any listeners.
    *
    * @param countsPlain whether the listeners accept both kinds of connections, TLS and plain
    */
@@ -56,7 +56,7 @@ public final class ConnectionMonitor {
   }
 
   /**
-   * Adds a listener to the watch.
+   * Adds a listener to the monitor.
    *
    * @param name the listener's label in the metrics: http, grpc or peer
    */

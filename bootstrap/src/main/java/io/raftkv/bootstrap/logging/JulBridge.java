@@ -43,7 +43,7 @@ final class JulBridge extends Handler {
     }
   }
 
-  /** Returns whether gRPC warns of a call whose client has gone before the answer. */
+  /** Returns whether gRPC warns of a call whose client has gone before the response. */
   private static boolean isOfCancelledCall(LogRecord record) {
     return "Stream Error".equals(record.getMessage())
         && String.valueOf(record.getLoggerName()).endsWith(".NettyServerHandler");

@@ -11,7 +11,6 @@ import java.util.Map;
 public final class AuthMeters implements AuthObserver {
   private final Map<Method, Map<Outcome, Counter>> counters = new EnumMap<>(Method.class);
 
-  /** Registers the metrics. */
   public AuthMeters(MeterRegistry registry) {
     for (Method method : Method.values()) {
       Map<Outcome, Counter> byOutcome = new EnumMap<>(Outcome.class);

@@ -29,7 +29,7 @@ public final class BackupMeters implements BackupObserver {
   private final Timer duration;
   private final InstantSource clock;
   private final Instant started;
-  private @Nullable Instant newest; // guarded by this; null until the place was first read
+  private @Nullable Instant newest; // guarded by this; null until the backup store was first read
   private volatile long newestMillis;
   private volatile int count;
   private volatile long size;
@@ -90,7 +90,7 @@ public final class BackupMeters implements BackupObserver {
 
   /**
    * Returns when the store's newest backup was taken, in milliseconds since the epoch; 0 if there
-   * is none, or if the place was not read yet.
+   * is none, or if the backup store was not read yet.
    */
   public long newestMillis() {
     return newestMillis;

@@ -7,7 +7,7 @@ import io.raftkv.adapters.storage.keyring.FolderEncryption;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The metric that names the master key of an encrypted node. Safe for any thread. */
+/** The metric that names the master key of an encrypted node. Thread-safe. */
 public final class EncryptionGauge {
   private final MultiGauge gauge;
 

@@ -10,7 +10,6 @@ import io.raftkv.application.health.AlarmCode;
 public final class HealthGauges {
   private HealthGauges() {}
 
-  /** Registers the metrics for a node. */
   public static void bind(MeterRegistry registry, NodeStatusProvider node) {
     Gauge.builder("raftkv_ready", node, asked -> asked.status().notReady() == null ? 1 : 0)
         .description("1 while the node takes traffic, as /ready says")

@@ -15,7 +15,6 @@ import java.util.List;
 public final class JvmMeters implements AutoCloseable {
   private final JvmGcMetrics collections = new JvmGcMetrics();
 
-  /** Registers the metrics. */
   public JvmMeters(MeterRegistry registry) {
     List<MeterBinder> binders =
         List.of(

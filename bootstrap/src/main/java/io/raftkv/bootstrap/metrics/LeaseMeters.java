@@ -10,7 +10,6 @@ import io.raftkv.domain.state.StateMachine;
 public final class LeaseMeters {
   private LeaseMeters() {}
 
-  /** Registers the metrics. */
   public static void bind(MeterRegistry registry, StateMachine machine, LeaseExpirer clock) {
     Gauge.builder("raftkv_leases", machine, state -> state.leases().size())
         .description("leases that exist")

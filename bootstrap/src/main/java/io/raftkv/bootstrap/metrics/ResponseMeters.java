@@ -9,7 +9,6 @@ import io.raftkv.application.budget.ResponseBudget;
 public final class ResponseMeters {
   private ResponseMeters() {}
 
-  /** Registers the metrics. */
   public static void bind(MeterRegistry registry, ResponseBudget budget) {
     Gauge.builder("raftkv_response_memory_bytes", budget, ResponseBudget::takenBytes)
         .description("memory of the responses under way, in all APIs")

@@ -40,7 +40,6 @@ public final class ShardMeters {
 
   private record PerShard(MultiGauge gauge, ToLongFunction<View> value) {}
 
-  /** Registers the metrics of this node. */
   public ShardMeters(MeterRegistry registry, String nodeId) {
     this.registry = registry;
     this.nodeId = nodeId;

@@ -11,7 +11,6 @@ import java.util.function.ToDoubleFunction;
 public final class StoreGauges {
   private StoreGauges() {}
 
-  /** Registers the metrics. */
   public static void bind(MeterRegistry registry, Supplier<StoreStatistics> statistics) {
     gauge(registry, statistics, "kvstore_storage_keys_total", "keys", StoreStatistics::keyCount);
     gauge(

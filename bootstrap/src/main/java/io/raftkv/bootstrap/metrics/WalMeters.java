@@ -22,7 +22,7 @@ public final class WalMeters implements WalObserver {
   private volatile int snapshots;
   private volatile long snapshotBytes;
 
-  /** Registers the metrics. The other observer is told of syncs as well. */
+  /** Registers the metrics. The other observer is notified of syncs as well. */
   public WalMeters(MeterRegistry registry, SyncObserver disk) {
     this.disk = disk;
     this.sync =

@@ -17,7 +17,6 @@ public final class WatchMeters implements WatchObserver {
   private final Counter told;
   private final ConcurrentHashMap<String, Counter> ended = new ConcurrentHashMap<>();
 
-  /** Registers the metrics. */
   public WatchMeters(MeterRegistry registry) {
     this.registry = registry;
     this.told =

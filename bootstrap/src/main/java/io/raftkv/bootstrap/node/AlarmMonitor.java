@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A regular look at all that can be an alarm. It keeps the node's condition up to date. One thread
+ * Evaluates the node's alarms at intervals. It keeps the node's condition up to date. One thread
  * calls {@link #look}, which does not block.
  */
 @Singleton

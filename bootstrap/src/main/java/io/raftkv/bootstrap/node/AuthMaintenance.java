@@ -99,7 +99,7 @@ final class AuthMaintenance {
     return secret.getBytes(StandardCharsets.UTF_8).length < SECRET_BYTES_MIN;
   }
 
-  /** Records in the directory which API keys were used. */
+  /** Records in the auth state which API keys were used. */
   void noteUse() {
     keyUse.report();
   }

@@ -154,9 +154,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     return group;
   }
 
-  /**
-   * Creates the host of this node's replicas. In a cluster it answers the other nodes' requests.
-   */
+  /** Creates the host of this node's replicas. In a cluster it serves the other nodes' requests. */
   public ReplicaHost createHost(Group first) {
     PeerShardTransport peers = inCluster ? network().shardTransport() : null;
     ReplicaHost host =
@@ -259,7 +257,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     return new ShardFolders(configuration.value(Settings.DATA_DIR), configuration.raftFolder());
   }
 
-  /** Returns the thread that tells the watchers of all groups. */
+  /** Returns the thread that delivers events to the watchers of all groups. */
   public ScheduledExecutorService watching() {
     return watching;
   }
@@ -376,9 +374,9 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   }
 
   /**
-   * Returns how the node gets its data at its first start. With both the first members and a member
-   * to join in the settings, a node joins if it is not a first member, or has lost its data. The
-   * same settings therefore suit all nodes, and never need a change.
+   * Returns how the node gets its data at its first start. With both the initial members and a
+   * member to join in the settings, a node joins if it is not an initial member, or has lost its
+   * data. The same settings therefore suit all nodes, and never need a change.
    */
   private static StartMode startMode(Configuration configuration) {
     Map<String, String> members = configuration.value(Settings.INITIAL_CLUSTER);

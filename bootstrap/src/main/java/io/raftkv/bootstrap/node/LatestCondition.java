@@ -6,8 +6,8 @@ import jakarta.inject.Singleton;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's condition when it was last judged. {@link AlarmMonitor} sets it twice a second; the
- * node's answers to operators and its reports to other nodes carry it. Thread-safe.
+ * The node's condition when it was last evaluated. {@link AlarmMonitor} sets it twice a second; the
+ * node's responses to operators and its reports to other nodes carry it. Thread-safe.
  */
 @Singleton
 final class LatestCondition {
@@ -20,7 +20,7 @@ final class LatestCondition {
     latest = condition;
   }
 
-  /** Returns the condition; null until the node was first judged. */
+  /** Returns the condition; null until the node was first evaluated. */
   @Nullable NodeCondition latest() {
     return latest;
   }

@@ -26,7 +26,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** The encryption of this node's files, as the settings want it. Safe for any thread. */
+/** The encryption of this node's files, as the settings want it. Thread-safe. */
 @Singleton
 public final class NodeEncryption {
   private static final Logger LOG = LogManager.getLogger(NodeEncryption.class);
@@ -126,7 +126,7 @@ public final class NodeEncryption {
     gauge.show(folder.status());
   }
 
-  /** Returns why the last look failed; null if it did not. */
+  /** Returns why the last check failed; null if it did not. */
   @Nullable String problem() {
     return problem;
   }

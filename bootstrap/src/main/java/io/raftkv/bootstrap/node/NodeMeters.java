@@ -35,7 +35,6 @@ final class NodeMeters implements AutoCloseable {
     this.tls = tls;
   }
 
-  /** Registers the metrics. */
   synchronized void bind() {
     StoreGauges.bind(registry, status::statistics);
     HealthGauges.bind(registry, status);

@@ -144,7 +144,7 @@ final class PeriodicTasks {
 
   /** Starts the tasks of a node that serves. */
   void serve() {
-    reads.look(); // has an answer at once if there are no peers
+    reads.look(); // completes at once if there are no peers
     every(CATCH_UP, reads::look); // even if no client reads
     every(EXPIRY, this::sweepAll);
     every(LeaseExpirer.PERIOD, group.leaseClock()::tick);

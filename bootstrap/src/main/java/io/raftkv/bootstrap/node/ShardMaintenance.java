@@ -21,7 +21,10 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** The survey, the planning and the metrics of shards on a node of a cluster. For one thread. */
+/**
+ * The periodic work on shards at a node of a cluster: collecting statistics, balancing, and
+ * metrics. For one thread.
+ */
 @Singleton
 final class ShardMaintenance {
   private static final Logger LOG = LogManager.getLogger(ShardBalancer.class);

@@ -1,6 +1,9 @@
 package io.raftkv.bootstrap.startup;
 
-/** The owner of a process whose node starts. A cluster's node reads data until it is ready. */
+/**
+ * Learns how a node's start ends, on behalf of the process. A cluster's node reads data until it is
+ * ready.
+ */
 public interface StartListener {
   /** Ends the process, because the data do not fit into the heap. Called on any thread. */
   void refused(String reason);

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The wiring of access control. Callers need credentials if the configuration says so, or the
- * replicated directory.
+ * replicated auth state.
  */
 @Module
 final class AccessModule {
@@ -67,7 +67,7 @@ final class AccessModule {
     return new ApiKeyUsage(stateMachine::authState, groupCommit);
   }
 
-  /** Provides the tokens of the configured secrets, or else of the secret in the directory. */
+  /** Provides the tokens of the configured secrets, or else of the secret in the auth state. */
   @Provides
   @Singleton
   static Tokens tokens(

@@ -18,7 +18,7 @@ import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Singleton;
 import java.time.InstantSource;
 
-/** The group that holds all keys and the users, and its parts for those who need only one. */
+/** The wiring of the first group, and of its parts for classes that need only one. */
 @Module
 interface GroupModule {
   @Provides

@@ -58,7 +58,6 @@ public interface NodeComponent {
   /** Returns the node, which opens nothing before it is started. */
   Node node();
 
-  /** The factory of the graph. */
   @Component.Factory
   interface Factory {
     /**

@@ -28,7 +28,9 @@ import jakarta.inject.Singleton;
 import java.time.Duration;
 import org.apache.logging.log4j.LogManager;
 
-/** The store over all groups, as clients see it. A server without peers has one group. */
+/**
+ * The wiring of the store over all groups, as clients see it. A server without peers has one group.
+ */
 @Module
 final class ShardModule {
   /** The time for nodes to open a new group, which takes them some tenths of a second. */

@@ -15,7 +15,7 @@ import io.raftkv.bootstrap.metrics.WalMeters;
 import io.raftkv.bootstrap.node.NodeEncryption;
 import jakarta.inject.Singleton;
 
-/** The wiring of storage: its keys, the watch over the disk, and the cache in memory. */
+/** The wiring of storage: its keys, the disk monitor, and the cache in memory. */
 @Module
 final class StorageModule {
   private StorageModule() {}

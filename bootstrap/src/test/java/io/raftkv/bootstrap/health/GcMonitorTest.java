@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class GcMonitorTest {
-  private long stopped = 5_000; // before the watch began
+  private long stopped = 5_000; // before the monitor began
   private long now;
   private long content;
   private final GcMonitor watch = new GcMonitor(() -> stopped, () -> content, 5_800L << 20, now);

@@ -19,7 +19,7 @@ final class SlowDiskLogTest {
   private final DiskLatency pace = new DiskLatency();
   private long now;
 
-  /** Simulates a minute with syncs of these durations, and returns its news. */
+  /** Simulates a minute with syncs of these durations, and returns the event to log. */
   private Event minute(List<Integer> millis) {
     for (int took : millis) {
       pace.writing();
@@ -60,7 +60,7 @@ final class SlowDiskLogTest {
   }
 
   @Test
-  void thePaceCoversTheSyncsSinceTheLastCall() {
+  void theLatencyCoversTheSyncsSinceTheLastCall() {
     pace.synced(Duration.ofMillis(10).toNanos());
     pace.synced(Duration.ofMillis(500).toNanos());
     Recent recent = pace.recent(THRESHOLD);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node asks to join at several places, of which only the last one lets it in. */
+/** A node asks to join at several targets, of which only the last one lets it in. */
 final class JoinClientTest {
   private final List<ServerSocket> members = new ArrayList<>();
   private final List<String> answered = new CopyOnWriteArrayList<>();
@@ -45,7 +45,7 @@ final class JoinClientTest {
     }
   }
 
-  /** Starts a member that gives one answer, and returns its port. */
+  /** Starts a member that gives one response, and returns its port. */
   private int member(ServerSocketFactory sockets, String address, String status)
       throws IOException {
     ServerSocket member = sockets.createServerSocket(0, 10, InetAddress.ofLiteral(address));

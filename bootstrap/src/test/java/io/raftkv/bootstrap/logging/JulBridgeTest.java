@@ -58,7 +58,7 @@ final class JulBridgeTest {
   }
 
   @Test
-  void aClientThatLeavesBeforeItsAnswerCausesNoWarning() {
+  void aClientThatLeavesBeforeItsResponseCausesNoWarning() {
     Logger grpc = Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
     try (LogLines serverLog = new LogLines(Level.INFO, grpc.getName())) {
       grpc.warning("Stream Error");

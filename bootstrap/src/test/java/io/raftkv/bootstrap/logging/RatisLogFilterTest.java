@@ -28,7 +28,7 @@ final class RatisLogFilterTest {
   }
 
   @Test
-  void messageToANodeThatIsNotReadyIsNoFault() throws ReflectiveOperationException {
+  void messageToANodeThatIsNotReadyIsNoError() throws ReflectiveOperationException {
     Throwable notReady =
         Class.forName(RatisLogFilter.NOT_READY)
             .asSubclass(Throwable.class)

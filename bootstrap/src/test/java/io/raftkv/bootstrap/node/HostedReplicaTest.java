@@ -156,7 +156,7 @@ final class HostedReplicaTest {
   }
 
   @Test
-  void aFounderThatRestartsLearnsTheOtherFoundersAgain() {
+  void anInitialMemberThatRestartsLearnsTheOthersAgain() {
     createAndStop();
     hosted.resume();
     lookLater(forming);
@@ -164,7 +164,7 @@ final class HostedReplicaTest {
   }
 
   @Test
-  void theTableAloneDoesNotDeleteAReplica() {
+  void theShardMapAloneDoesNotDeleteAReplica() {
     Shard elsewhere = serving.withReplicas(Map.of("n2", absent));
     hosted.look(forming, true);
     lookLater(elsewhere);

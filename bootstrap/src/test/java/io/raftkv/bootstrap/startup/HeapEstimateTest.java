@@ -10,7 +10,6 @@ import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests of the estimate of the heap. */
 final class HeapEstimateTest {
   @TempDir Path folder;
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** Tests of the guard of the heap. {@code StoreFullIT} has a start that it refuses. */
+/** Tests which collectors the guard trusts. {@code StoreFullIT} has a start that it refuses. */
 final class HeapGuardTest {
   @Test
   void trustsNoCollectorThatClearsTheReserveOfAHalfEmptyHeap() {

@@ -56,7 +56,7 @@ final class StartupErrorsTest {
   }
 
   @Test
-  void theCureFitsTheFolderAndTheFault() {
+  void theRemedyFitsTheFolderAndTheError() {
     Path data = Path.of("/d");
     String ofLog = StartupErrors.storing(new AccessDeniedException("/l"), data, Path.of("/l/raft"));
     assertTrue(

@@ -3,7 +3,10 @@ package io.raftkv.application.api.admin;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The backups that a node stores in the place of {@code backup.to}. Thread-safe; never blocks. */
+/**
+ * The backups that a node stores in the backup store of {@code backup.to}. Thread-safe; never
+ * blocks.
+ */
 public interface Backups {
   /** The backups of a node without {@code backup.to}. */
   Backups NONE =
@@ -19,15 +22,15 @@ public interface Backups {
         }
       };
 
-  /** A backup in the place. */
+  /** A backup in the backup store. */
   record Stored(String name, long takenAtMillis) {}
 
   /**
-   * The result of the node's last look at the place, or of its last backup.
+   * The result of the node's last listing of the backup store, or of its last backup.
    *
    * @param place the folder or bucket; empty if the node takes no backups
    * @param newest the newest backup of this store; null if none is known
-   * @param failure why the look or the backup failed; null if it succeeded
+   * @param failure why the listing or the backup failed; null if it succeeded
    */
   record State(String place, @Nullable Stored newest, @Nullable String failure) {}
 

@@ -110,7 +110,6 @@ public interface Cluster {
     /** The state of a member that does not answer. */
     public static final String UNREACHABLE = "unreachable";
 
-    /** Keeps its own copy of the addresses. */
     public Member {
       addresses = Map.copyOf(addresses);
     }
@@ -205,7 +204,6 @@ public interface Cluster {
 
     /** The cluster has no such member. The reply lists the members that it has. */
     record NotMember(String nodeId, List<String> members) implements ChangeReply {
-      /** Keeps its own copy of the list. */
       public NotMember {
         members = List.copyOf(members);
       }

@@ -16,8 +16,9 @@ import java.util.List;
  * @param stateHash the hash of the state. It would help to guess hidden values, so it is only for
  *     callers who may access all keys.
  * @param alarms the node's alarms, oldest first
- * @param secretMarks the marks by which nodes find out whether they accept each other's tokens.
- *     They are not for clients. The list is empty if the node checks no credentials.
+ * @param secretMarks the fingerprints of secrets by which nodes find out whether they accept each
+ *     other's tokens. They are not for clients. The list is empty if the node checks no
+ *     credentials.
  */
 public record NodeCondition(
     long term,
@@ -30,7 +31,6 @@ public record NodeCondition(
     String stateHash,
     List<Alarm> alarms,
     List<String> secretMarks) {
-  /** Keeps its own copies of the lists. */
   public NodeCondition {
     alarms = List.copyOf(alarms);
     secretMarks = List.copyOf(secretMarks);

@@ -35,10 +35,10 @@ public record NodeStatus(
   public record NotReady(String code, String message) {}
 
   /**
-   * A fault of the process that only a restart can fix.
+   * A failure of the process that only a restart can fix.
    *
    * @param code a stable code for programs
-   * @param message a text for people: the fault, and what to do
+   * @param message a text for people: the failure, and what to do
    */
   public record FatalCondition(String code, String message) {}
 }

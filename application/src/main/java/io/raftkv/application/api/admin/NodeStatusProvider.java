@@ -16,7 +16,7 @@ public interface NodeStatusProvider {
     return null;
   }
 
-  /** Returns the node's condition, with its alarms; null until the node has judged itself. */
+  /** Returns the node's condition, with its alarms; null until the node has first evaluated it. */
   default @Nullable NodeCondition condition() {
     return null;
   }

@@ -78,7 +78,7 @@ public interface Shards {
   /**
    * A node and its part of the shards.
    *
-   * @param zone empty if the node names none, or has not told it
+   * @param zone empty if the node names none, or has not reported it
    * @param replicas the number of shards with keys that the node is to have
    * @param leaders the number of those that the node leads
    * @param memoryBytes what the keys of these shards and of the first group take in memory
@@ -105,7 +105,6 @@ public interface Shards {
     /** The detail of a group of which nothing is known. */
     public static final Detail NONE = new Detail(0, false, List.of(), 0, 0, 0);
 
-    /** Keeps its own copy of the list. */
     public Detail {
       members = List.copyOf(members);
     }
@@ -134,7 +133,6 @@ public interface Shards {
       @Nullable String leader,
       List<String> nodes,
       Detail detail) {
-    /** Keeps its own copy of the list. */
     public View {
       nodes = List.copyOf(nodes);
     }
@@ -148,18 +146,17 @@ public interface Shards {
      * @param waiting the number of shards that were changing already, so that more moves may follow
      */
     record Moves(List<MoveReplica> moves, int waiting) implements Reply {
-      /** Keeps its own copy of the list. */
       public Moves {
         moves = List.copyOf(moves);
       }
     }
 
-    /** The table has the change of this group. Keys or replicas may still have to move. */
+    /** The shard map has the change of this group. Keys or replicas may still have to move. */
     record Begun(long id) implements Reply {}
 
     /**
-     * The cancellation of this shard's move waits for a quorum. The node that was asked carries it
-     * out, unless the node stops first or the keys turn out to have been handed over.
+     * The cancellation of this shard's transfer waits for a quorum. The node that was asked carries
+     * it out, unless the node stops first or the keys turn out to have been transferred.
      */
     record Pending(long id) implements Reply {}
 

@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
  * Takes snapshots of the whole state on demand, while writes continue.
  *
  * <p>Thread-safe; no method blocks. Futures complete normally with a sealed reply, on any thread.
- * Only a fault of the program completes them exceptionally.
+ * Only a bug completes them exceptionally.
  */
 public interface Snapshots {
   /** Takes a snapshot of everything that was applied before the call, and keeps it on disk. */

@@ -14,7 +14,7 @@ import io.raftkv.domain.shard.ShardMap;
  * Identifies callers and decides what they may do, in the same way for every API. The audit log
  * records every denial and every action of an admin.
  *
- * <p>Thread-safe; no method blocks. Decisions rest on the directory that this node has applied. No
+ * <p>Thread-safe; no method blocks. Decisions rest on the auth state that this node has applied. No
  * caller is rejected as unknown before this node has applied everything that was acknowledged.
  */
 public interface AccessControl {
@@ -29,14 +29,14 @@ public interface AccessControl {
 
   /**
    * Identifies the caller after this node has applied everything that any node acknowledged before
-   * the call. Some actions of admins bypass the log, so nothing would judge them again when they
-   * take effect.
+   * the call. Some actions of admins bypass the log, so nothing would authorize them again when
+   * they take effect.
    */
   AuthReply authenticateFresh(Credentials credentials, Origin origin);
 
   /**
-   * Judges a caller again once the request has arrived completely, which can be long after the
-   * request began. The caller is rejected if its credentials were withdrawn or have expired
+   * Authenticates a caller again once the request has arrived completely, which can be long after
+   * the request began. The caller is rejected if its credentials were withdrawn or have expired
    * meanwhile. The call costs one comparison if nothing has changed. For actions of admins, the
    * call first waits as {@link #authenticateFresh} does.
    *
@@ -61,7 +61,7 @@ public interface AccessControl {
   /** Returns the locks and elections as the caller may use them. */
   Locks locks(Caller caller);
 
-  /** Returns the table of shards as this node knows it now. */
+  /** Returns the shard map as this node knows it now. */
   default ShardMap shards() {
     return ShardMap.EMPTY;
   }

@@ -18,7 +18,7 @@ public sealed interface AccountReply<T> {
    */
   record Invalid<T>(String code, String reason) implements AccountReply<T> {}
 
-  /** The directory does not allow the change. */
+  /** The auth state does not allow the change. */
   record Refused<T>(AccessRefusal why) implements AccountReply<T> {}
 
   /** The caller may not do this. */

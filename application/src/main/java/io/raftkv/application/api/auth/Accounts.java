@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages users and API keys. Each method judges whether the caller may do what it asks for. The
- * state machine judges each change once more when it applies the change. A completed change is in
- * effect at this node. The other nodes follow once they have applied the change.
+ * Manages users and API keys. Each method checks whether the caller may do what it asks for. The
+ * state machine authorizes each change once more when it applies the change. A completed change is
+ * in effect at this node. The other nodes follow once they have applied the change.
  *
  * <p>Callers who need no credentials may manage users, too, but they have no API keys.
  *
@@ -66,13 +66,11 @@ public interface Accounts {
   /** Returns all users. */
   CompletableFuture<AccountReply<List<User>>> users(Caller caller);
 
-  /** Returns one user. */
   CompletableFuture<AccountReply<User>> user(Caller caller, UUID id);
 
   /** Returns the user with this name. Users may see themselves. */
   CompletableFuture<AccountReply<User>> user(Caller caller, String name);
 
-  /** Creates a user. */
   CompletableFuture<AccountReply<User>> addUser(Caller caller, NewUser user);
 
   /** Deletes a user and its API keys, and returns the user's id. */
@@ -104,7 +102,6 @@ public interface Accounts {
   /** Returns the caller's API keys. An admin gets the keys of all users. */
   CompletableFuture<AccountReply<List<ApiKey>>> keys(Caller.Known caller);
 
-  /** Returns one API key. */
   CompletableFuture<AccountReply<ApiKey>> key(Caller.Known caller, UUID id);
 
   /** Creates an API key for the caller. */

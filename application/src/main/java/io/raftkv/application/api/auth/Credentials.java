@@ -33,7 +33,6 @@ public sealed interface Credentials {
   /** The credentials cannot be interpreted, for example because two were sent. */
   record Unreadable() implements Credentials {}
 
-  /** An API key. */
   record ApiKey(String text) implements Credentials {
     @Override
     public String toString() {
@@ -41,7 +40,6 @@ public sealed interface Credentials {
     }
   }
 
-  /** A token. */
   record Bearer(String text) implements Credentials {
     @Override
     public String toString() {

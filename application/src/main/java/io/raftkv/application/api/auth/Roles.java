@@ -10,9 +10,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Manages named roles, gives them to users, and switches the demand for credentials on and off.
- * Each method judges whether the caller may do what it asks for. Only admins may, and everybody
- * while nobody needs credentials.
+ * Manages named roles, gives them to users, and enables and disables authentication. Each method
+ * checks whether the caller may do what it asks for. Only admins may, and everybody while nobody
+ * needs credentials.
  *
  * <p>Thread-safe; no method blocks. Futures complete normally, on any thread. A completed change is
  * in effect at this node.
@@ -24,7 +24,6 @@ public interface Roles {
   /** Returns a named role. Users may see the roles that they have. */
   CompletableFuture<AccountReply<NamedRole>> role(Caller caller, String name);
 
-  /** Creates a named role. */
   CompletableFuture<AccountReply<NamedRole>> add(
       Caller caller, String name, List<Permission> permissions);
 
@@ -46,21 +45,21 @@ public interface Roles {
   CompletableFuture<AccountReply<User>> revokeRole(Caller caller, UUID user, String role);
 
   /**
-   * Makes all nodes demand credentials from the moment of the reply. Needs a user with the name
+   * Makes all nodes require credentials from the moment of the reply. Needs a user with the name
    * root who is an admin.
    *
-   * @return the revision of the directory
+   * @return the auth revision
    */
   CompletableFuture<AccountReply<Long>> demandCredentials(Caller caller);
 
   /**
-   * Lets everybody in again, at all nodes. Refused if the configuration demands credentials.
+   * Lets everybody in again, at all nodes. Refused if the configuration requires credentials.
    *
-   * @return the revision of the directory
+   * @return the auth revision
    */
   CompletableFuture<AccountReply<Long>> endDemand(Caller caller);
 
-  /** Returns whether credentials are demanded. Everybody may know that. */
+  /** Returns whether credentials are required. Everybody may know that. */
   CompletableFuture<Status> status();
 
   /**

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The key-value store as its users see it.
  *
- * <p>Thread-safe; no method blocks. Futures complete normally with a sealed reply; only a fault of
- * the program completes them exceptionally. They complete on any thread, often the one that applies
- * commands, so callers must move long work to another thread. A time to live begins with the call,
- * by this node's clock.
+ * <p>Thread-safe; no method blocks. Futures complete normally with a sealed reply; only a bug
+ * completes them exceptionally. They complete on any thread, often the one that applies commands,
+ * so callers must move long work to another thread. A time to live begins with the call, by this
+ * node's clock.
  *
  * <p>A write can carry a request id; null means none. If an earlier write had the same id, the new
  * write is not applied and gets the outcome of the earlier one, even after a restart. If the

@@ -170,7 +170,6 @@ public sealed interface KvRequest<R> {
 
   /** Makes several changes at once. */
   record Batch(List<Command.Change> changes, @Nullable RequestId id) implements PlainWrite {
-    /** Keeps its own copy of the list. */
     public Batch {
       changes = List.copyOf(changes);
     }

@@ -90,7 +90,6 @@ public interface Leases {
 
   /** A lease with its first keys, in ascending order. */
   record LeaseDetails(Held lease, List<Key> keys, boolean hasMoreKeys) {
-    /** Keeps its own copy of the list. */
     public LeaseDetails {
       keys = List.copyOf(keys);
     }
@@ -102,7 +101,6 @@ public interface Leases {
    * @param hasMore whether there are leases after the last one; false if the page is empty
    */
   record Page(List<Held> leases, boolean hasMore) {
-    /** Keeps its own copy of the list. */
     public Page {
       leases = List.copyOf(leases);
     }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A transaction whose reads see the writes before them in the list, and not those after them. The
- * writes are made in their order and at one revision. All conditions, nested ones too, see the
- * state before the transaction. If one part fails, nothing is done. A transaction without writes is
- * a linearizable read at one revision.
+ * An etcd-style transaction: its reads see the writes before them in the list, and not those after
+ * them. The writes are made in their order and at one revision. All conditions, nested ones too,
+ * see the state before the transaction. If one part fails, nothing is done. A transaction without
+ * writes is a linearizable read at one revision.
  *
  * <p>A path through the transaction may write a key once, and may not delete a key that it writes.
  * Deletions may overlap.
@@ -46,7 +46,6 @@ public record OrderedTransaction(
     this(conditions, then, otherwise, USUAL_READ_BYTES);
   }
 
-  /** Keeps its own copies of the lists. */
   public OrderedTransaction {
     conditions = List.copyOf(conditions);
     then = List.copyOf(then);

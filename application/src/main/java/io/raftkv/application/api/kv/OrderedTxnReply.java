@@ -52,7 +52,6 @@ public sealed interface OrderedTxnReply {
    * @param results the results of the chosen operations, in their order
    */
   record Chosen(boolean succeeded, List<Result> results) {
-    /** Keeps its own copy of the list. */
     public Chosen {
       results = List.copyOf(results);
     }
@@ -73,7 +72,6 @@ public sealed interface OrderedTxnReply {
      * @param total the number of keys in the range if it was asked for, otherwise 0
      */
     record Read(List<KeyEntry> entries, boolean hasMore, long total) implements Result {
-      /** Keeps its own copy of the list. */
       public Read {
         entries = List.copyOf(entries);
       }

@@ -22,7 +22,6 @@ public record PageQuery(
     long valueBytes,
     ReadConsistency consistency,
     boolean counts) {
-  /** Keeps its own copy of the list. */
   public PageQuery {
     ranges = List.copyOf(ranges);
   }

@@ -16,7 +16,6 @@ public sealed interface PageReply permits PageReply.Page, ReadFailure {
   record Page(
       List<KeyEntry> entries, boolean hasMore, long storeRevision, long total, long currentRevision)
       implements PageReply {
-    /** Keeps its own copy of the list. */
     public Page {
       entries = List.copyOf(entries);
     }

@@ -19,7 +19,6 @@ public sealed interface RangeDeletionReply {
    */
   record Done(long revision, long keys, List<KeyEntry> previous, boolean hasAllPrevious)
       implements RangeDeletionReply {
-    /** Keeps its own copy of the list. */
     public Done {
       previous = List.copyOf(previous);
     }

@@ -11,7 +11,7 @@ public sealed interface ReadFailure extends ReadReply, PageReply {
   /** The store has not reached the revision yet. */
   record NotYet(long storeRevision) implements ReadFailure {}
 
-  /** The caller may not read the keys. The reply does not tell whether they exist. */
+  /** The caller may not read the keys. The reply does not reveal whether they exist. */
   record Denied(Denial why) implements ReadFailure {}
 
   /** The node did not serve the read. */

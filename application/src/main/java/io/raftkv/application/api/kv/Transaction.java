@@ -16,7 +16,6 @@ import java.util.stream.Stream;
  */
 public record Transaction(
     List<Comparison> comparisons, List<Operation> then, List<Operation> otherwise) {
-  /** Keeps its own copies of the lists. */
   public Transaction {
     comparisons = List.copyOf(comparisons);
     then = List.copyOf(then);

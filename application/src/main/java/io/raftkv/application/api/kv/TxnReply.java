@@ -16,7 +16,6 @@ public sealed interface TxnReply {
    * @param results the results of the chosen operations, in their order
    */
   record Done(long revision, boolean succeeded, List<Result> results) implements TxnReply {
-    /** Keeps its own copy of the list. */
     public Done {
       results = List.copyOf(results);
     }

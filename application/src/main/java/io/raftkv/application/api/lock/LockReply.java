@@ -22,7 +22,7 @@ public sealed interface LockReply<T> {
    */
   record Lost<T>() implements LockReply<T> {}
 
-  /** The wait ended early, because this node does not tell the caller of changes any more. */
+  /** The wait ended early, because this node does not notify the caller of changes any more. */
   record Unwatched<T>(WatchSignal.Ended why) implements LockReply<T> {}
 
   /**

@@ -116,7 +116,6 @@ public interface Locks {
    * @param revision the revision of the store at which the queue was read
    */
   record Queue(long revision, List<Contender> contenders) {
-    /** Keeps its own copy of the list. */
     public Queue {
       contenders = List.copyOf(contenders);
     }
@@ -136,7 +135,6 @@ public interface Locks {
    * @param next the key after which the next page begins; null if this page is the last
    */
   record Listing(List<NamedQueue> locks, @Nullable Key next) {
-    /** Keeps its own copy of the list. */
     public Listing {
       locks = List.copyOf(locks);
     }

@@ -9,8 +9,8 @@ import java.util.List;
  * at a revision.
  *
  * @param marks the positions in the groups. After a change, that of the change's group is first
- * @param departures the moves of keys that have left one group, and have not reached the next one
- *     at its mark
+ * @param departures the transfers of keys that have left one group, and have not reached the next
+ *     one at its position
  */
 public record ResumeToken(List<ShardPosition> marks, List<PendingTransfer> departures) {
   /** Copies the lists, and refuses a token without any position. */
@@ -31,7 +31,7 @@ public record ResumeToken(List<ShardPosition> marks, List<PendingTransfer> depar
   public record ShardPosition(long shard, long revision, int told) {}
 
   /**
-   * A move that has begun.
+   * A transfer of keys that has begun.
    *
    * @param revision the last revision at which the source had the keys
    */

@@ -10,8 +10,8 @@ public interface Watch {
   void ready();
 
   /**
-   * Asks for a {@link WatchSignal.Progress}, which comes once the watcher has been told everything
-   * that this node has applied. Watches of one replica that are up to date answer with the same
+   * Asks for a {@link WatchSignal.Progress}, which comes once the watcher has received everything
+   * that this node has applied. Watches of one replica that are up to date respond with the same
    * revision if they are asked during one call of a watcher.
    */
   void askProgress();

@@ -26,7 +26,6 @@ public sealed interface WatchSignal {
    * @param last whether this is the last part
    */
   record Initial(long revision, List<KeyEntry> entries, boolean last) implements WatchSignal {
-    /** Keeps its own copy of the list. */
     public Initial {
       entries = List.copyOf(entries);
     }
@@ -41,7 +40,7 @@ public sealed interface WatchSignal {
   record Changed(Changes of, List<KeyChange> shown) implements WatchSignal {}
 
   /**
-   * The watcher has been told everything up to this revision.
+   * The watcher has received everything up to this revision.
    *
    * @param revision a revision after which the watch can be resumed
    */
@@ -54,8 +53,8 @@ public sealed interface WatchSignal {
    * The history that the watch needs is gone. Either the watch began too far back, or the watcher
    * took its signals too slowly.
    *
-   * @param resumeRevision the next revision that the watcher should have been told of; 0 if the
-   *     watch must begin again with the current keys
+   * @param resumeRevision the next revision that the watcher should have received; 0 if the watch
+   *     must begin again with the current keys
    * @param oldestRevision the oldest revision at which a watch can begin; 0 if there is none,
    *     because the keys are in several shards
    */
@@ -73,6 +72,6 @@ public sealed interface WatchSignal {
   /** This node does not serve the watch, or no longer does. Another node may. */
   record Refused(Refusal why) implements Ended {}
 
-  /** The watch failed because of a fault in the server. The server's log describes the fault. */
+  /** The watch failed because of an error in the server. The server's log describes the error. */
   record Failed() implements Ended {}
 }

@@ -4,8 +4,8 @@ import io.raftkv.application.api.Origin;
 import java.time.Duration;
 
 /**
- * Limits how often passwords can be guessed, by name and by address. Strangers who guess at a name
- * cannot lock out its owner. Thread-safe; bounded in memory; does not block.
+ * Limits how often passwords can be guessed, by name and by address. Others who guess the password
+ * of a name cannot lock out its owner. Thread-safe; bounded in memory; does not block.
  */
 public interface AttemptLimiter {
   /**
@@ -15,8 +15,8 @@ public interface AttemptLimiter {
   Duration admit(String userName, Origin origin);
 
   /**
-   * Notes that an admitted attempt has succeeded. The attempt no longer counts. From now on,
-   * strangers who guess at the name do not delay logins from this address.
+   * Notes that an admitted attempt has succeeded. The attempt no longer counts. From now on, others
+   * who guess the password of the name do not delay logins from this address.
    */
   void succeeded(String userName, Origin origin);
 }

@@ -24,9 +24,7 @@ public record AuditEvent(
     String reason) {
   /** The result of an action. */
   public enum Verdict {
-    /** The action was allowed. */
     ALLOWED,
-    /** The action was denied. */
     DENIED,
     /** The action was allowed, but did not succeed. */
     FAILED

@@ -17,7 +17,7 @@ public interface Passwords {
   final class BusyException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Creates the exception without a stack trace, because it reports no fault. */
+    /** Creates the exception without a stack trace, because it reports no bug. */
     public BusyException() {
       super("too many passwords wait to be checked", null, false, false);
     }

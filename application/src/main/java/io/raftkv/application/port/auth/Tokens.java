@@ -9,7 +9,7 @@ public interface Tokens {
   /**
    * The claims in a token.
    *
-   * @param role the user's role at the time of issue, as information for the client; the directory
+   * @param role the user's role at the time of issue, as information for the client; the auth state
    *     decides what the user may do
    * @param epoch the user's epoch at the time of issue
    * @param issuedMillis the time of issue in milliseconds since the epoch, in whole seconds like

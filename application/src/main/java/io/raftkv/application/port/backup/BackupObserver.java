@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public interface BackupObserver {
   /**
-   * Notes which backups the place holds.
+   * Notes which backups the backup store holds.
    *
    * @param newest the time of this store's newest backup; empty if there is none, or if a wrong
    *     clock has dated all of them ahead
@@ -43,8 +43,8 @@ public interface BackupObserver {
   void refused(String why);
 
   /**
-   * Notes a fault of the place. Either the new backup was not stored, the place could not be
-   * listed, or older backups could not be removed.
+   * Notes an error of the backup store. Either the new backup was not stored, the store could not
+   * be listed, or older backups could not be removed.
    */
   void failed(IOException fault);
 }

@@ -6,11 +6,11 @@ import java.io.OutputStream;
 import java.util.List;
 
 /**
- * A place outside of the data folder where backups are kept: a folder, or a bucket. Thread-safe;
- * every method blocks.
+ * The storage for backups, outside of the data folder: a folder, or a bucket. Thread-safe; every
+ * method blocks.
  */
 public interface BackupStore {
-  /** A file in the place. */
+  /** A file in the backup store. */
   record Stored(String name, long bytes) {}
 
   /** Writes the contents of a file. */
@@ -20,10 +20,12 @@ public interface BackupStore {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** Returns the name by which operators know the place. */
+  /** Returns the name by which operators know the backup store. */
   String describe();
 
-  /** Returns the files directly in the place, in no particular order, whoever put them there. */
+  /**
+   * Returns the files directly in the backup store, in no particular order, whoever put them there.
+   */
   List<Stored> list() throws IOException;
 
   /**

@@ -8,7 +8,6 @@ import java.util.List;
 public sealed interface AppendReply {
   /** The batch is durable, and was applied at the index. */
   record Applied(long index, List<Outcome> outcomes) implements AppendReply {
-    /** Keeps its own copy of the list. */
     public Applied {
       outcomes = List.copyOf(outcomes);
     }

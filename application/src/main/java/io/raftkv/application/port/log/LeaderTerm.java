@@ -2,9 +2,9 @@ package io.raftkv.application.port.log;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Tells in which term this node leads its log, for decisions that only a leader may make. */
+/** The term in which this node leads its log, for decisions that only a leader may make. */
 public interface LeaderTerm {
-  /** The answer of a node that does not lead. */
+  /** The term of a node that does not lead. */
   long NONE = -1;
 
   /** The only term of a server without peers, which leads itself. */

@@ -105,7 +105,7 @@ public interface OfflineMember {
    * Moves the log out of the way, durably. The node no longer starts, but {@link #read} still finds
    * the log. Does nothing if the log was moved before.
    *
-   * @return the new place of the log
+   * @return the new path of the log
    */
   String setLogAside() throws IOException;
 
@@ -113,7 +113,7 @@ public interface OfflineMember {
    * Moves the file with the node's identity out of the way, durably. The data folder then belongs
    * to no cluster.
    *
-   * @return the new place of the file
+   * @return the new path of the file
    */
   String setIdentityAside() throws IOException;
 }

@@ -27,7 +27,8 @@ public interface ReadBarrier {
   /**
    * Returns a future that completes once the state has everything that this node has shown or
    * acknowledged before the call, even before its last start. A stale read waits for this. It is
-   * complete at once unless the node has just started, or has answered a write before applying it.
+   * complete at once unless the node has just started, or has acknowledged a write before applying
+   * it.
    */
   default CompletableFuture<Reached> reachShown() {
     return ALONE.reach();

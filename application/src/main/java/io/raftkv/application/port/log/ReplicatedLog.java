@@ -29,7 +29,7 @@ public interface ReplicatedLog {
 
   /**
    * Appends the batch as one entry. Does not block. The future completes on a thread of the log or
-   * on the caller's. It completes exceptionally only if the program has a fault.
+   * on the caller's. It completes exceptionally only because of a bug.
    */
   CompletableFuture<AppendReply> append(CommandBatch batch);
 

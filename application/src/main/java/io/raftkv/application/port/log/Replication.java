@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The way in which a log is kept: on this node alone, or on several nodes that agree on it. Nothing
- * behind this port depends on which it is. Safe for any thread.
+ * behind this port depends on which it is. Thread-safe.
  */
 public interface Replication {
   /**
@@ -30,7 +30,7 @@ public interface Replication {
   /**
    * Returns a way to ask the leader about leases, whichever node that is.
    *
-   * @param own answers while this node leads
+   * @param own responds while this node leads
    */
   LeaseRenewer leaseTimes(LeaseRenewer own);
 

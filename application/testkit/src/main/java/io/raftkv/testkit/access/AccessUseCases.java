@@ -53,7 +53,7 @@ public final class AccessUseCases {
   /**
    * Creates the use cases over an open store.
    *
-   * @param always whether callers need credentials even if the directory does not demand them
+   * @param always whether callers need credentials even if the auth state does not require them
    */
   public AccessUseCases(
       boolean always,
@@ -126,37 +126,30 @@ public final class AccessUseCases {
         .join();
   }
 
-  /** Returns the access control. */
   public AccessControl access() {
     return access;
   }
 
-  /** Returns the use cases of users' own tokens and passwords. */
   public Sessions sessions() {
     return sessions;
   }
 
-  /** Returns the management of users and API keys. */
   public Accounts accounts() {
     return accounts;
   }
 
-  /** Returns the management of named roles, and of the demand for credentials. */
   public Roles roles() {
     return roles;
   }
 
-  /** Returns the recorded audit log. */
   public RecordedAudit audit() {
     return audit;
   }
 
-  /** Returns the fake that hashes passwords. */
   public PlainPasswords passwords() {
     return passwords;
   }
 
-  /** Returns the record of when API keys were used. */
   public ApiKeyUsage keyUse() {
     return keyUse;
   }

@@ -11,7 +11,6 @@ public final class CountedAttempts implements AttemptLimiter {
   private final int failuresMax;
   private final Map<String, Integer> attempts = new ConcurrentHashMap<>();
 
-  /** Creates a limiter with this number of failures for each name. */
   public CountedAttempts(int failuresMax) {
     this.failuresMax = failuresMax;
   }

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 public final class NumberedTokens implements Tokens {
   private final Map<String, Claims> issued = new ConcurrentHashMap<>();
 
-  /** Creates an instance that has issued no token. */
   public NumberedTokens() {}
 
   @Override

@@ -8,7 +8,6 @@ public final class PlainPasswords implements Passwords {
   private volatile boolean busy;
   private volatile CompletableFuture<Void> checks = CompletableFuture.completedFuture(null);
 
-  /** Creates an instance that takes calls. */
   public PlainPasswords() {}
 
   /** Sets whether every call fails because too many are waiting. */

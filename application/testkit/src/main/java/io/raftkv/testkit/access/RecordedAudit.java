@@ -9,7 +9,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class RecordedAudit implements AuditLog {
   private final List<AuditEvent> events = new CopyOnWriteArrayList<>();
 
-  /** Creates an empty audit log. */
   public RecordedAudit() {}
 
   @Override

@@ -18,10 +18,9 @@ import org.junit.jupiter.api.Test;
 public abstract class BackupStoreContract {
   private static final String NAME = "raftkv-0a1b2c3d-20261217T192302Z-r12.rkv";
 
-  /** Creates the suite, for the test of an adapter. */
   protected BackupStoreContract() {}
 
-  /** Returns an empty place. */
+  /** Returns an empty backup store. */
   protected abstract BackupStore create() throws IOException;
 
   private static byte[] bytes(int length) {

@@ -12,8 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A place for backups in memory. The test can make the place fail, or store something else than it
- * was given.
+ * A backup store in memory. The test can make it fail, or store something else than it was given.
  */
 public final class MemoryBackupStore implements BackupStore {
   private final Map<String, byte[]> files = new TreeMap<>();
@@ -22,7 +21,6 @@ public final class MemoryBackupStore implements BackupStore {
   private boolean unresponsive;
   private boolean unreadable;
 
-  /** Creates an empty place. */
   public MemoryBackupStore() {}
 
   /** Sets whether every call fails. */
@@ -36,8 +34,8 @@ public final class MemoryBackupStore implements BackupStore {
   }
 
   /**
-   * Sets whether writes store the file and then fail, as if no answer came. After such a failure
-   * every call fails until {@link #broken} resets the place.
+   * Sets whether writes store the file and then fail, as if no response came. After such a failure
+   * every call fails until {@link #broken} resets the store.
    */
   public synchronized void unresponsive(boolean now) {
     unresponsive = now;

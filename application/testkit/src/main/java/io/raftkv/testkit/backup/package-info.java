@@ -1,2 +1,2 @@
-/** A place for backups in memory, and the test suite that every such place must pass. */
+/** A backup store in memory, and the test suite that every backup store must pass. */
 package io.raftkv.testkit.backup;

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** The tests that every source of {@link MasterKeys} must pass. */
 public abstract class MasterKeysContract {
-  /** Creates the suite, for the test of an adapter. */
   protected MasterKeysContract() {}
 
   /** Returns a source with one master key. A test calls this method once. */

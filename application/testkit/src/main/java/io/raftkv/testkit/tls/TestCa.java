@@ -54,12 +54,12 @@ public final class TestCa {
     this.above = above;
   }
 
-  /** Creates a root authority that is valid for a year. */
+  /** Creates a root CA that is valid for a year. */
   public static TestCa named(String commonName) {
     return under(null, commonName);
   }
 
-  /** Creates an intermediate authority whose certificate this authority signs. */
+  /** Creates an intermediate CA whose certificate this CA signs. */
   public TestCa intermediate(String commonName) {
     return under(this, commonName);
   }
@@ -172,12 +172,12 @@ public final class TestCa {
     }
   }
 
-  /** Returns the certificate of this authority as PEM. */
+  /** Returns the certificate of this CA as PEM. */
   public String text() {
     return TestIdentity.pem(certificate);
   }
 
-  /** Returns a trust manager that accepts certificates of this authority. */
+  /** Returns a trust manager that accepts certificates of this CA. */
   public X509ExtendedTrustManager trust() {
     return trust(this);
   }
@@ -198,12 +198,12 @@ public final class TestCa {
     }
   }
 
-  /** Returns a TLS context that trusts this authority and presents the identity, if any. */
+  /** Returns a TLS context that trusts this CA and presents the identity, if any. */
   public SSLContext context(@Nullable TestIdentity own) {
     return contextTrusting(own, this);
   }
 
-  /** Returns a TLS context that trusts several authorities and presents the identity, if any. */
+  /** Returns a TLS context that trusts several CAs and presents the identity, if any. */
   public static SSLContext contextTrusting(@Nullable TestIdentity own, TestCa... trusted) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");

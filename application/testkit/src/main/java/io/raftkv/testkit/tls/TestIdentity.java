@@ -19,8 +19,8 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.util.io.pem.PemObject;
 
 /**
- * A private key and its certificate chain. The key's own certificate comes first, and the root
- * authority's is left out.
+ * A private key and its certificate chain. The key's own certificate comes first, and the root CA's
+ * is left out.
  *
  * @param key the private key
  * @param chain the certificates, at least one

@@ -197,9 +197,9 @@ final class AccessOverTimeTest {
     assertEquals(new ReadFailure.Denied(Denial.USER_DISABLED), read.join());
   }
 
-  /** An action of an admin that bypasses the log is not judged again when it takes effect. */
+  /** An action of an admin that bypasses the log is not authorized again when it takes effect. */
   @Test
-  void adminsAreJudgedByEverythingAcknowledged() {
+  void adminsAreAuthorizedByEverythingAcknowledged() {
     User other = addUser("other", Role.ADMIN, Scope.ALL);
     Credentials token = tokenOf("other");
     barrier.holds = true;

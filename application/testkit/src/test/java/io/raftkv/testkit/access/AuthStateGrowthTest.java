@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The limits on the growth of the directory, of which each shard has a copy. */
+/** The limits on the growth of the auth state, of which each shard has a copy. */
 final class AuthStateGrowthTest {
   private static final Origin HERE = Origin.of("127.0.0.1", true, "r1");
 

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Tests of the replies to changes of the directory that wait for the shards. */
+/** Tests of the replies to changes of the auth state that wait for the shards. */
 final class AuthStateRepliesTest {
   private static final Caller CALLER = new Caller.Unchecked(Origin.of("127.0.0.1", true, "r1"));
 

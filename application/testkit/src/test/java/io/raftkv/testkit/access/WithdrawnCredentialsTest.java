@@ -106,7 +106,7 @@ final class WithdrawnCredentialsTest {
     done(live.access().accounts().setDisabled(admin(), user.id(), true).join());
   }
 
-  /** The directory is the one from the last snapshot, where the key is not revoked yet. */
+  /** The auth state is the one from the last snapshot, where the key is not revoked yet. */
   @Test
   void aNodeAcceptsNoCredentialsBeforeItHasCaughtUp() {
     Accounts.IssuedKey key =
@@ -142,7 +142,7 @@ final class WithdrawnCredentialsTest {
         "the node is still reading its log");
   }
 
-  /** The node still serves stale reads, by the directory that it has. */
+  /** The node still serves stale reads, by the auth state that it has. */
   @Test
   void aNodeThatIsCutOffLaterKnowsItsUsers() {
     var _ = known(node.access().authenticate(ADMIN, ELSEWHERE));
@@ -188,7 +188,7 @@ final class WithdrawnCredentialsTest {
   }
 
   @Test
-  void aSlowRequestIsJudgedAgain() {
+  void aSlowRequestIsAuthorizedAgain() {
     User ann = addUser(Role.READ);
     Caller.Known caller = by(login());
     AuthReply same = node.access().confirm(caller, Action.OWN_ACCOUNT);
@@ -216,7 +216,7 @@ final class WithdrawnCredentialsTest {
     assertInstanceOf(AuthReply.Rejected.class, node.access().confirm(token, Action.READ_KEYS));
   }
 
-  /** Nothing judges the admin again later, because these actions bypass the log. */
+  /** Nothing authorizes the admin again later, because these actions bypass the log. */
   @Test
   void adminsAreConfirmedByEverythingAcknowledged() {
     User ann = addUser(Role.ADMIN);

@@ -37,7 +37,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Schedules of nodes that share a place, or have one each. The test moves the clock. */
+/** Schedules of nodes that share a backup store, or have one each. The test moves the clock. */
 final class BackupScheduleTest {
   private static final Instant START = Instant.parse("2026-12-17T00:00:00Z");
   private static final Duration HOUR = Duration.ofHours(1);
@@ -213,7 +213,7 @@ final class BackupScheduleTest {
   }
 
   @Test
-  void eachPlaceGetsItsOwnBackups() {
+  void eachBackupStoreGetsItsOwnBackups() {
     MemoryBackupStore other = new MemoryBackupStore();
     pass(HOUR, new Node(place, true), new Node(other, false));
     assertEquals(1, place.names().size());

@@ -166,7 +166,7 @@ final class NamespacedStoreTest {
   }
 
   @Test
-  void watchesTellTheCallersKeys() throws InterruptedException {
+  void watchesReportTheCallersKeys() throws InterruptedException {
     put(store, "b", 0);
     BlockingQueue<WatchSignal> signals = new LinkedBlockingQueue<>();
     var _ =

@@ -181,9 +181,9 @@ final class TenantLeasesTest {
     assertOutOfReach(callers.store("inner", Role.WRITE, root("t/acme/in/")), KEY, id);
   }
 
-  /** The id may have gone to another root since the node judged the revocation. */
+  /** The id may have gone to another root since the node authorized the revocation. */
   @Test
-  void theStateMachineJudgesARevocationByTheOwner() {
+  void theStateMachineAuthorizesARevocationByTheOwner() {
     Command revoke = new Command.RevokeLease(grant(acme, 7));
 
     assertEquals(
@@ -213,7 +213,8 @@ final class TenantLeasesTest {
     attach(acme, id);
     assertOutOfReach(beta, KEY, id);
     attach(beta, ofBeta);
-    // A group with a loan cannot tell whose the lease is, so a page can consist of foreign leases.
+    // A group with keys of the lease in a shard cannot tell whose the lease is, so a page can
+    // consist of foreign leases.
     Command lend = new Command.ShardOp(new ShardCommand.RegisterLeases(1, List.of(id)));
     var _ = live.groupCommit().submit(lend).join();
     assertEquals(List.of(ofBeta), listed(beta, 1));

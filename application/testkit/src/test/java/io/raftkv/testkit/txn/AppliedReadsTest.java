@@ -60,7 +60,7 @@ final class AppliedReadsTest extends ShardsTestCase {
         });
   }
 
-  /** Makes the shard's log lose so many steps that settle a transaction. */
+  /** Makes the shard's log lose so many steps that resolve a transaction. */
   private void loseSettlements(long shard, int steps) {
     AtomicInteger left = new AtomicInteger(steps);
     groups.fail(
@@ -105,14 +105,14 @@ final class AppliedReadsTest extends ShardsTestCase {
   }
 
   @Test
-  void aShardThatCannotSettleHoldsUpNoOtherRead() throws InterruptedException {
+  void aShardThatCannotResolveHoldsUpNoOtherRead() throws InterruptedException {
     put(store(), "m/2", "old");
     loseSettlements(split(), Integer.MAX_VALUE);
     assertEquals(Value.of("old"), lastRead(store().txn(overShards("m/2"), null).join()).value());
   }
 
   @Test
-  void aLostSettlementIsRepeatedForItsRevision() throws InterruptedException {
+  void aLostResolveIsRepeatedForItsRevision() throws InterruptedException {
     long shard = split();
     loseSettlements(shard, 2);
     VersionedValue read = lastRead(store().txn(overShards("m/1"), null).join());
@@ -120,7 +120,7 @@ final class AppliedReadsTest extends ShardsTestCase {
   }
 
   @Test
-  void historyHasTheRevisionIfAnotherNodeHasSettled() throws InterruptedException {
+  void historyHasTheRevisionIfAnotherNodeHasResolved() throws InterruptedException {
     put(store(), "m/1", "old");
     long shard = split();
     long before = state(shard).view().revision();
