@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code after}, the last one only in the log.
  */
 final class EncryptedToolsTest {
-  private static final Path KEPT = Path.of("src/test/resources/encrypted/1.0.0.zip");
+  private static final Path KEPT = Path.of("src/test/resources/encrypted/0.2.0.zip");
   private static final String VALUE = "top-secret";
 
   @TempDir Path folder;
