@@ -21,11 +21,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The outcome of a complete {@link MultiShardDelete}, which all groups with some of its keys
- * remember before the client gets it.
+ * The outcome of a complete {@link MultiShardDelete}. Every group with some of its keys records the
+ * outcome before the client gets it.
  *
- * <p>Another attempt may still be under way. If its table had other borders, its parts have ids
- * that no group knows, and would delete keys that the client writes next.
+ * <p>Another attempt may still be under way. If its shard map had other split keys, its parts have
+ * ids that no group knows, and would delete keys that the client writes next.
  */
 record DeletionRecord(
     WriteRouter delivery, List<KeyRange> ranges, RequestId id, RangeDeletionReply.Done done) {
@@ -34,7 +34,10 @@ record DeletionRecord(
   private static final WriteReply MOVED = new WriteReply.Refused(Refusal.MOVED);
   private static final WriteReply UPGRADING = new WriteReply.Refused(Refusal.UPGRADING);
 
-  /** Tells the groups, unless a node is too old for that. Returns the reply for the client. */
+  /**
+   * Records the outcome in the groups, unless a node is too old for that. Returns the reply for the
+   * client.
+   */
   CompletableFuture<RangeDeletionReply> spread() {
     return new RetryBudget(delivery.groups())
         .repeat(
@@ -61,7 +64,9 @@ record DeletionRecord(
             reply -> isDone(reply) ? tell(route) : CompletableFuture.completedFuture(reply));
   }
 
-  /** Tries a step of the same format in the first group, which knows the versions of all nodes. */
+  /**
+   * Tries a command of the same format in the first group, which knows the versions of all nodes.
+   */
   static CompletableFuture<WriteReply> checkVersions(LocalReplicas groups) {
     LocalShard first = LocalShard.first(groups);
     return first.group().stateMachine().ownership().requiresFences()

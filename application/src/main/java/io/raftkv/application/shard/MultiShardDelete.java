@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deletion of ranges in steps, one shard after the other.
+ * A deletion of key ranges that runs in parts, one shard after the other.
  *
  * <p>Only the last part carries the request's id. So a group that remembers the id proves that the
  * whole deletion is complete, wherever the keys are by now. Each earlier part has an id of its own,
@@ -163,8 +163,9 @@ final class MultiShardDelete {
   }
 
   /**
-   * Finds out whether the parts may have fences, and then recalls the request. A shard knows only
-   * the versions of its own replicas, and would take a format that other nodes cannot read.
+   * Finds out whether the parts may have fences, and then looks up the request's outcome. A shard
+   * knows only the versions of its own replicas, and would take a format that other nodes cannot
+   * read.
    */
   private CompletableFuture<ShardResponse.StoredOutcome> prepare(RequestId request) {
     return DeletionRecord.checkVersions(delivery.groups())
@@ -177,8 +178,8 @@ final class MultiShardDelete {
   }
 
   /**
-   * Asks whether an earlier attempt has completed the deletion. No holder can refuse a stale table
-   * here, so the table catches up first.
+   * Asks whether an earlier attempt has completed the deletion. No holder can refuse a stale shard
+   * map here, so the shard map catches up first.
    */
   private CompletableFuture<ShardResponse.StoredOutcome> recall(RequestId request) {
     LocalReplicas groups = delivery.groups();
@@ -213,8 +214,8 @@ final class MultiShardDelete {
   }
 
   /**
-   * Returns the id of a part that is not the last. It depends on the borders of the part's shard,
-   * so that a group never takes other keys for deleted. It does not depend on the request's own
+   * Returns the id of a part that is not the last. It depends on the bounds of the part's shard, so
+   * that a group never takes other keys for deleted. It does not depend on the request's own
    * ranges, because each new name takes the place of a client.
    */
   private RequestId idOf(ShardSpan part, RequestId request, ShardMap map) {

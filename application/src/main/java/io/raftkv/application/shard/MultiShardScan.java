@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The reading of one page from several shards, in the order of the keys. The keys of each shard are
- * read at one revision of that shard.
+ * A range read that fills one page from several shards, in the order of the keys. The keys of each
+ * shard are read at one revision of that shard.
  */
 final class MultiShardScan {
   private final LocalReplicas groups;

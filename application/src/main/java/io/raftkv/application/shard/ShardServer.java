@@ -19,13 +19,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Answers nodes that lack the replica of a shard that this node has. The other node has admitted
- * the client, and judges what the client may see. Thread-safe; does not block.
+ * Serves the {@link ShardRequest}s of nodes that lack a replica of a shard that this node has. The
+ * other node has admitted the client, and authorizes what the client may see. Thread-safe; does not
+ * block.
  */
 public final class ShardServer {
   private static final ShardResponse ABSENT = new ShardResponse.NoReplica();
 
-  /** The greatest size of the keys in one answer. A message between nodes has 64 MiB at most. */
+  /** The greatest size of the keys in one response. A message between nodes has 64 MiB at most. */
   private static final long KEY_BYTES_MAX = 60L << 20;
 
   /** The most that a transaction reads for another node. A message between nodes has 64 MiB. */
@@ -35,14 +36,12 @@ public final class ShardServer {
   private final RangeFeedServer watches;
   private final PinnedImages images;
 
-  /** Creates the reception of the groups of this node. */
   public ShardServer(LocalReplicas groups, RangeFeedServer watches) {
     this.groups = groups;
     this.watches = watches;
     this.images = new PinnedImages(groups, PinnedImages.KEPT);
   }
 
-  /** Answers a question. */
   public CompletableFuture<ShardResponse> answer(ShardRequest visit) {
     Group group = visit.shard() == 0 ? groups.first() : groups.of(visit.shard());
     if (group == null
@@ -106,7 +105,7 @@ public final class ShardServer {
         : reply;
   }
 
-  /** Returns whether the group of a new shard must not answer the question yet. */
+  /** Returns whether the group of a new shard must not serve the request yet. */
   private static boolean needsKeys(ShardRequest.Body question) {
     return question instanceof ShardRequest.Execute
         || question instanceof ImageRequest

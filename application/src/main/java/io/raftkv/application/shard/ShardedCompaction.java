@@ -24,9 +24,9 @@ import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
 /**
- * The requests of one caller that drop history. A revision does not say which shard has counted it.
- * So a shard that is {@linkplain CallerShards#isSetApart set apart} is compacted only by its own
- * user, or by a revision that no other group has reached.
+ * Sends one caller's compactions and revision bumps to the groups. A revision does not say which
+ * shard has counted it. So a shard that is {@linkplain CallerShards#isSetApart set apart} is
+ * compacted only by its own user, or by a revision that no other group has reached.
  */
 record ShardedCompaction(LocalReplicas groups, Caller caller) {
   CompletableFuture<WriteReply> run(KvRequest.PlainWrite call) {
@@ -63,7 +63,7 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
     return ShardLocator.ownGroup(shard, groups).write(RequestContext.of(caller), call);
   }
 
-  /** Sends the call to the first group and to the shards, and chooses one of the replies. */
+  /** Sends the request to the first group and to the shards, and chooses one of the replies. */
   private CompletableFuture<WriteReply> writeAll(
       List<Shard> shards, KvRequest.PlainWrite call, BinaryOperator<WriteReply> choice) {
     CompletableFuture<WriteReply> reply =

@@ -21,7 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The leases of the first group, with the keys that are attached to their copies elsewhere. */
+/**
+ * The leases of a sharded store: those of the first group, with the keys that are attached to their
+ * copies in shards.
+ */
 final class ShardedLeases implements Leases {
   private final LocalReplicas groups;
   private final Caller caller;
@@ -48,8 +51,8 @@ final class ShardedLeases implements Leases {
   }
 
   /**
-   * Ends the lease and its copies. The first group judges the caller only by the keys that it has
-   * itself, so the others are judged here.
+   * Ends the lease and its copies. The first group authorizes the caller only by the keys that it
+   * has itself, so the others are authorized here.
    */
   @Override
   public CompletableFuture<LeaseReply<Ended>> revoke(long id) {
@@ -91,7 +94,7 @@ final class ShardedLeases implements Leases {
                     : CompletableFuture.completedFuture(reply));
   }
 
-  /** Ends the lease in the first group, as soon as no transaction has claimed its keys. */
+  /** Ends the lease in the first group, as soon as no transaction has an intent on its keys. */
   private CompletableFuture<LeaseReply<Ended>> revokeOnceFree(long id) {
     return new RetryBudget(groups)
         .repeat(

@@ -6,12 +6,11 @@ import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.txn.TransactionCounts;
 
-/** Provides one store over all groups. */
+/** Provides each caller with one key-value store over all groups. */
 public final class ShardedStores implements StoreProvider {
   private final LocalReplicas groups;
   private final TransactionCounts counts = new TransactionCounts();
 
-  /** Creates stores over the groups of this node. */
   public ShardedStores(LocalReplicas groups) {
     this.groups = groups;
   }

@@ -23,16 +23,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * The writes of one sender, on their way to the groups that serve their keys.
+ * Routes one caller's writes to the groups that serve their keys, and retries while the keys are
+ * unavailable.
  *
  * <p>A client may repeat a write that was applied before the keys moved, and only the group of that
  * time remembers it. So all groups that had the keys lately are asked first: what a group has not
- * applied before it gave a key away, it never will. This node's table may lack such groups. The
- * holder then knows of a later move than the table, and refuses the write until the table has it.
- * The same {@link Fence} stops a write that was held up while its keys left and returned.
+ * applied before it gave a key away, it never will. This node's shard map may lack such groups. The
+ * holder then knows of a later transfer than the shard map, and refuses the write until the shard
+ * map has it. The same {@link Fence} stops a write that was held up while its keys left and
+ * returned.
  */
 record WriteRouter(LocalReplicas groups, RequestContext sender, TransactionCounts counts) {
-  /** Sends the write, and waits for its keys if they move or are claimed. */
+  /** Sends the write, and waits for its keys if they are being transferred or have an intent. */
   <R> CompletableFuture<R> run(KvRequest.Write<R> call) {
     return new RetryBudget(groups).untilFound(call, () -> attempt(call));
   }

@@ -21,7 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt to take images of all groups that belong together. For one thread; blocks. */
+/**
+ * One attempt to take mutually consistent images of all groups, for a backup. For one thread;
+ * blocks.
+ */
 final class ConsistentCut implements AutoCloseable {
   private final LocalReplicas groups;
   private final List<OwnedKeys> images = new ArrayList<>();

@@ -40,7 +40,7 @@ public final class PinnedImages {
 
   private record Pinned(StateImage image, Future<?> expiry) {}
 
-  /** Creates a place for images that are kept for this time. */
+  /** Creates an empty set of images, each of which is kept for this time after its last renewal. */
   public PinnedImages(LocalReplicas groups, Duration kept) {
     this.groups = groups;
     this.kept = kept;
@@ -61,7 +61,6 @@ public final class PinnedImages {
         groups.waiting());
   }
 
-  /** Answers a question about the group. */
   public CompletableFuture<ShardResponse> answer(Group group, ImageRequest question) {
     return switch (question) {
       case ImageRequest.Pin(UUID id, ReadConsistency consistency) ->

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The image of a shard that another node keeps. It is read page by page, so that this node needs no
- * memory for the keys. Blocks while a page is on its way.
+ * Reads the image of a shard that another node has pinned for a backup. It reads page by page, so
+ * that this node needs no memory for the keys. Blocks while a page is on its way.
  */
 final class RemoteImageReader implements OwnedKeys {
   private static final Duration ANSWER = Duration.ofSeconds(10);

@@ -19,7 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Snapshots and backups over all groups. A backup is one snapshot of all keys and the table. */
+/**
+ * Snapshots and backups over all groups. A backup is one snapshot of all keys and the shard map.
+ */
 public final class ShardedSnapshots implements Snapshots {
   /** The time in which further attempts begin, after the first one has failed. */
   private static final Duration PATIENCE = Duration.ofSeconds(15);
@@ -29,7 +31,6 @@ public final class ShardedSnapshots implements Snapshots {
   private final LocalReplicas groups;
   private final StateExport export;
 
-  /** Creates the use case for the groups of this node. */
   public ShardedSnapshots(LocalReplicas groups, StateExport export) {
     this.groups = groups;
     this.export = export;
@@ -79,7 +80,7 @@ public final class ShardedSnapshots implements Snapshots {
             });
   }
 
-  /** Returns whether the first group has all keys, and none has moved after that attempt. */
+  /** Returns whether the first group has all keys, and no transfer has come after that epoch. */
   private boolean hasAllKeysSince(long attempt) {
     ShardOwnership territory = groups.first().stateMachine().ownership();
     return territory.map().live().isEmpty() && territory.epoch() == attempt;
@@ -106,7 +107,7 @@ public final class ShardedSnapshots implements Snapshots {
       } catch (RejectedExecutionException stopping) {
         return new BackupReply.Refused(Refusal.SHUTTING_DOWN);
       }
-      // The pause is random, because two backups at once end each other's lull.
+      // The wait is random: two backups at once end each other's pause of transactions.
       long pause = groups.environment().random().nextLong(PAUSE_MILLIS);
       var _ = groups.environment().scheduler().after(Duration.ofMillis(pause)).join();
     }

@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the groups of shards the members that the table of shards names, and spreads their leaders
- * over the nodes. The leader of each group does that for its own. For one thread.
+ * Changes the Raft members of each shard's group to those that the shard map names, and spreads the
+ * leaders over the nodes. The leader of each group does that for its own. For one thread.
  */
 public final class ReplicaReconciler {
   private final LocalReplicas groups;
@@ -34,7 +34,7 @@ public final class ReplicaReconciler {
   private long spreadNanos;
 
   /**
-   * Creates an object that looks after the groups of this node.
+   * Creates a reconciler for the groups of this node.
    *
    * @param transfersApart the time between two leaderships that this node gives away; 0 for none
    * @param nanoTime a monotonic clock in nanoseconds
@@ -65,7 +65,7 @@ public final class ReplicaReconciler {
       if (cluster != null
           && !changes.containsKey(shard.id())
           && MemberChange.next(shard.replicas().keySet(), cluster.lastReported(), nodes) != null) {
-        // A stale table would undo the move that made this node a member.
+        // A stale shard map would undo the move that made this node a member.
         changes.put(
             shard.id(),
             groups

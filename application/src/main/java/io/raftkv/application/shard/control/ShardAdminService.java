@@ -34,11 +34,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows and changes the table of shards. {@link RangeTransferWorker} and {@link ReplicaReconciler}
- * do what the table says.
+ * Serves operators' requests to list, split, merge and move shards, by changing the shard map.
+ * {@link RangeTransferWorker} and {@link ReplicaReconciler} do what the shard map says.
  */
 public final class ShardAdminService implements Shards {
-  /** The reply to a step that the table has refused. */
+  /** The reply to a command that the shard map has refused. */
   static final Reply CHANGED =
       new Reply.Failed(
           new ChangeReply.Refused(
@@ -49,13 +49,12 @@ public final class ShardAdminService implements Shards {
   private final BalancerOptions rules;
   private final TransferCancellation cancellation;
 
-  /** Creates the use case for the groups of this node. */
   public ShardAdminService(LocalReplicas groups, BalancerOptions rules) {
     this(groups, rules, _ -> {});
   }
 
   /**
-   * Creates the use case for the groups of this node.
+   * Creates the service for the groups of this node.
    *
    * @param log takes a line for the operator when a pending cancellation has ended
    */
@@ -220,7 +219,9 @@ public final class ShardAdminService implements Shards {
         .orElse(null);
   }
 
-  /** Submits the steps until one fails. This node's table shows them before the reply comes. */
+  /**
+   * Submits the commands until one fails. This node's shard map shows them before the reply comes.
+   */
   CompletableFuture<Reply> run(AdminPlan order) {
     CompletableFuture<Reply> done = CompletableFuture.completedFuture(new Reply.Begun(0));
     for (ShardCommand step : order.steps()) {
@@ -256,7 +257,7 @@ public final class ShardAdminService implements Shards {
             });
   }
 
-  /** Returns the reply to a change whose step was not done. */
+  /** Returns the reply to a change whose command was not done. */
   static Reply failure(WriteReply reply) {
     return switch (reply) {
       case WriteReply.Applied _, WriteReply.Denied _ -> CHANGED;

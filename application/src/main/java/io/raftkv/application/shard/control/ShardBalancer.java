@@ -21,8 +21,8 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Writes into the table of shards what {@link RebalancePolicy} and {@link SplitMergePolicy} decide.
- * The node that leads the first group does that. For one thread.
+ * The loop that balances shards: it writes into the shard map what {@link RebalancePolicy} and
+ * {@link SplitMergePolicy} decide. The node that leads the first group does that. For one thread.
  */
 public final class ShardBalancer {
   /** A split is not worth a group if one side gets less than this percentage. */
@@ -39,7 +39,7 @@ public final class ShardBalancer {
   private CompletableFuture<?> pending = CompletableFuture.allOf();
 
   /**
-   * Creates a planner.
+   * Creates a balancer.
    *
    * @param nanoTime a monotonic clock in nanoseconds
    * @param observer takes each change with a line for the operator, on any thread
@@ -65,7 +65,7 @@ public final class ShardBalancer {
     }
     CompletableFuture<?> ended = pending;
     pending = CompletableFuture.allOf();
-    var _ = ended.join(); // a fault reaches the caller's log
+    var _ = ended.join(); // an error reaches the caller's log
     long now = nanoTime.getAsLong();
     if (!groups.first().replication().cluster().leadership().isLeader()
         || (groups.map().all().isEmpty() && !rules.splits())) {

@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster of the first group, which refuses to remove a node that a shard needs for its quorum.
+ * The membership of a sharded cluster. It is that of the first group, but refuses to remove a node
+ * that a shard needs for its quorum.
  */
 public final class ShardedCluster implements Cluster {
   private final Cluster first;

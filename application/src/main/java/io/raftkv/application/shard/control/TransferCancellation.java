@@ -31,13 +31,13 @@ import java.util.function.Supplier;
  * without a quorum. Does not block.
  *
  * <ol>
- *   <li>The move gets a number that no node uses.
- *   <li>The source learns the number, and so refuses to release the keys in any earlier attempt.
- *   <li>If the source still serves the keys, the table drops the move, unless another attempt has
- *       begun meanwhile.
+ *   <li>The transfer gets an epoch that no node uses.
+ *   <li>The source learns the epoch, and so refuses to release the keys in any earlier epoch.
+ *   <li>If the source still serves the keys, the shard map drops the transfer, unless another epoch
+ *       has begun meanwhile.
  * </ol>
  *
- * <p>Once the source has released the keys, the target may have taken writes for them. The move
+ * <p>Once the source has released the keys, the target may have taken writes for them. The transfer
  * then has to end.
  *
  * <p>Only the source knows whether it has released the keys. While it has no quorum, this node
@@ -50,7 +50,7 @@ final class TransferCancellation {
 
   private static final long PAUSE_MILLIS = 50;
 
-  /** The number of refusals by the table after which another attempt is no likely cause. */
+  /** The number of refusals by the shard map after which another epoch is no likely cause. */
   private static final int CONFLICTS_MAX = 50;
 
   private static final Set<Refusal> PASSING =
@@ -61,7 +61,7 @@ final class TransferCancellation {
   private final Consumer<String> log;
   private final Map<MoveId, CompletableFuture<Reply>> running = new ConcurrentHashMap<>();
 
-  /** Tells a move from earlier and later ones of the same shard. */
+  /** Distinguishes a transfer from earlier and later ones of the same shard. */
   private record MoveId(long shard, Shard.Stage stage, long sinceMillis) {
     MoveId(Shard shard) {
       this(shard.id(), shard.stage(), shard.sinceMillis());
@@ -74,7 +74,7 @@ final class TransferCancellation {
     this.log = log;
   }
 
-  /** Cancels the move of the shard's keys, now or as soon as that is possible. */
+  /** Cancels the transfer of the shard's keys, now or as soon as that is possible. */
   CompletableFuture<Reply> run(Shard shard) {
     CompletableFuture<Reply> answer = new CompletableFuture<>();
     CompletableFuture<Reply> earlier = running.putIfAbsent(new MoveId(shard), answer);
@@ -120,7 +120,7 @@ final class TransferCancellation {
             && PASSING.contains(why));
   }
 
-  /** Gives the reply to the operator, or to the log if the operator has had an answer. */
+  /** Gives the reply to the operator, or to the log if the operator has had a response. */
   private void end(Shard shard, CompletableFuture<Reply> answer, Reply reply) {
     running.remove(new MoveId(shard));
     if (!answer.complete(reply)) {
@@ -156,7 +156,7 @@ final class TransferCancellation {
     if (shard.epoch() == 0) {
       return drop(shard, new ShardCommand.Remove(shard.id()));
     }
-    // The first question spares a move that has released its keys another attempt.
+    // The first check spares a transfer that has released its keys another epoch.
     return ifServed(shard, () -> fence(shard));
   }
 
@@ -171,7 +171,8 @@ final class TransferCancellation {
   }
 
   /**
-   * Tells the source the number by a step without keys. It refuses one if it knows a higher one.
+   * Sends the source the epoch in a command without keys. The source refuses it if it knows a
+   * higher epoch.
    */
   private CompletableFuture<Reply> fence(Shard shard, long number) {
     return ShardLocator.byId(shard.source(), groups)

@@ -3,7 +3,7 @@ package io.raftkv.application.shard.host;
 import io.raftkv.domain.mvcc.Retention;
 
 /**
- * The id of a node, and the memory that it has for its groups.
+ * The settings of a {@link ReplicaHost}: the node's id, and the memory for its groups.
  *
  * @param retention the history that all groups together may keep
  * @param quotaBytes the memory that the keys of all groups together may use

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * methods.
  */
 public final class HostedReplica {
-  /** The pause after a failure, and between two questions about this node's membership. */
+  /** The pause after a failure, and between two checks of this node's membership. */
   private static final Duration AGAIN = Duration.ofSeconds(3);
 
   /** The time for which a node that has started waits for the shard to get a leader. */
@@ -52,7 +52,7 @@ public final class HostedReplica {
   /**
    * Creates a replica that is not open yet.
    *
-   * @param creation creates the group with these first members, or with none to join it
+   * @param creation creates the group with these initial members, or with none to join it
    * @param dismissal asks the nodes at these addresses whether the group goes on without this node
    */
   public HostedReplica(
@@ -90,7 +90,7 @@ public final class HostedReplica {
     return gone;
   }
 
-  /** Opens a replica that is on disk, without the table: the others may need its vote. */
+  /** Opens a replica that is on disk, without the shard map: the others may need its vote. */
   public void resume() {
     if (files.hasMember(id)) {
       starting = true;
@@ -101,8 +101,8 @@ public final class HostedReplica {
   /**
    * Begins the step that is due.
    *
-   * @param shard the row in a table that has caught up since the start; null if the shard is no
-   *     more
+   * @param shard the entry in a shard map that has caught up since the start; null if the shard is
+   *     no more
    * @param isUntouched whether this node is sure that it has lost no files of the shard
    */
   public void look(@Nullable Shard shard, boolean isUntouched) {

@@ -29,8 +29,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of this node: the first one, and one for each shard that it holds. One thread calls
- * {@link #look}; any thread may call the other methods.
+ * Opens, removes and closes the Raft groups of this node: the first one, and one for each shard
+ * that it holds. One thread calls {@link #look}; any thread may call the other methods.
  */
 public final class ReplicaHost implements LocalReplicas {
   private final Group first;
@@ -92,7 +92,7 @@ public final class ReplicaHost implements LocalReplicas {
   @Override
   public @Nullable Group of(long shardId) {
     HostedReplica shard = shards.get(shardId);
-    // Until the first group has caught up, its leases, users and table must not act on a shard.
+    // Until the first group has caught up, its leases, users and shard map must not act on a shard.
     return shard == null || !knowsTable ? null : shard.group();
   }
 
@@ -121,7 +121,6 @@ public final class ReplicaHost implements LocalReplicas {
     return shards.values().stream().map(HostedReplica::group).filter(Objects::nonNull).toList();
   }
 
-  /** Returns whether this node is to have the shard. */
   private boolean isWanted(Shard shard) {
     return shard.replicas().containsKey(options.nodeId());
   }
@@ -142,7 +141,7 @@ public final class ReplicaHost implements LocalReplicas {
     return null;
   }
 
-  /** Notes the moment at which the table has caught up. */
+  /** Notes the moment at which the shard map has caught up. */
   private void noteTable() {
     if (!knowsTable && first.readGate().hasCaughtUp()) {
       if (first.replication().wasAdmitted()) {
@@ -167,7 +166,7 @@ public final class ReplicaHost implements LocalReplicas {
     }
     noteTable();
     if (!knowsTable) {
-      return; // an older table lacks shards whose files are needed
+      return; // an older shard map lacks shards whose files are needed
     }
     ShardMap table = map();
     if (table.all().isEmpty() && shards.isEmpty()) {
@@ -235,8 +234,8 @@ public final class ReplicaHost implements LocalReplicas {
   /**
    * Gives each group what the others leave of the memory for keys, and a part of the memory for
    * history: half of it in equal parts, and half by the size of the groups. A shard that has
-   * exactly the keys of a kept range gets at most the quota of that range, less what its roots take
-   * elsewhere.
+   * exactly the keys of a no-split range gets at most the quota of that range, less what its roots
+   * take elsewhere.
    */
   private void shareMemory(ShardMap table) {
     Map<KeyRange, Long> quotas = new HashMap<>();

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the requests of operators into steps for the table, or into refusals. It changes nothing
- * itself. For one request.
+ * Turns an operator's request about shards into commands for the shard map, or into refusals. It
+ * changes nothing itself. For one request.
  */
 public final class AdminPlanner {
   private static final int KEPT_MAX = 10_000;
@@ -35,7 +35,7 @@ public final class AdminPlanner {
   private final PlacementMessages reasons;
 
   /**
-   * The steps for a request, in their order.
+   * The commands for a request, in their order.
    *
    * @param reply the reply once they are done; null if it names the last shard that they add
    */
@@ -218,7 +218,7 @@ public final class AdminPlanner {
         : new AdminPlan(List.of(shift.step()), new Reply.Begun(shard.id()));
   }
 
-  /** Cancels the move of a replica: the table names the nodes that vote in the group now. */
+  /** Cancels the move of a replica: the shard map names the nodes that vote in the group now. */
   public AdminPlan keepReplicas(long id) {
     Shard shard = map.find(id);
     if (shard == null) {

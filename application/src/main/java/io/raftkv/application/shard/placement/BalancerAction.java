@@ -2,7 +2,7 @@ package io.raftkv.application.shard.placement;
 
 import io.raftkv.domain.shard.ShardCommand;
 
-/** A change that the cluster wants to make by itself. */
+/** A split, merge or change of replicas that the balancer wants to make. */
 public sealed interface BalancerAction {
   /** A kind of change that the cluster makes by itself. */
   enum Kind {
@@ -20,9 +20,9 @@ public sealed interface BalancerAction {
     LEADER
   }
 
-  /** A step for the table, with a line for the log. */
+  /** A command for the shard map, with a line for the log. */
   record Change(Kind kind, ShardCommand.MapCommand step, String text) implements BalancerAction {}
 
-  /** A split whose border a replica has yet to find. */
+  /** A split whose split key a replica has yet to find. */
   record SplitInHalf(long id, boolean byWrites, String reason) implements BalancerAction {}
 }

@@ -3,8 +3,8 @@ package io.raftkv.application.shard.placement;
 import java.time.Duration;
 
 /**
- * The settings by which the cluster looks after its shards. A time, a size or a load of 0 switches
- * its rule off.
+ * The settings by which the cluster splits, merges, repairs and balances its shards. A time, a size
+ * or a load of 0 switches its rule off.
  *
  * @param replicas the number of nodes that are to have a shard, if there are so many
  * @param movesAtOnce the greatest number of groups that change their members at one time

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes, the table of shards and the state of the groups at one moment. All plans start from
- * it. Immutable.
+ * The nodes, the shard map and the state of the groups at one moment. All plans start from it.
+ * Immutable.
  */
 public final class ClusterView {
   private final Map<String, Node> nodes = new TreeMap<>();
@@ -82,7 +82,7 @@ public final class ClusterView {
     return all;
   }
 
-  /** Returns whether the move of the shard's keys waits for a group that has no quorum. */
+  /** Returns whether the transfer of the shard's keys waits for a group that has no quorum. */
   boolean isStalled(Shard shard) {
     return !works(shard) || (shard.partner() != 0 && !working.contains(shard.partner()));
   }
@@ -108,7 +108,7 @@ public final class ClusterView {
     return busy.contains(id);
   }
 
-  /** Returns whether the group works, and has exactly the members that the table names. */
+  /** Returns whether the group works, and has exactly the members that the shard map names. */
   boolean isSettled(Shard shard) {
     List<String> members = group(shard.id()).members();
     return works(shard)
@@ -141,7 +141,9 @@ public final class ClusterView {
     return (int) map.all().stream().filter(this::isChanging).count();
   }
 
-  /** Returns the voters of the group, or the nodes in the table while no leader has named them. */
+  /**
+   * Returns the voters of the group, or the nodes in the shard map while no leader has named them.
+   */
   public Collection<String> holders(Shard shard) {
     List<String> members = group(shard.id()).members();
     return members.isEmpty() ? shard.replicas().keySet() : members;
@@ -172,7 +174,7 @@ public final class ClusterView {
     return led;
   }
 
-  /** Returns the kept range that is exactly this shard; null if there is none. */
+  /** Returns the no-split range that is exactly this shard; null if there is none. */
   @Nullable NoSplitRange keptAs(Shard shard) {
     return kept.get(shard.range());
   }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Things that are left alone for a while. For one thread. */
+/** Tracks the shards or nodes that the balancer leaves alone for a fixed time. For one thread. */
 public final class Cooldowns<K> {
   private final Duration length;
   private final Map<K, Long> sinceNanos = new HashMap<>();

@@ -11,7 +11,7 @@ public record MemberChange(Member node, boolean joins) {
    * Returns the next change of a group's members; null if none is due. A member leaves only after
    * the one that comes for it has all keys, and only if a quorum of the rest answers.
    *
-   * @param named the nodes that the table names
+   * @param named the nodes that the shard map names
    * @param present the members of the group
    * @param nodes the members of the cluster
    */

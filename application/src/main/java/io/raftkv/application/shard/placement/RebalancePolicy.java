@@ -34,8 +34,8 @@ public final class RebalancePolicy {
   }
 
   /**
-   * Follows the table while another node plans. A new leader then gives each silent node its full
-   * time.
+   * Follows the shard map while another node plans. A new leader then gives each silent node its
+   * full time.
    */
   public void standBy(ShardMap map, long nowNanos) {
     observe(map, nowNanos);
@@ -75,7 +75,7 @@ public final class RebalancePolicy {
     List<BalancerAction.Change> changes = new ArrayList<>();
     for (Shard shard :
         layout.map().all().stream().sorted(Comparator.comparing(one -> !one.isLive())).toList()) {
-      // Without a quorum the table must go on naming the nodes that have the keys.
+      // Without a quorum the shard map must go on naming the nodes that have the keys.
       if (changes.size() < free
           && shard.epoch() > 0
           && layout.works(shard)

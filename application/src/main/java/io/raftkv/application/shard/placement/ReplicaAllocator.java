@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the nodes for shards. The replicas of a shard go to different zones first. Then the nodes
- * get about equal numbers of shards and equal memory.
+ * Chooses the nodes for the replicas of shards. The replicas of a shard go to different zones
+ * first. Then the nodes get about equal numbers of shards and equal memory.
  *
  * <p>An object counts its own choices, so that several in a row do not all go to one node. It has
  * no clock and changes nothing else. For one thread.
@@ -56,7 +56,7 @@ public final class ReplicaAllocator {
   }
 
   /**
-   * Starts from the nodes that the table names.
+   * Starts from the nodes that the shard map names.
    *
    * @param replicas the number of nodes that are to have a shard, if there are so many
    */

@@ -57,7 +57,9 @@ public final class SplitMergePolicy {
     small.clear();
   }
 
-  /** Leaves a group alone for some minutes, because the search for a border reads all its keys. */
+  /**
+   * Leaves a group alone for some minutes, because the search for a split key reads all its keys.
+   */
   public void couldNotSplit(long id, long nowNanos) {
     unsplit.begin(id, nowNanos);
   }

@@ -20,24 +20,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Makes the groups of shards know the users and their rights, which the first group has. Safe for
- * any thread; does not block.
+ * Copies the auth state (users and their rights) from the first group to the groups of shards.
+ * Thread-safe; does not block.
  */
 public final class AuthStatePropagator {
   private static final WriteReply TOO_LARGE = new WriteReply.Refused(Refusal.TOO_LARGE);
 
-  /** The size after which a step that amends a directory is full. */
+  /** The size after which a command that amends an auth state is full. */
   private static final int STEP_BYTES = 256 << 10;
 
   private final LocalReplicas groups;
   private final Set<Long> told = ConcurrentHashMap.newKeySet(); // own groups that have not answered
 
-  /** Creates the use case for the groups of this node. */
   public AuthStatePropagator(LocalReplicas groups) {
     this.groups = groups;
   }
 
-  /** Makes the groups that this node leads know the directory as this node does. */
+  /** Brings the groups that this node leads up to this node's auth state. */
   public void lookAfterOwn() {
     for (Shard shard : groups.map().live()) {
       Group group = groups.of(shard.id());
@@ -52,21 +51,21 @@ public final class AuthStatePropagator {
   }
 
   /**
-   * Makes the groups of all shards know the directory as this node does.
+   * Brings the groups of all shards up to this node's auth state.
    *
-   * @return whether all of them do now
+   * @return whether all of them have it now
    */
   public CompletableFuture<Boolean> tellAll() {
     CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
     for (Shard shard : groups.map().live()) {
-      if (shard.epoch() > 0) { // else it gets the directory before its first key
+      if (shard.epoch() > 0) { // else it gets the auth state before its first key
         all = all.thenCombine(tell(ShardLocator.ownGroup(shard, groups)), Boolean::logicalAnd);
       }
     }
     return all;
   }
 
-  /** Makes the group know the directory as this node does, and returns whether it does now. */
+  /** Brings the group up to this node's auth state, and returns whether the group has it now. */
   public CompletableFuture<Boolean> tell(ShardHandle place) {
     long revision = groups.first().stateMachine().authState().revision();
     if (revision == 0
@@ -74,7 +73,7 @@ public final class AuthStatePropagator {
             && group.stateMachine().authState().revision() >= revision)) {
       return CompletableFuture.completedFuture(true);
     }
-    // Only an image shows the directory of one moment, and the apply thread must not wait for one.
+    // Only an image shows the auth state of one moment, and the apply thread must not wait for one.
     return CompletableFuture.supplyAsync(() -> directory(groups.first()), groups.waiting())
         .thenCompose(entries -> replace(place, new ShardCommand.InstallAuthState(entries)))
         .thenCompose(
@@ -85,8 +84,8 @@ public final class AuthStatePropagator {
   }
 
   /**
-   * Sends the whole directory if it may fit into an entry, since nodes of all versions know that
-   * step. Its size is only an estimate, so the log has the last word.
+   * Sends the whole auth state if it may fit into an entry, since nodes of all versions know that
+   * command. Its size is only an estimate, so the log has the last word.
    */
   private CompletableFuture<WriteReply> replace(ShardHandle place, ShardCommand whole) {
     return whole.approximateBytes() > 1.25 * groups.entryBytesMax()
@@ -125,7 +124,7 @@ public final class AuthStatePropagator {
     if (!known.isEmpty() && known.getFirst() instanceof AuthRevision(long own) && own >= revision) {
       return CompletableFuture.completedFuture(true);
     }
-    // The group would forget expired tokens after each step, and get them again with the next one.
+    // The group would forget expired tokens after each command, and get them again with the next.
     List<AuthEntry> wanted = new ArrayList<>(directory(groups.first()));
     wanted.removeIf(
         entry -> entry instanceof RevokedToken token && token.expiresMillis() <= nowMillis);

@@ -30,7 +30,6 @@ public final class LeaseCopies {
 
   private final LocalReplicas groups;
 
-  /** Creates the copies of the groups of this node. */
   public LeaseCopies(LocalReplicas groups) {
     this.groups = groups;
   }
@@ -70,7 +69,10 @@ public final class LeaseCopies {
                     : CompletableFuture.completedFuture(failed.apply(obstacle)));
   }
 
-  /** Notes the loans in the first group, and returns the reply that prevents it, or null. */
+  /**
+   * Registers the shard for the leases in the first group, and returns the reply that prevents it,
+   * or null.
+   */
   private CompletableFuture<@Nullable WriteReply> note(long shard, List<Long> leases) {
     LeaseShardIndex loans = groups.first().stateMachine().ownership().leaseShards();
     return leases.stream().allMatch(id -> loans.of(id).contains(shard))
@@ -112,7 +114,7 @@ public final class LeaseCopies {
   }
 
   /**
-   * Ends the copy of a lease that has ended. The group then judges the write itself: it may be a
+   * Ends the copy of a lease that has ended. The group then evaluates the write itself: it may be a
    * retry, or name the lease in a list that does not run.
    */
   private CompletableFuture<@Nullable WriteReply> drop(Group group, long id) {

@@ -6,15 +6,15 @@ import io.raftkv.domain.shard.ShardMap;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/** The groups in which this node takes part. Thread-safe. */
+/** The Raft groups of which this node has a replica. Thread-safe. */
 public interface LocalReplicas {
-  /** Returns the first group. It has the users, the table of shards, and the keys of no shard. */
+  /** Returns the first group. It has the users, the shard map, and the keys of no shard. */
   Group first();
 
   /** Returns the group of the shard; null if this node has not opened it. */
   @Nullable Group of(long shardId);
 
-  /** Returns the way to the groups in which only other nodes take part. */
+  /** Returns the client for the groups in which only other nodes take part. */
   ShardClient distant();
 
   /** Returns an executor for what has to wait until keys have moved. Its tasks never block. */
@@ -33,7 +33,7 @@ public interface LocalReplicas {
     return environment().scheduler().nanoTime();
   }
 
-  /** Returns the table of shards as this node knows it now. */
+  /** Returns the shard map as this node knows it now. */
   default ShardMap map() {
     return first().stateMachine().ownership().map();
   }

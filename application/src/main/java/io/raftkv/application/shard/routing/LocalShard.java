@@ -29,7 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A group in which this node takes part. */
+/** The {@link ShardHandle} of a group of which this node has a replica. */
 public record LocalShard(LocalReplicas groups, long id, Group group) implements ShardHandle {
   /** The greatest number of keys that a transaction over several shards may find in one. */
   private static final int CLAIMED_KEYS_MAX = 10_000;
@@ -79,7 +79,7 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
   }
 
   /**
-   * Proposes the write, unless it has an id and the sender has missed a move of this group. The
+   * Proposes the write, unless it has an id and the sender has missed a transfer of this group. The
    * keys may then have left and returned, and a group that the sender has not asked may remember
    * the write. A group that requires fences decides that in its log. For any other group this
    * replica decides. It may lag a little, because {@link RangeTransferWorker} lets no keys return
@@ -111,8 +111,8 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
   }
 
   /**
-   * Returns whether the group knows an older directory than the one by which the caller was
-   * admitted. The groups of shards follow the directory of the first group.
+   * Returns whether the group knows an older auth state than the one by which the caller was
+   * admitted. The groups of shards follow the auth state of the first group.
    */
   private boolean isBehind(RequestContext sender) {
     return group.stateMachine().authState().revision() < sender.directoryRevision();
@@ -154,7 +154,7 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
         : group.readGate().whenReadable(ReadConsistency.LINEARIZABLE);
   }
 
-  /** Reads the newest versions of claimed keys. They cannot change meanwhile. */
+  /** Reads the newest versions of keys that have an intent. They cannot change meanwhile. */
   private Vote claimed(KeyRanges keys) {
     List<KeyEntry> entries = new ArrayList<>();
     long[] bytes = new long[1];
@@ -218,7 +218,7 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
                     reached.refusal()));
   }
 
-  /** Returns the keys with the copies of those that move, since rights are judged by them. */
+  /** Returns the keys with the copies of those that move, since rights are checked against them. */
   private List<Key> leasedNow(long lease, KeyRanges within, int keysAtMost) {
     Stream<Long> leases =
         lease == 0 ? group.stateMachine().leases().all().stream().map(Lease::id) : Stream.of(lease);

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The reads of one sender, on their way to the group that serves their keys. */
+/** Routes one caller's reads to the group that serves their keys. */
 public record ReadRouter(LocalReplicas groups, RequestContext sender) {
   /**
    * Reads keys of one shard. The reply comes once this node knows every change of the users and
-   * their rights that the group knew when it read. The caller is judged by that directory
+   * their rights that the group knew when it read. The caller is authorized by that auth state
    * afterwards, so a linearizable read obeys each revocation that was acknowledged before it.
    *
    * @param shard null for the first group
@@ -52,7 +52,7 @@ public record ReadRouter(LocalReplicas groups, RequestContext sender) {
                     : read);
   }
 
-  /** Waits until this node knows the directory of that revision. */
+  /** Waits until this node knows the auth state of that revision. */
   public static CompletableFuture<ReadBarrier.Reached> knowing(
       LocalReplicas groups, long directoryRevision) {
     Group first = groups.first();

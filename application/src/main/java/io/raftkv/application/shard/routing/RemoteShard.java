@@ -16,7 +16,10 @@ import io.raftkv.domain.shard.TransferredKey;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A group that only other nodes have. One of them does what is asked. */
+/**
+ * The {@link ShardHandle} of a group that only other nodes have. It forwards each request to one of
+ * them.
+ */
 record RemoteShard(ShardClient groups, Shard shard) implements ShardHandle {
   @Override
   public long id() {
@@ -51,12 +54,12 @@ record RemoteShard(ShardClient groups, Shard shard) implements ShardHandle {
     return !(reply instanceof ShardResponse.NoReplica || reply instanceof ShardResponse.NoResponse);
   }
 
-  /** Returns why a question that changes nothing has no answer. */
+  /** Returns why a request that changes nothing has no response. */
   private static Refusal whyNot(ShardResponse reply) {
     return reply instanceof ShardResponse.NoReplica ? Refusal.MOVED : Refusal.NO_LEADER;
   }
 
-  /** Returns what became of a write that has no answer. */
+  /** Returns the outcome of a write that has no response. */
   private static WriteReply fate(ShardResponse reply) {
     return reply instanceof ShardResponse.NoResponse(boolean mayBeDone, String reason) && mayBeDone
         ? new WriteReply.Unknown(reason)
@@ -86,7 +89,7 @@ record RemoteShard(ShardClient groups, Shard shard) implements ShardHandle {
 
   /**
    * Returns whether another node may get the command while the first one is silent. The refusal of
-   * a second commit would look like an abort. A step that copies keys could undo later ones.
+   * a second commit would look like an abort. A command that copies keys could undo later ones.
    */
   private static boolean isRepeatable(Command.Internal command) {
     return switch (command) {

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The time that one request has. Keys that move or are claimed cannot be had for some milliseconds,
- * and the request tries again for as long as its deadline allows.
+ * Retries one request, with random pauses, for as long as its deadline allows. Keys that are being
+ * transferred or have an intent are unavailable for some milliseconds.
  */
 public final class RetryBudget {
   private static final long PAUSE_NANOS = 2_000_000;
@@ -35,7 +35,9 @@ public final class RetryBudget {
     return repeat(attempt, reply -> request.refusal(reply) == Refusal.MOVED);
   }
 
-  /** Makes attempts as long as they are in vain, and returns the reply to the last one. */
+  /**
+   * Makes attempts as long as the reply calls for a retry, and returns the reply to the last one.
+   */
   public <T> CompletableFuture<T> repeat(
       Supplier<CompletableFuture<T>> attempt, Predicate<T> isInVain) {
     CompletableFuture<T> made = attempt.get();
@@ -48,7 +50,7 @@ public final class RetryBudget {
                 : made);
   }
 
-  /** Pauses for a random time, so that transactions which were in each other's way part. */
+  /** Pauses for a random time, so that transactions which conflicted do not meet again. */
   private CompletableFuture<?> pause() {
     long longest = Math.min(PAUSE_NANOS + (groups.nanoTime() - beganNanos) / 8, PAUSE_NANOS_MAX);
     CompletableFuture<?> due = new CompletableFuture<>();

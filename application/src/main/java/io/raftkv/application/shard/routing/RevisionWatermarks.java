@@ -57,7 +57,7 @@ public final class RevisionWatermarks {
     }
   }
 
-  /** Creates an empty table, which forgets the ids of shards that no longer exist. */
+  /** Creates empty watermarks, which forget the ids of shards that no longer exist. */
   RevisionWatermarks(LongPredicate exists) {
     this.exists = exists;
   }
@@ -71,7 +71,7 @@ public final class RevisionWatermarks {
     return byShard.computeIfAbsent(shard, _ -> new Watermark());
   }
 
-  /** Reads at the place. The reply shows no less than any earlier one of this node. */
+  /** Reads from the shard. The reply shows no less than any earlier one of this node. */
   <R> CompletableFuture<ShardHandle.ReadResult<R>> read(
       ShardHandle place, RequestContext sender, KvRequest.Read<R> call) {
     if (place.id() == 0) {
@@ -166,7 +166,7 @@ public final class RevisionWatermarks {
     return reply;
   }
 
-  /** Returns whether the outcome tells about a key, but not at which revision of the shard. */
+  /** Returns whether the outcome reveals a key's state, but not at which revision of the shard. */
   private static boolean isUndated(Outcome outcome) {
     return outcome instanceof Outcome.KeyNotFound || outcome instanceof Outcome.PreconditionFailed;
   }

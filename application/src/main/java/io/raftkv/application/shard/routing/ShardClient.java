@@ -20,12 +20,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** The way to the groups in which this node takes no part. Thread-safe; does not block. */
+/**
+ * Sends {@link ShardRequest}s to other nodes' replicas of a shard, and fails over between those
+ * nodes. Thread-safe; does not block.
+ */
 public final class ShardClient {
   /** The longest time to wait for one node if another one can answer as well. */
   private static final Duration ATTEMPT = Duration.ofSeconds(1);
 
-  /** The time for which a node that gave no answer is asked last. */
+  /** The time for which a node that did not respond is tried last. */
   private static final Duration SHUNNED = Duration.ofSeconds(3);
 
   /** The refusals that say something about one node, and nothing about its group. */
@@ -48,11 +51,6 @@ public final class ShardClient {
   private final Map<String, Long> silentNanos = new ConcurrentHashMap<>(); // by address
   private final LongAdder forwarded = new LongAdder();
 
-  /**
-   * Creates the way from this node.
-   *
-   * @param nodeId the id of this node
-   */
   public ShardClient(LocalReplicas groups, String nodeId, ShardTransport neighbours) {
     this.groups = groups;
     this.nodeId = nodeId;
@@ -61,12 +59,10 @@ public final class ShardClient {
     this.shown = new RevisionWatermarks(id -> groups.map().find(id) != null);
   }
 
-  /** Returns the id of this node. */
   public String nodeId() {
     return nodeId;
   }
 
-  /** Returns the other nodes. */
   ShardTransport neighbours() {
     return neighbours;
   }
@@ -87,10 +83,10 @@ public final class ShardClient {
   }
 
   /**
-   * Asks one of the nodes that have the shard.
+   * Sends the request to one of the nodes that have the shard.
    *
-   * @param repeatable whether the question may be asked twice
-   * @return the answer; {@link ShardResponse.NoReplica} if no node has the shard
+   * @param repeatable whether the request may be sent twice
+   * @return the response; {@link ShardResponse.NoReplica} if no node has the shard
    */
   CompletableFuture<ShardResponse> ask(
       Shard shard, ShardRequest.Body question, boolean repeatable) {
@@ -125,13 +121,13 @@ public final class ShardClient {
     return nodes;
   }
 
-  /** Asks this node, and no other one. */
+  /** Sends the request to the node at the address, without failover. */
   public CompletableFuture<ShardResponse> askNode(
       String address, Shard shard, ShardRequest.Body question, Duration deadline) {
     return neighbours.ask(address, new ShardRequest(shard.id(), question), deadline);
   }
 
-  /** One question on its way from node to node. */
+  /** One request on its way from node to node. */
   private final class RemoteCall {
     private final Shard shard;
     private final ShardRequest.Body question;
@@ -161,8 +157,8 @@ public final class ShardClient {
     }
 
     /**
-     * Asks the nodes that the table names. If none has the shard, it is on its way to them or the
-     * table is stale, so all others are asked.
+     * Asks the nodes that the shard map names. If none has the shard, it is on its way to them or
+     * the shard map is stale, so all others are asked.
      */
     private CompletableFuture<ShardResponse> round() {
       List<String> named =

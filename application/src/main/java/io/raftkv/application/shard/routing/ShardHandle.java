@@ -12,7 +12,10 @@ import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.TransferredKey;
 import java.util.concurrent.CompletableFuture;
 
-/** A group to which requests can go, whether this node takes part in it or not. Thread-safe. */
+/**
+ * A handle for requests to one Raft group, whether this node has a replica of the group or not.
+ * Thread-safe.
+ */
 public sealed interface ShardHandle permits LocalShard, RemoteShard {
   /** Returns the id of the shard; 0 for the first group. */
   long id();
@@ -44,7 +47,7 @@ public sealed interface ShardHandle permits LocalShard, RemoteShard {
    */
   <R> CompletableFuture<R> write(RequestContext sender, KvRequest.Write<R> call, long nextAttempt);
 
-  /** Makes a write that has no id, so that earlier moves do not matter. */
+  /** Makes a write that has no id, so that earlier transfers do not matter. */
   default <R> CompletableFuture<R> write(RequestContext sender, KvRequest.Write<R> call) {
     return write(sender, call, 0);
   }
@@ -58,7 +61,7 @@ public sealed interface ShardHandle permits LocalShard, RemoteShard {
   }
 
   /**
-   * Brings the group's directory up to this revision of the first group's, by the entries that
+   * Brings the group's auth state up to this revision of the first group's, by the entries that
    * differ. Returns whether the group has reached the revision.
    */
   CompletableFuture<Boolean> amendDirectory(long revision);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a request that belong together: those of one shard, or those of none.
+ * The keys of a request that lie in one shard, or in the first group.
  *
  * @param shard null if the first group has the keys
  * @param ranges ascending and disjoint
@@ -49,7 +49,7 @@ public record ShardSpan(@Nullable Shard shard, List<KeyRange> ranges) {
     return parts;
   }
 
-  /** Works as {@link #of}, with all ranges of one shard, or of none, in one part. */
+  /** Works as {@link #of}, with all ranges of one shard, or of none, in one span. */
   public static List<ShardSpan> byShard(List<KeyRange> ranges, ShardMap map) {
     Map<Long, ShardSpan> parts = new LinkedHashMap<>();
     for (ShardSpan part : of(ranges, map)) {

@@ -29,13 +29,13 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sizes, loads, members and leaders of all groups. It costs one question to each node, however
- * many shards there are. Thread-safe.
+ * Collects the sizes, loads, members and leaders of all groups. It costs one request to each node,
+ * however many shards there are. Thread-safe.
  */
 public final class ShardStatsCollector {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
-  /** The age at which a report no longer tells who leads. */
+  /** The age at which a report no longer shows who leads. */
   private static final Duration STALE = Duration.ofSeconds(5);
 
   /** The time for which the last report of a silent node still limits writes. */
@@ -76,12 +76,12 @@ public final class ShardStatsCollector {
     replicasMax = ownReplicasMax;
   }
 
-  /** Sets the thread that searches for borders, which reads all keys of a group. */
+  /** Sets the thread that searches for split keys, which reads all keys of a group. */
   public void searchOn(Executor thread) {
     searching = thread;
   }
 
-  /** Returns what the nodes have told of the group; null if they have told nothing. */
+  /** Returns what the nodes have reported of the group; null if they have reported nothing. */
   @Nullable ShardStats description(Shard shard) {
     return descriptions.get(shard.id());
   }
@@ -234,7 +234,7 @@ public final class ShardStatsCollector {
   }
 
   /**
-   * Passes on a layout that has all acknowledged changes of the table, or the reason why there is
+   * Passes on a view that has all acknowledged changes of the shard map, or the reason why there is
    * none.
    */
   public <T> CompletableFuture<T> withFreshLayout(
@@ -279,7 +279,7 @@ public final class ShardStatsCollector {
             searching);
   }
 
-  /** Answers another node. */
+  /** Responds to another node. */
   public CompletableFuture<ShardResponse> answer(LocalShard place, StatsRequest question) {
     return switch (question) {
       case StatsRequest.Describe _ -> CompletableFuture.completedFuture(report());

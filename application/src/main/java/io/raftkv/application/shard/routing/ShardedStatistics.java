@@ -10,7 +10,7 @@ import io.raftkv.domain.state.StateMachine;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The statistics of the whole store. */
+/** Adds up the statistics of all groups to those of the whole store. */
 public final class ShardedStatistics {
   private ShardedStatistics() {}
 
@@ -58,7 +58,8 @@ public final class ShardedStatistics {
   }
 
   /**
-   * Counts a group's keys without the copies that it has during a move and for some seconds after.
+   * Counts a group's keys without the copies that it has during a transfer and for some seconds
+   * after.
    */
   public static long servedKeys(Group group) {
     StateMachine state = group.stateMachine();

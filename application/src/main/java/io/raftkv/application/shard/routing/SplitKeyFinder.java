@@ -44,9 +44,7 @@ public final class SplitKeyFinder {
     this.unbroken.addAll(unbroken);
   }
 
-  /**
-   * Returns the ranges that no border may cut: keys that are kept together, and the roots of users.
-   */
+  /** Returns the ranges that no split key may cut: the no-split ranges, and the roots of users. */
   public static List<KeyRange> unbroken(LocalReplicas groups) {
     List<KeyRange> all = new ArrayList<>();
     groups.map().noSplitRanges().forEach(kept -> all.add(kept.range()));
@@ -130,7 +128,7 @@ public final class SplitKeyFinder {
     return Math.clamp(now.version() - (then == null ? 0 : then.version()), 1, RECENT);
   }
 
-  /** Tries a border below the key, and returns whether a later one can be better. */
+  /** Tries a split key below the key, and returns whether a later one can be better. */
   private boolean consider(KeyEntry entry, long wanted) {
     if (previous != null) {
       Key border = between(previous, entry.key());
@@ -149,7 +147,7 @@ public final class SplitKeyFinder {
     return goesOn;
   }
 
-  /** Returns whether the border lies inside an unbroken range. The borders must ascend. */
+  /** Returns whether the split key lies inside a no-split range. The split keys must ascend. */
   private boolean cuts(Key border) {
     while (!unbroken.isEmpty() && !unbroken.element().reachesUpTo(border)) {
       unbroken.remove();

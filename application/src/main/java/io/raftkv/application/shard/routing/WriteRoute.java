@@ -21,12 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups that a write concerns.
+ * The route of a write: the groups that serve its keys, and those that may remember an earlier
+ * attempt.
  *
  * @param holders the groups that serve its keys, with their part of them, in the order of the keys
- * @param former the groups that had some of the keys lately, with the attempt in which they gave
- *     them away
- * @param nextAttempt the first attempt to move keys that the table did not know. If a holder has
+ * @param former the groups that had some of the keys lately, with the epoch in which they gave them
+ *     away
+ * @param nextAttempt the first transfer epoch that the shard map did not know. If a holder has
  *     taken part in it, former groups may be missing
  * @param refusal the reason why the groups are unknown; null if they are known
  */
@@ -35,7 +36,7 @@ public record WriteRoute(
     Map<Long, Long> former,
     long nextAttempt,
     @Nullable Refusal refusal) {
-  /** An attempt that no replica has come to, so that it has to catch up before it answers. */
+  /** An epoch that no replica has reached, so that it has to catch up before it answers. */
   public static final long LATEST = Long.MAX_VALUE;
 
   private static final ShardResponse.StoredOutcome UNKNOWN =
@@ -66,12 +67,12 @@ public record WriteRoute(
     return route;
   }
 
-  /** Returns the first attempt that the table does not know. Read it before the table. */
+  /** Returns the first epoch that the shard map does not know. Read it before the shard map. */
   public static long nextAttempt(LocalReplicas groups) {
     return groups.first().stateMachine().ownership().nextEpoch();
   }
 
-  /** Returns the moves since which clients may still repeat their writes. */
+  /** Returns the transfers since which clients may still repeat their writes. */
   private static List<ShardEntry.CompletedTransfer> recent(ShardMap map, LocalReplicas groups) {
     long since =
         groups.first().replication().clock().millis() - RequestLimits.STANDARD.idleMillis();
@@ -115,7 +116,7 @@ public record WriteRoute(
     return ask(asked, groups, sender, id);
   }
 
-  /** Asks these groups, each of which has to know the attempt that is given for it. */
+  /** Asks these groups, each of which has to know the epoch that is given for it. */
   public static CompletableFuture<ShardResponse.StoredOutcome> ask(
       Map<Long, Long> asked, LocalReplicas groups, RequestContext sender, RequestId id) {
     CompletableFuture<ShardResponse.StoredOutcome> known =
@@ -131,7 +132,7 @@ public record WriteRoute(
     return known;
   }
 
-  /** Ranks answers: one group that knows the outcome settles the question. */
+  /** Ranks responses: one group that knows the outcome is enough. */
   private static int worth(ShardResponse.StoredOutcome answer) {
     if (answer.outcome() != null) {
       return answer.outcome() instanceof Outcome.RequestForgotten ? 1 : 3;

@@ -4,10 +4,13 @@ import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.RangeTransfer;
 
-/** A question about a watch that the other node keeps for a client of this one. */
+/**
+ * A request about a range feed: the watch of one group that another node keeps for a client of this
+ * node.
+ */
 public sealed interface FeedRequest extends ShardRequest.Body {
   /**
-   * Opens a watch of one group, and asks for its first notes.
+   * Opens a watch of one group, and asks for its first events.
    *
    * @param watch a random id
    * @param needsAll whether the group must have had all keys of the range before the start revision
@@ -15,16 +18,16 @@ public sealed interface FeedRequest extends ShardRequest.Body {
   record Open(long watch, WatchQuery query, boolean needsAll) implements FeedRequest {}
 
   /**
-   * Asks for the next notes, and waits for a while if there are none. No note is sent twice: if an
-   * answer is lost, the asking node opens another watch.
+   * Asks for the next events, and waits for a while if there are none. No event is sent twice: if a
+   * response is lost, the asking node opens another watch.
    *
-   * @param bytes the size at which the answer is full
+   * @param bytes the size at which the response is full
    */
   record Poll(long watch, int bytes) implements FeedRequest {
     /**
-     * The size with which a node asks while it has no memory for large notes. If more is waiting,
-     * the answer is a {@link FeedResponse.FeedEvent.Backlog}. Older nodes never ask with this size,
-     * and answer it like any other.
+     * The size with which a node asks while it has no memory for large events. If more is waiting,
+     * the response is a {@link FeedResponse.FeedEvent.Backlog}. Older nodes never ask with this
+     * size, and answer it like any other.
      */
     public static final int SMALL_BYTES = 8 << 10;
   }
@@ -35,6 +38,6 @@ public sealed interface FeedRequest extends ShardRequest.Body {
   /** Ends a watch. */
   record Unwatch(long watch) implements FeedRequest {}
 
-  /** Asks when a move has brought keys of the range to the group. */
+  /** Asks when a transfer has brought keys of the range to the group. */
   record CheckAcquired(RangeTransfer move, KeyRange range) implements FeedRequest {}
 }

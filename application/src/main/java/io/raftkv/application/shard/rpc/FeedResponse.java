@@ -6,18 +6,17 @@ import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.shard.RangeTransfer;
 import java.util.List;
 
-/** The answer to a {@link FeedRequest}. */
+/** The response to a {@link FeedRequest}. */
 public sealed interface FeedResponse extends ShardResponse {
-  /** Passes on the next notes of a watch. */
+  /** Passes on the next events of a watch. */
   record Events(List<FeedEvent> notes) implements FeedResponse {
-    /** Keeps its own copy of the list. */
     public Events {
       notes = List.copyOf(notes);
     }
   }
 
   /**
-   * Tells when keys have arrived. A revision that the replica does not know is 0.
+   * Reports when keys have arrived. A revision that the replica does not know is 0.
    *
    * @param since the revision from which on the group has had keys of the range without a break
    */
@@ -36,7 +35,7 @@ public sealed interface FeedResponse extends ShardResponse {
     /**
      * Everything up to the revision has been reported.
      *
-     * @param request the last request for progress that this note answers
+     * @param request the last request for progress that this event answers
      */
     record Progress(long revision, long request) implements FeedEvent {}
 
@@ -50,7 +49,10 @@ public sealed interface FeedResponse extends ShardResponse {
      */
     record RangeReleased(RangeTransfer move, long revision, boolean last) implements FeedEvent {}
 
-    /** The following notes must be judged by this revision of the directory, or by a later one. */
+    /**
+     * The following events must be authorized by this revision of the auth state, or by a later
+     * one.
+     */
     record AuthBarrier(long directoryRevision) implements FeedEvent {}
 
     /** Notes of this size are waiting, which is more than was asked for. */
@@ -59,7 +61,7 @@ public sealed interface FeedResponse extends ShardResponse {
     /** One change of a revision. All changes together may be too large for a message. */
     record Fragment(KeyChange change, boolean shown) implements FeedEvent {}
 
-    /** The revision to which the pieces before this note belong. */
+    /** The revision to which the fragments before this event belong. */
     record EndOfRevision(long revision, long index, long term, long atMillis)
         implements FeedEvent {}
   }

@@ -4,7 +4,7 @@ import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.domain.key.KeyRange;
 import java.util.UUID;
 
-/** A question of a node that takes a backup, about an image of a shard. */
+/** A request of a node that takes a backup, about an image of a shard. */
 public sealed interface ImageRequest extends ShardRequest.Body {
   /** Asks to take an image after a read barrier, and to keep it for a while. */
   record Pin(UUID id, ReadConsistency consistency) implements ImageRequest {}

@@ -4,14 +4,13 @@ import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.mvcc.KeyEntry;
 import java.util.List;
 
-/** The answer to an {@link ImageRequest}. */
+/** The response to an {@link ImageRequest}. */
 public sealed interface ImageResponse extends ShardResponse {
   /** Describes an image that the node keeps. */
   record Pinned(KeyRanges held, long revision, int longestKeyBytes) implements ImageResponse {}
 
   /** Lists keys of the image, in order. */
   record Page(List<KeyEntry> entries, boolean hasMore) implements ImageResponse {
-    /** Keeps its own copy of the list. */
     public Page {
       entries = List.copyOf(entries);
     }

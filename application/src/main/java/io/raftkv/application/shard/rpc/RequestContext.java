@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The caller of a request, as far as a group has to know it. The caller was admitted before.
  *
  * @param authority what the caller's writes carry; null if the server requires no credentials
- * @param directoryRevision the revision of the directory by which the caller was judged
+ * @param directoryRevision the revision of the auth state by which the caller was authorized
  */
 public record RequestContext(
     @Nullable AuthContext authority, long directoryRevision, RequestTrace trace) {

@@ -9,12 +9,12 @@ import io.raftkv.domain.shard.TransferredKey;
 import java.util.List;
 
 /**
- * A question about the group of a shard, to a node that has a replica of it.
+ * A request between nodes about the group of a shard, sent to a node that has a replica of it.
  *
  * @param shard the id of the shard
  */
 public record ShardRequest(long shard, Body question) {
-  /** A question. */
+  /** The operation that is requested. */
   public sealed interface Body
       permits Execute,
           LookupOutcome,
@@ -29,14 +29,14 @@ public record ShardRequest(long shard, Body question) {
           StatsRequest {}
 
   /**
-   * Asks to do the call at the group, as one of its own clients.
+   * Asks to execute a client's request at the group, as for one of the node's own clients.
    *
-   * @param nextAttempt the first attempt to move keys that the sender's table does not know. A
-   *     group that has taken part in it refuses a write with an id. 0 if the sender does not tell
+   * @param nextAttempt the first transfer epoch that the sender's shard map does not know. A group
+   *     that has taken part in it refuses a write with an id. 0 if the sender sends none
    */
   public record Execute(RequestContext sender, KvRequest<?> call, long nextAttempt)
       implements Body {
-    /** Creates a request that does not depend on the sender's table. */
+    /** Creates a request that does not depend on the sender's shard map. */
     public Execute(RequestContext sender, KvRequest<?> call) {
       this(sender, call, 0);
     }
@@ -45,8 +45,8 @@ public record ShardRequest(long shard, Body question) {
   /**
    * Asks for the outcome of a client's request.
    *
-   * @param attempt the move after which the group could no longer apply the request. A replica that
-   *     has not come so far catches up first
+   * @param attempt the transfer epoch after which the group could no longer apply the request. A
+   *     replica that has not come so far catches up first
    */
   public record LookupOutcome(String client, long sequence, long attempt) implements Body {}
 
@@ -64,7 +64,7 @@ public record ShardRequest(long shard, Body question) {
   public record EndCopy(TransferredKey.LeaseCopy lease) implements Body {}
 
   /**
-   * Asks to bring the group's directory up to this revision of the first group's. The reply is
+   * Asks to bring the group's auth state up to this revision of the first group's. The reply is
    * {@code Ownership}, and says whether the group has reached the revision.
    */
   public record SyncAuthState(long revision) implements Body {}
@@ -73,12 +73,11 @@ public record ShardRequest(long shard, Body question) {
   public record Propose(Command.Internal command) implements Body {}
 
   /**
-   * Asks to claim keys for a transaction, and to send them.
+   * Asks to prepare a transaction's intent on keys, and to send the keys.
    *
    * @param leases the leases of which the group needs copies for the transaction
    */
   public record PrepareAndRead(TwoPhaseCommand.Prepare take, List<Long> leases) implements Body {
-    /** Keeps its own copy of the list. */
     public PrepareAndRead {
       leases = List.copyOf(leases);
     }

@@ -15,7 +15,7 @@ import io.raftkv.domain.mvcc.KeyEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The answer of another node. */
+/** Another node's response to a {@link ShardRequest}. */
 public sealed interface ShardResponse
     permits ShardResponse.Written,
         ShardResponse.Ran,
@@ -100,7 +100,7 @@ public sealed interface ShardResponse
   /**
    * Answers the read of a key.
    *
-   * @param directoryRevision the revision of the directory that the group knew at that time
+   * @param directoryRevision the revision of the auth state that the group knew at that time
    */
   record Found(ReadReply reply, long directoryRevision) implements ShardResponse {}
 
@@ -116,7 +116,6 @@ public sealed interface ShardResponse
 
   /** Lists keys; or says why that is impossible now. */
   record Keys(List<Key> keys, @Nullable Refusal refusal) implements ShardResponse {
-    /** Keeps its own copy of the list. */
     public Keys {
       keys = List.copyOf(keys);
     }
@@ -125,21 +124,20 @@ public sealed interface ShardResponse
   /** Says how many keys left with a lease. */
   record CopyEnded(int keys) implements ShardResponse {}
 
-  /** Tells the outcome of a request, if the group has applied it; or why it cannot tell now. */
+  /** Gives the outcome of a request, if the group has applied it; or why it cannot say it now. */
   record StoredOutcome(@Nullable Outcome outcome, @Nullable Refusal refusal)
       implements ShardResponse {}
 
   /**
-   * Says that keys are claimed.
+   * Says that the keys have the transaction's intent.
    *
    * @param entries those of the keys that exist
    * @param directoryRevision as in {@link Found}
    * @param roomBytes the memory that the keys of the group may still take
-   * @param attempt the latest attempt to move keys to the group or from it
+   * @param attempt the epoch of the latest transfer of keys to the group or from it
    */
   record Prepared(List<KeyEntry> entries, long directoryRevision, long roomBytes, long attempt)
       implements ShardResponse {
-    /** Keeps its own copy of the list. */
     public Prepared {
       entries = List.copyOf(entries);
     }
@@ -149,9 +147,9 @@ public sealed interface ShardResponse
   record NoReplica() implements ShardResponse {}
 
   /**
-   * Says that there was no answer.
+   * Says that there was no response.
    *
-   * @param mayBeDone whether the node may have got the question
+   * @param mayBeDone whether the node may have got the request
    */
   record NoResponse(boolean mayBeDone, String reason) implements ShardResponse {}
 }

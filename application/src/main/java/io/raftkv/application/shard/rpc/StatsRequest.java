@@ -1,6 +1,6 @@
 package io.raftkv.application.shard.rpc;
 
-/** A question about the size and the state of a group. */
+/** A request between nodes about the size and the state of a group. */
 public sealed interface StatsRequest extends ShardRequest.Body {
   /** Asks a node about itself and all its groups. */
   record Describe() implements StatsRequest {}

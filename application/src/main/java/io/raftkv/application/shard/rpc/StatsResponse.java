@@ -4,7 +4,7 @@ import io.raftkv.domain.key.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a {@link StatsRequest}. */
+/** The response to a {@link StatsRequest}. */
 public sealed interface StatsResponse extends ShardResponse {
   /**
    * Describes a node.
@@ -15,7 +15,6 @@ public sealed interface StatsResponse extends ShardResponse {
    */
   record Report(String zone, long quotaBytes, long replicasMax, List<ShardStats> groups)
       implements StatsResponse {
-    /** Keeps its own copy of the list. */
     public Report {
       groups = List.copyOf(groups);
     }
@@ -48,7 +47,6 @@ public sealed interface StatsResponse extends ShardResponse {
       List<String> members,
       long reads,
       long writes) {
-    /** Keeps its own copy of the list. */
     public ShardStats {
       members = List.copyOf(members);
     }

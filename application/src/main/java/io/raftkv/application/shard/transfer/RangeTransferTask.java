@@ -37,15 +37,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to move the keys of a range from one group to another, while clients read and write
- * them. No group serves the keys between their release by the one and their start at the other,
- * which takes some milliseconds. Blocks, so it needs a thread of its own.
+ * One attempt to transfer the keys of a range from one group to another, while clients read and
+ * write them. No group serves the keys between their release by the one and their start at the
+ * other, which takes some milliseconds. Blocks, so it needs a thread of its own.
  */
 final class RangeTransferTask {
-  /** The greatest number of keys in one step. */
+  /** The greatest number of keys in one command. */
   static final int KEYS_PER_STEP = 500;
 
-  /** The greatest size of a step with several keys. A larger key gets a step of its own. */
+  /** The greatest size of a command with several keys. A larger key gets a command of its own. */
   private static final long BYTES_PER_STEP = 128L << 10;
 
   /** The size of the parts of a value that no entry holds. Every group takes entries of 1 MiB. */
@@ -85,7 +85,7 @@ final class RangeTransferTask {
 
   void run() throws Stopped, InterruptedException {
     if (targetHasAll()) {
-      var _ = release(); // so that the source knows the last attempt
+      var _ = release(); // so that the source knows the last epoch
       return;
     }
     prepare(new ShardCommand.KeepExpired(), ShardOwnership::keepsExpired);
@@ -111,8 +111,9 @@ final class RangeTransferTask {
   }
 
   /**
-   * Takes a step in both groups before the keys move. While a node is too old for the step, the
-   * move goes on without. The first group is asked first, since it knows the versions of all nodes.
+   * Applies a command in both groups before the keys move. While a node is too old for the command,
+   * the transfer goes on without. The first group is asked first, since it knows the versions of
+   * all nodes.
    */
   private void prepare(ShardCommand step, Predicate<ShardOwnership> isTaken) throws Stopped {
     for (ShardHandle place : List.of(LocalShard.first(source.groups()), source, to)) {
@@ -153,7 +154,7 @@ final class RangeTransferTask {
 
   /**
    * Prepares the target, and returns whether it serves the keys already, since an earlier attempt
-   * got that far. A new group serves nothing from its first step on.
+   * got that far. A new group serves nothing from its first command on.
    */
   private boolean targetHasAll() throws Stopped, InterruptedException {
     ShardResponse.Ownership target = to.holds(range).join();
@@ -238,7 +239,7 @@ final class RangeTransferTask {
     adopt(List.copyOf(changed.values()), copied);
   }
 
-  /** Sends the keys in steps of limited size. */
+  /** Sends the keys in commands of limited size. */
   private void adopt(List<TransferredKey> arrivals, long revision)
       throws Stopped, InterruptedException {
     List<TransferredKey> step = new ArrayList<>();

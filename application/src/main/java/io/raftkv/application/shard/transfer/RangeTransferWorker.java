@@ -29,9 +29,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the keys of shards that come or go. The node that leads the group which has the keys does
- * that. If it fails, the next leader begins anew. Each move has a thread of its own, so one that
- * stalls holds up no other.
+ * Transfers keys between groups for the splits and merges in the shard map. The node that leads the
+ * group which has the keys does that. If it fails, the next leader begins anew. Each transfer has a
+ * thread of its own, so one that stalls holds up no other.
  */
 public final class RangeTransferWorker {
   /** The time after which a split is given up if the new group has still not formed. */
@@ -52,11 +52,11 @@ public final class RangeTransferWorker {
   }
 
   /**
-   * Creates a mover.
+   * Creates a worker.
    *
    * @param settling the time for all nodes to open the group of a new shard, and for watches to
    *     begin that were asked for before keys have moved. It is also the pause after a failure or
-   *     an election, and the time for which a stalled move keeps its turn
+   *     an election, and the time for which a stalled transfer keeps its turn
    * @param log takes a line for the operator when something has ended or failed
    */
   public RangeTransferWorker(LocalReplicas groups, Duration settling, Consumer<String> log) {
@@ -66,7 +66,7 @@ public final class RangeTransferWorker {
     this.turns = new TransferQueue(settling, groups.environment().scheduler());
   }
 
-  /** Moves what has to move now, one shard after the other. Blocks. */
+  /** Runs the transfers that are due, one shard after the other. Blocks. */
   public void look() throws InterruptedException {
     start(Runnable::run);
     if (Thread.interrupted()) {
@@ -75,7 +75,7 @@ public final class RangeTransferWorker {
   }
 
   /**
-   * Begins to move what has to move now. Blocks while the first group has no leader.
+   * Begins the transfers that are due. Blocks while the first group has no leader.
    *
    * @param threads runs each task at once; the tasks block
    */
@@ -135,7 +135,7 @@ public final class RangeTransferWorker {
         || (age(shard) >= waitMillis && !pausedNanos.containsKey(shard.id()));
   }
 
-  /** Returns whether the source still serves the keys. Otherwise clients wait for the move. */
+  /** Returns whether the source still serves the keys. Otherwise clients wait for the transfer. */
   private static boolean serves(LocalShard source, Shard shard) {
     return source.group().stateMachine().ownership().owns(List.of(shard.range()));
   }
@@ -161,9 +161,9 @@ public final class RangeTransferWorker {
   }
 
   /**
-   * Returns whether all nodes know the step by which an overtaken move goes on. Until then, two
-   * moves of one group at different nodes would stop each other again and again. The step that is
-   * tried here has the same format, and every move takes it anyway.
+   * Returns whether all nodes know the command by which an overtaken transfer goes on. Until then,
+   * two transfers of one group at different nodes would stop each other again and again. The
+   * command that is tried here has the same format, and every transfer takes it anyway.
    */
   private boolean mayOvertake() {
     Command.Internal probe = new Command.ShardOp(new ShardCommand.KeepExpired());
@@ -171,7 +171,7 @@ public final class RangeTransferWorker {
         || LocalShard.first(groups).submit(probe).join() instanceof WriteReply.Applied;
   }
 
-  /** Returns whether the table still has the move that this row describes. */
+  /** Returns whether the shard map still has the transfer that this entry describes. */
   private boolean isUnderWay(Shard shard) {
     Shard now = groups.map().find(shard.id());
     return now != null
@@ -197,7 +197,7 @@ public final class RangeTransferWorker {
   }
 
   /**
-   * Returns the group that takes the keys. A new one takes steps before it is ready for clients.
+   * Returns the group that takes the keys. A new one takes commands before it is ready for clients.
    */
   private ShardHandle target(Shard shard) {
     Group group = shard.stage() == Shard.Stage.FILLING ? groups.of(shard.id()) : null;
@@ -245,14 +245,15 @@ public final class RangeTransferWorker {
             led(source.id()) != null && isUnderWay(shard) && nodesOf(shard.target()).equals(nodes);
     ShardHandle first = LocalShard.first(groups);
     TransferEpoch ofTable = TransferEpoch.fixed(0, mayGoOn, groups.environment().scheduler());
-    ofTable.check(); // the next step could begin a merge again that was cancelled during the wait
+    // The next command could begin a merge again that was cancelled during the wait.
+    ofTable.check();
     long number =
         ofTable
             .submit(first, _ -> new ShardCommand.SetStage(shard.id(), shard.stage(), true))
             .number();
     ShardHandle target = target(shard);
     // Changes of the users reach the target from now on. Those from before have to come from here.
-    // The table is fresh afterwards, so no step is taken for a move that was cancelled before.
+    // The shard map is fresh afterwards, so a transfer that was cancelled before sends no command.
     if (groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal()
             != null
         || !new AuthStatePropagator(groups).tell(target).join()) {
@@ -294,8 +295,8 @@ public final class RangeTransferWorker {
 
   /**
    * Deletes the copies that a group has of keys that it gave away, or did not get in the end. The
-   * table names the moves that had begun before, and the group refuses the deletion once a later
-   * move has reached it.
+   * shard map names the transfers that had begun before, and the group refuses the deletion once a
+   * later transfer has reached it.
    */
   private void tidy(LocalShard place) throws InterruptedException {
     long id = place.id();
@@ -333,7 +334,6 @@ public final class RangeTransferWorker {
         .toList();
   }
 
-  /** Returns the shards of the table, by ascending id. */
   public List<Shard> shards() {
     return groups.map().all();
   }

@@ -14,16 +14,18 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The number under which a node takes the steps of a move. Blocks; for one thread.
+ * The epoch of a transfer of keys: the fencing number under which a node submits the transfer's
+ * commands. Blocks; for one thread.
  *
- * <p>A group refuses steps with a lower number than the highest that it knows. So the attempt gets
- * a higher number if another move of the same group has overtaken it. It also does after a step
- * that copies keys with an unknown outcome, which must not arrive after the steps that follow it.
+ * <p>A group refuses commands with a lower number than the highest that it knows. So the transfer
+ * gets a higher number if another one of the same group has overtaken it. It also does after a
+ * command that copies keys with an unknown outcome, which must not arrive after the commands that
+ * follow it.
  */
 final class TransferEpoch {
   private static final Duration PAUSE = Duration.ofMillis(10);
 
-  /** The number of refusals of one step after which other moves are no likely cause. */
+  /** The number of refusals of one command after which other transfers are no likely cause. */
   private static final int REFUSALS_MAX = 20;
 
   private final @Nullable ShardHandle table;
@@ -34,11 +36,11 @@ final class TransferEpoch {
   private long number;
 
   /**
-   * Creates the attempt to move the keys of a shard.
+   * Creates the epoch for transferring the keys of a shard.
    *
-   * @param table the first group; null if the attempt keeps its number
+   * @param table the first group; null if the epoch keeps its number
    * @param mayGoOn whether this node is still the one that moves the keys
-   * @param progress is called after each step
+   * @param progress is called after each command
    */
   TransferEpoch(
       @Nullable ShardHandle table,
@@ -55,12 +57,12 @@ final class TransferEpoch {
     this.progress = progress;
   }
 
-  /** Returns an attempt that keeps its number, and stops at the first step that is refused. */
+  /** Returns an epoch that keeps its number, and stops at the first command that is refused. */
   static TransferEpoch fixed(long number, BooleanSupplier mayGoOn, Scheduler scheduler) {
     return new TransferEpoch(null, 0, number, mayGoOn, () -> {}, scheduler);
   }
 
-  /** Submits the step for the present number until it is done. All steps can be repeated. */
+  /** Submits the command for the present number until it is done. All commands can be repeated. */
   Outcome.ShardCommandApplied submit(ShardHandle group, LongFunction<ShardCommand> step)
       throws Stopped, InterruptedException {
     Outcome.ShardCommandApplied done = offer(group, step);
@@ -70,7 +72,7 @@ final class TransferEpoch {
     return done;
   }
 
-  /** Works as {@link #submit}, but returns null if the step is too large for the group's log. */
+  /** Works as {@link #submit}, but returns null if the command is too large for the group's log. */
   Outcome.@Nullable ShardCommandApplied offer(ShardHandle group, LongFunction<ShardCommand> step)
       throws Stopped, InterruptedException {
     int refusals = 0;
@@ -113,13 +115,13 @@ final class TransferEpoch {
     return false;
   }
 
-  /** Waits for a moment, and stops if the attempt must not go on. */
+  /** Waits for a moment, and stops if the transfer must not go on. */
   void pause() throws Stopped, InterruptedException {
     rest(PAUSE);
     check();
   }
 
-  /** Stops if the attempt must not go on. */
+  /** Stops if the transfer must not go on. */
   void check() throws Stopped {
     if (!mayGoOn.getAsBoolean()) {
       throw new Stopped("another node goes on, or the move was changed or cancelled");

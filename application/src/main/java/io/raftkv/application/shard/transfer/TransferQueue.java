@@ -9,8 +9,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets the moves of this node take turns in each group, so that few keys are in memory twice. A
- * move that makes no progress loses its turn. Thread-safe.
+ * Lets this node's transfers of keys take turns in each group, so that few keys are in memory
+ * twice. A transfer that makes no progress loses its turn. Thread-safe.
  */
 final class TransferQueue {
   private final Scheduler scheduler;
@@ -21,13 +21,13 @@ final class TransferQueue {
 
   private record Ticket(long shard, long endNanos) {}
 
-  /** Creates turns that end after this time without progress. */
+  /** Creates a queue whose turns end after this time without progress. */
   TransferQueue(Duration idle, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.idleNanos = idle.toNanos();
   }
 
-  /** Waits until no other move of the shard's partner makes progress, and takes the turn. */
+  /** Waits until no other transfer of the shard's partner makes progress, and takes the turn. */
   void take(Shard shard) throws InterruptedException {
     lock.lock();
     try {
@@ -45,7 +45,7 @@ final class TransferQueue {
     return turn == null ? 0 : turn.endNanos() - scheduler.nanoTime();
   }
 
-  /** Notes that the move has made progress. */
+  /** Notes that the transfer has made progress. */
   void extend(Shard shard) {
     lock.lock();
     try {
@@ -55,7 +55,7 @@ final class TransferQueue {
     }
   }
 
-  /** Ends the turn of the move, if it has it. */
+  /** Ends the turn of the transfer, if it has it. */
   void end(Shard shard) {
     lock.lock();
     try {

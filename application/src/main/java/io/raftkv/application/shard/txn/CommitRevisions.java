@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * Replaces the revision of a rehearsal in a reply by the revisions at which the groups have
- * written.
+ * Replaces the revision of a dry run in the reply to a two-phase commit by the revisions at which
+ * the groups have written.
  *
  * @param home the revision of the reply as a whole
  * @param ofKey the revision at which the group of a key has written

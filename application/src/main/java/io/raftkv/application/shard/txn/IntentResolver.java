@@ -24,11 +24,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Ends the transactions over several shards whose node has failed. The leader of each group does
- * that for the claims in its group, by what the log of their home says. For one thread.
+ * Resolves the intents of two-phase commits whose coordinating node has failed. The leader of each
+ * group does that for the intents in its group, by what the log of their primary says. For one
+ * thread.
  */
 public final class IntentResolver {
-  /** The age at which a claim counts as abandoned. Most claims last some milliseconds. */
+  /** The age at which an intent counts as abandoned. Most intents last some milliseconds. */
   public static final Duration ABANDONED = Duration.ofSeconds(2);
 
   private final LocalReplicas groups;
@@ -39,7 +40,7 @@ public final class IntentResolver {
   private record Held(long group, UUID id) {}
 
   /**
-   * Creates the recovery for the groups of this node.
+   * Creates the resolver for the groups of this node.
    *
    * @param nanoTime a monotonic clock in nanoseconds
    */
@@ -48,7 +49,7 @@ public final class IntentResolver {
     this.nanoTime = nanoTime;
   }
 
-  /** Begins to end the abandoned claims. Does not block. */
+  /** Begins to resolve the abandoned intents. Does not block. */
   public void look() {
     Map<Held, Long> seen = new HashMap<>();
     look(LocalShard.first(groups), seen);
@@ -78,8 +79,8 @@ public final class IntentResolver {
   }
 
   /**
-   * Aborts the transaction at its home, and then here. The home refuses that if it has committed,
-   * and brings the edits itself.
+   * Aborts the transaction at its primary, and then here. The primary refuses that if it has
+   * committed, and brings the mutations itself.
    */
   private CompletableFuture<?> abort(ShardHandle place, TxnIntent claim) {
     TwoPhaseCommand abort = new TwoPhaseCommand.Resolve(claim.id(), List.of());
@@ -92,7 +93,7 @@ public final class IntentResolver {
                     : CompletableFuture.completedFuture(reply));
   }
 
-  /** Takes a step. A shard that no longer exists has no claims, so the step counts as done. */
+  /** Takes a step. A shard that no longer exists has no intents, so the step counts as done. */
   private static CompletableFuture<WriteReply> step(
       LocalReplicas groups, long group, TwoPhaseCommand step) {
     if (group == 0 || groups.map().find(group) != null) {
@@ -110,10 +111,11 @@ public final class IntentResolver {
   }
 
   /**
-   * Brings the edits of a committed transaction to the other groups. The home drops its record once
-   * all have them.
+   * Brings the mutations of a committed transaction to the other groups. The primary drops its
+   * record once all have them.
    *
-   * @return the revisions of the groups that have the edits now; 0 for those that had them before
+   * @return the revisions of the groups that have the mutations now; 0 for those that had them
+   *     before
    */
   static CompletableFuture<Map<Long, Long>> complete(LocalReplicas groups, TxnIntent committed) {
     Map<Long, Long> settled = new ConcurrentHashMap<>();

@@ -2,7 +2,9 @@ package io.raftkv.application.shard.txn;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** The transactions over several shards that this node has run since its start. Thread-safe. */
+/**
+ * Counts the transactions over several shards that this node has run since its start. Thread-safe.
+ */
 public final class TransactionCounts {
   final LongAdder committed = new LongAdder();
   final LongAdder aborted = new LongAdder();
@@ -14,7 +16,7 @@ public final class TransactionCounts {
     return committed.sum();
   }
 
-  /** Returns the number of attempts that were given up, mostly because keys were claimed. */
+  /** Returns the number of attempts that were given up, mostly because keys had another intent. */
   public long aborted() {
     return aborted.sum();
   }

@@ -40,18 +40,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a write whose keys are in several groups.
+ * Coordinates one attempt of a write whose keys are in several groups.
  *
  * <ol>
- *   <li>Each group grants a claim on its keys, and sends them. The group of the lowest key is the
- *       home, and comes first.
- *   <li>This node applies the command to a copy of the keys, and so learns the edits of each group.
- *   <li>The home logs the decision with all edits, and makes its own.
- *   <li>The other groups make theirs.
+ *   <li>Each group prepares an intent on its keys, and sends the keys. The group of the lowest key
+ *       is the primary, and comes first.
+ *   <li>This node applies the command to a copy of the keys, and so learns the mutations of each
+ *       group.
+ *   <li>The primary logs the decision with all mutations, and applies its own.
+ *   <li>The other groups apply theirs.
  * </ol>
  *
- * <p>An attempt never waits for claimed keys. It gives up its own claims, so there is no deadlock.
- * If this node fails, {@link IntentResolver} ends the attempt.
+ * <p>An attempt never waits for another transaction's intents. It gives up its own intents, so
+ * there is no deadlock. If this node fails, {@link IntentResolver} ends the attempt.
  *
  * @param <R> the type of the reply
  */
@@ -135,7 +136,7 @@ public final class TwoPhaseCommit<R> {
             .toArray(CompletableFuture[]::new));
   }
 
-  /** Returns why a group has not granted its claim; null if all have that were asked. */
+  /** Returns why a group has not prepared its intent; null if all have that were asked. */
   private @Nullable WriteReply obstacle() {
     for (ShardHandle.Vote vote : votes.values()) {
       if (vote instanceof ShardHandle.Vote.No(WriteReply why)) {
@@ -160,8 +161,9 @@ public final class TwoPhaseCommit<R> {
   }
 
   /**
-   * Judges the sender again, by a directory that is as new as that of any group, and looks for an
-   * earlier outcome. No other attempt of the same request can run while this one has the keys.
+   * Authorizes the caller again, by an auth state that is as new as that of any group, and looks
+   * for an earlier outcome. No other attempt of the same request can run while this one has the
+   * keys.
    */
   private CompletableFuture<R> judge() {
     if (call.id() != null
@@ -176,7 +178,7 @@ public final class TwoPhaseCommit<R> {
             .orElse(0);
     CompletableFuture<ShardResponse.StoredOutcome> earlier =
         route.recall(groups, sender, call.id());
-    // The rehearsal must not hold up a thread that applies commands.
+    // The dry run must not hold up a thread that applies commands.
     return ReadRouter.knowing(groups, directory)
         .thenCompose(
             reached ->
@@ -191,7 +193,7 @@ public final class TwoPhaseCommit<R> {
     boolean onlyReads = call instanceof KvRequest.OrderedTxn(var txn, _) && txn.onlyReads();
     Denial denial =
         onlyReads
-            ? null // reads are judged when they return
+            ? null // reads are authorized when they return
             : groups
                 .first()
                 .stateMachine()
@@ -234,14 +236,14 @@ public final class TwoPhaseCommit<R> {
   }
 
   /**
-   * Returns whether a shard could not log these edits. The first group takes larger entries, and a
-   * transaction that it has committed must not fail in a shard.
+   * Returns whether a shard could not log these mutations. The first group takes larger entries,
+   * and a transaction that it has committed must not fail in a shard.
    */
   private boolean isTooLarge(List<Mutation> edits) {
     return new TwoPhaseCommand.Resolve(id, edits).approximateBytes() > groups.entryBytesMax();
   }
 
-  /** Commits even if there are no edits: that proves that all claims have held at one time. */
+  /** Commits even if there are no mutations: that proves that all intents have held at one time. */
   private CompletableFuture<R> commit(
       DryRun rehearsal, TwoPhaseCommand.@Nullable RecordedOutcome answer) {
     List<TxnIntent.ShardWrites> owed =

@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The end of a committed transaction over several shards: the other groups make their edits, and
- * the client gets its reply. The rehearsal has all values for the reply. Only a read of a key that
- * the transaction has written needs more: the revision at which the key's group made the edit.
+ * The last phase of a two-phase commit: the secondary groups apply their mutations, and the client
+ * gets its reply. The dry run has all values for the reply. Only a read of a key that the
+ * transaction has written needs more: the revision at which the key's group applied the mutation.
  */
 final class TxnCompletion {
   /** The most later versions of a key to pass in the search for that of the transaction. */
@@ -31,14 +31,17 @@ final class TxnCompletion {
   private final DryRun rehearsal;
   private final long revision;
 
-  /** The revisions of the groups that have settled; 0 if a group did so at another request. */
+  /**
+   * The revisions of the groups that have resolved their intents; 0 if a group did so at another
+   * request.
+   */
   private final Map<Long, Long> settled = new ConcurrentHashMap<>();
 
   /**
-   * Creates the settlement of one transaction.
+   * Creates the completion of one transaction.
    *
    * @param keys the keys of each group
-   * @param revision the revision at which the home has committed
+   * @param revision the revision at which the primary has committed
    */
   TxnCompletion(ReadRouter lookup, Map<Long, KeyRanges> keys, DryRun rehearsal, long revision) {
     this.lookup = lookup;
@@ -47,7 +50,9 @@ final class TxnCompletion {
     this.revision = revision;
   }
 
-  /** Returns the reply. A group that has not settled by then lets nobody read its keys. */
+  /**
+   * Returns the reply. A group that has not resolved its intent by then lets nobody read its keys.
+   */
   <R> CompletableFuture<R> run(TxnIntent committed, KvRequest.Write<R> call, RetryBudget patience) {
     settled.put(committed.primary(), revision);
     return patience
@@ -112,8 +117,9 @@ final class TxnCompletion {
   }
 
   /**
-   * Finds the revision of a group's edits; 0 if it cannot. It is that of the version which follows
-   * a claimed one. A new key proves nothing, since others may have deleted and created it again.
+   * Finds the revision of a group's mutations; 0 if it cannot. It is that of the version which
+   * follows the one read under the intent. A new key proves nothing, since others may have deleted
+   * and created it again.
    */
   private CompletableFuture<Long> search(long group) {
     for (KeyChange change : rehearsal.changes()) {
@@ -128,7 +134,10 @@ final class TxnCompletion {
     return CompletableFuture.completedFuture(0L);
   }
 
-  /** Goes back from the version {@code later}, or with 0 from now, to the claimed version. */
+  /**
+   * Goes back from the version {@code later}, or with 0 from now, to the version read under the
+   * intent.
+   */
   private CompletableFuture<Long> successor(Key key, long claimed, long later, int versions) {
     long at = later == 0 ? KvRequest.Get.NOW : later - 1;
     return lookup

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A short time without transactions over several shards. Images of all groups that are taken in it,
- * each after a read barrier, show every transaction whole or not at all. Other requests go on. The
- * methods block.
+ * A short pause of transactions over several shards, for a backup. Images of all groups that are
+ * taken in it, each after a read barrier, show every transaction whole or not at all. Other
+ * requests go on. The methods block.
  */
 public final class TxnPause {
   /** The time after which transactions go on even if this node has failed. */
@@ -40,7 +40,7 @@ public final class TxnPause {
             .join();
   }
 
-  /** Lets transactions go on, and returns whether there was none since the lull began. */
+  /** Lets transactions go on, and returns whether there was none since the pause began. */
   public boolean end() {
     return pause(Duration.ZERO).join().equals(atStart) && isQuiet(atStart);
   }

@@ -17,7 +17,7 @@ final class FetchBudget {
   /** The time in which changes of any size must be fetched and taken while other feeds wait. */
   private static final long HOLD_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** The further time for each byte, which demands 4 MB a second. */
+  /** The further time for each byte, which requires 4 MB a second. */
   private static final long HOLD_NANOS_PER_BYTE = 250;
 
   private final long limit;

@@ -26,7 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A feed from a replica of this node. It puts the moves of keys in their place among the changes.
+ * A {@link RangeFeed} from a replica of this node. It reports transfers of keys in order with the
+ * changes.
  */
 final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   /** The time without a leader after which another replica of a shard may know more. */
@@ -43,7 +44,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   private @Nullable Watch watch;
   private KeyRanges held = KeyRanges.NONE;
   private boolean holdsAll;
-  private long passed = Long.MAX_VALUE; // the moves up to this revision have been reported
+  private long passed = Long.MAX_VALUE; // the transfers up to this revision have been reported
   private long request;
   private long directoryRevision;
   private long ledNanos; // when the replica last had a leader
@@ -168,7 +169,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
     return journal.after(passed, query.range());
   }
 
-  /** Reports the moves up to the revision. */
+  /** Reports the transfers up to the revision. */
   private void pass(long revision) {
     if (journal.forgotten() > passed) {
       endCompacted(passed + 1);
@@ -246,7 +247,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
     return permit.isCurrent();
   }
 
-  /** Judges the caller. The hub also asks for that whenever keys have come or gone. */
+  /** Authorizes the caller. The hub also asks for that whenever keys have come or gone. */
   @Override
   public Verdict judge(KeyRange asked) {
     lookForMoves();

@@ -27,18 +27,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches for the clients of nodes that lack the keys. The other node fetches the notes, and
- * fetches no more while its client is slow. Further changes wait in the history then. Thread-safe;
- * all work is done on the thread of the watches.
+ * Serves range feeds to nodes that lack the keys which their clients watch. The other node fetches
+ * the events, and fetches no more while its client is slow. Further changes wait in the history
+ * then. Thread-safe; all work is done on the thread of the watches.
  */
 public final class RangeFeedServer {
-  /** The interval of checks. A question that has waited for a whole one gets an empty answer. */
+  /** The interval of checks. A poll that has waited for a whole one gets an empty response. */
   static final Duration CHECKS = Duration.ofSeconds(2);
 
-  /** The number of checks without a question after which a watch ends. */
+  /** The number of checks without a poll after which a watch ends. */
   private static final int CHECKS_ABANDONED = 30;
 
-  /** The approximate memory of a note or a key besides the bytes of keys and values. */
+  /** The approximate memory of an event or a key besides the bytes of keys and values. */
   private static final int OVERHEAD_BYTES = 128;
 
   private static final ShardResponse ABSENT = new ShardResponse.NoReplica();
@@ -50,9 +50,9 @@ public final class RangeFeedServer {
   private boolean checking;
 
   /**
-   * Creates an object without watches.
+   * Creates a server without watches.
    *
-   * @param watching the executor whose one thread tells all watchers of all groups
+   * @param watching the executor whose one thread notifies all watchers of all groups
    */
   public RangeFeedServer(LocalReplicas groups, ScheduledExecutorService watching) {
     this.groups = groups;
@@ -133,14 +133,14 @@ public final class RangeFeedServer {
         : (long) OVERHEAD_BYTES + key.size() + (version.isTombstone() ? 0 : version.value().size());
   }
 
-  /** A watch, and the notes that the other node has not fetched yet. */
+  /** A watch, and the events that the other node has not fetched yet. */
   private final class Hosted implements RangeFeed.Reader {
     private final LocalRangeFeed feed;
     private final Deque<FeedEvent> notes = new ArrayDeque<>();
     private @Nullable CompletableFuture<ShardResponse> listener;
     private long waitingBytes;
     private int roomBytes;
-    private int checks; // since the last question
+    private int checks; // since the last poll
 
     Hosted(LocalShard place, FeedRequest.Open open) {
       feed =
@@ -174,13 +174,13 @@ public final class RangeFeedServer {
     }
 
     /**
-     * Removes the notes that fit. Only a revision that is too large by itself is divided. An
-     * arrival of keys, and what follows the initial keys, is left for the next answer: it waits for
-     * other groups, and must not keep the memory that they need.
+     * Removes the events that fit. Only a revision that is too large by itself is divided. An
+     * arrival of keys, and what follows the initial keys, is left for the next response: it waits
+     * for other groups, and must not keep the memory that they need.
      */
     private List<FeedEvent> takeNotes() {
       int fitting = 0;
-      int whole = 0; // the notes up to the last end of a revision
+      int whole = 0; // the events up to the last end of a revision
       long sum = 0;
       for (FeedEvent note : notes) {
         sum += bytes(note);

@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A feed from a replica of another node. It fetches notes only while the reader has room, and large
- * ones only with memory from the {@link FetchBudget}.
+ * A {@link RangeFeed} from a replica of another node. It fetches events only while the reader has
+ * room, and large ones only with memory from the {@link FetchBudget}.
  */
 final class RemoteFeed implements RangeFeed, FetchBudget.Holder {
   private final long id;
@@ -25,7 +25,7 @@ final class RemoteFeed implements RangeFeed, FetchBudget.Holder {
   private final Function<FeedRequest, CompletableFuture<ShardResponse>> host;
   private final Reader reader;
   private final List<FeedEvent.Fragment> pieces = new ArrayList<>();
-  private long backlogBytes; // of the notes that the host has announced
+  private long backlogBytes; // of the events that the host has announced
   private boolean isListing;
   private boolean hasMemory;
   private boolean fetching; // or waiting for memory

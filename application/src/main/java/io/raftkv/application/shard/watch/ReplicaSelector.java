@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for a replica of a group that can serve a watch. Replicas keep different amounts of
- * history, so all are asked before the watch gives up.
+ * Finds a replica of a group that can serve a watch. Replicas keep different amounts of history, so
+ * all are asked before the watch gives up.
  */
 final class ReplicaSelector {
   private static final Duration ANSWER = RangeFeedServer.CHECKS.multipliedBy(3);
@@ -33,7 +33,7 @@ final class ReplicaSelector {
   private int rounds;
   private long beganNanos;
   private boolean hasFound;
-  private boolean wasMissing; // whether the table lacked the shard in the last round
+  private boolean wasMissing; // whether the shard map lacked the shard in the last round
   private WatchSignal.@Nullable Compacted compacted; // in this round
   private @Nullable Refusal refusal; // in this round
 
@@ -100,7 +100,7 @@ final class ReplicaSelector {
     }
   }
 
-  /** Returns the pause after so many attempts in vain. */
+  /** Returns the pause after so many failed attempts. */
   static Duration pause(int attempts) {
     return PAUSE.multipliedBy(1L << Math.min(attempts, DOUBLINGS_MAX));
   }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a watch that one group serves, from the arrival of the first watched keys until the
- * last ones leave. If its replica fails, the stay goes on at another one.
+ * last ones leave. If its replica fails, the subscription goes on at another one.
  */
 final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Listener {
-  /** The position of a stay that begins with the group's next change. */
+  /** The position of a subscription that begins with the group's next change. */
   static final long NOW = -1;
 
   /** The longest time between two positions. An older one may soon be outside the history. */
@@ -43,7 +43,7 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
   private boolean ended;
 
   /**
-   * Creates a stay that has not begun.
+   * Creates a subscription that has not begun.
    *
    * @param isUnproven whether the position is a plain revision, which may be that of another group
    */
@@ -65,7 +65,10 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
     return new ResumeToken.ShardPosition(group, position, told);
   }
 
-  /** Returns the watched keys that the group had at the start; null until the stay has begun. */
+  /**
+   * Returns the watched keys that the group had at the start; null until the subscription has
+   * begun.
+   */
   @Nullable KeyRanges firstHeld() {
     return firstHeld;
   }
@@ -84,7 +87,7 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
     return notes.peek() instanceof FeedEvent.RangeAcquired;
   }
 
-  /** Returns the last request for progress that the stay has answered. */
+  /** Returns the last request for progress that the subscription has answered. */
   long answered() {
     return answered;
   }
@@ -170,7 +173,7 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
     }
   }
 
-  /** Passes on the first waiting note, and returns whether that was possible. */
+  /** Passes on the first waiting event, and returns whether that was possible. */
   boolean step() {
     FeedEvent first = notes.peek();
     if (first == null || !pass(first)) {

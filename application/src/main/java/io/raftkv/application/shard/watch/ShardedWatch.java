@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * #execute} and the methods of {@link Watch}.
  */
 final class ShardedWatch implements Watch, Executor {
-  /** The interval at which the watch judges its caller, and looks whether progress is due. */
+  /** The interval at which the watch authorizes its caller, and checks whether progress is due. */
   static final Duration TICK = Duration.ofMillis(500);
 
   /** The longest time in which no replica serves some keys of an open watch. */
@@ -132,7 +132,7 @@ final class ShardedWatch implements Watch, Executor {
                 });
   }
 
-  /** Returns whether this node knows that revision of the directory. If not, it catches up. */
+  /** Returns whether this node knows that revision of the auth state. If not, it catches up. */
   boolean knows(long directoryRevision) {
     boolean knows = groups.first().stateMachine().authState().revision() >= directoryRevision;
     if (!knows && !awaitsDirectory) {
@@ -297,7 +297,7 @@ final class ShardedWatch implements Watch, Executor {
     return departures.containsKey(move);
   }
 
-  /** Ends a move, and returns true, if the watcher has all changes from before it. */
+  /** Ends a transfer, and returns true, if the watcher has all changes from before it. */
   boolean arrive(RangeTransfer move) {
     boolean hasLeft = departures.remove(move) != null;
     if (hasLeft) {
@@ -330,7 +330,7 @@ final class ShardedWatch implements Watch, Executor {
     }
   }
 
-  /** Passes on waiting notes. The groups take turns, so that a busy one starves no other. */
+  /** Passes on waiting events. The groups take turns, so that a busy one starves no other. */
   private void drain() {
     stays.forEach(
         ShardSubscription::ready); // large changes are fetched only while the watcher is ready
@@ -342,7 +342,7 @@ final class ShardedWatch implements Watch, Executor {
     stays.forEach(ShardSubscription::ready);
   }
 
-  /** Handles the end of a stay that no replica can serve. */
+  /** Handles the end of a subscription that no replica can serve. */
   void failed(WatchSignal.Ended why) {
     if (opening == null) {
       end(why);

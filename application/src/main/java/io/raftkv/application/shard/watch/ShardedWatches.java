@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** The watches of all groups as one. Without shards they are those of the first group. */
+/** Opens watches that span all groups. Without shards they are those of the first group. */
 public final class ShardedWatches implements PermittedWatches {
   private static final long CHECK_MILLIS = 100;
 
@@ -23,7 +23,7 @@ public final class ShardedWatches implements PermittedWatches {
   /**
    * Creates the watches.
    *
-   * @param watching the executor whose one thread tells all watchers of all groups
+   * @param watching the executor whose one thread notifies all watchers of all groups
    * @param fetchBytes the memory for changes from other nodes that watchers have not taken yet
    */
   public ShardedWatches(LocalReplicas groups, ScheduledExecutorService watching, long fetchBytes) {

@@ -11,7 +11,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The keys that the caller of a watch may see. Shards report all keys, and this node judges. */
+/**
+ * Filters a watch's keys to those that its caller may see. Shards report all keys, and this node
+ * authorizes.
+ */
 final class WatchAuthFilter {
   private final WatchPermit permit;
   private final KeyRange range;
@@ -19,7 +22,7 @@ final class WatchAuthFilter {
   private @Nullable KeyRanges visible;
 
   /**
-   * Creates the sight of one watch.
+   * Creates the filter of one watch.
    *
    * @param end ends the watch
    */
@@ -29,12 +32,12 @@ final class WatchAuthFilter {
     this.end = end;
   }
 
-  /** Returns a permit for the first group, whose hub judges by itself. */
+  /** Returns a permit for the first group, whose hub authorizes by itself. */
   WatchPermit permit() {
     return permit.another();
   }
 
-  /** Judges the caller anew, and ends the watch if the caller may not go on. */
+  /** Authorizes the caller anew, and ends the watch if the caller may not go on. */
   void judge() {
     visible = KeyRanges.NONE;
     switch (permit.judge(range)) {

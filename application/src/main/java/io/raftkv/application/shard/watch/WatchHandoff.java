@@ -18,8 +18,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for watched keys that have left a group. It makes sure that a stay of the watch reads
- * the part of the target's history in which they arrive.
+ * Follows watched keys that a transfer has taken from one group to another. It makes sure that a
+ * subscription of the watch reads the part of the target's history in which they arrive.
  */
 final class WatchHandoff implements ReplicaSelector.Listener {
   private final ShardedWatch whole;
@@ -27,7 +27,7 @@ final class WatchHandoff implements ReplicaSelector.Listener {
   private final FeedRequest.CheckAcquired question;
   private final long target;
   private final ReplicaSelector search;
-  private boolean wasOver; // whether the move had ended before the last question
+  private boolean wasOver; // whether the transfer had ended before the last request
 
   private WatchHandoff(ShardedWatch whole, RangeTransfer move, long target) {
     this.whole = whole;
@@ -94,7 +94,7 @@ final class WatchHandoff implements ReplicaSelector.Listener {
       if (!isRead) {
         whole.add(new ResumeToken.ShardPosition(target, since - 1, 0), false);
       }
-    } else if (isRead) { // unless that stay ends before the keys arrive
+    } else if (isRead) { // unless that subscription ends before the keys arrive
       whole.after(ShardedWatch.TICK, () -> begin(whole, move));
     } else {
       search.failed(WatchSignal.Compacted.OVER_SHARDS);
@@ -106,7 +106,7 @@ final class WatchHandoff implements ReplicaSelector.Listener {
     whole.end(why);
   }
 
-  /** Answers at a replica of the target, once it has applied everything that was acknowledged. */
+  /** Responds at a replica of the target, once it has applied everything that was acknowledged. */
   static CompletableFuture<ShardResponse> answer(
       LocalShard place, FeedRequest.CheckAcquired asked) {
     return place

@@ -21,8 +21,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The start of a watch. It finds positions in the groups at which each watched key is in exactly
- * one of them.
+ * Finds where a watch over shards starts: positions in the groups at which each watched key is in
+ * exactly one of them.
  *
  * <p>A plain revision names no group. But a key's revisions ascend from group to group, so at most
  * one group had all watched keys at that revision. If none had, the revision is no position.
@@ -95,7 +95,7 @@ final class WatchStartResolver {
     return List.copyOf(groups);
   }
 
-  /** Returns the moves of keys of the range that have ended lately, the oldest first. */
+  /** Returns the transfers of keys of the range that have ended lately, the oldest first. */
   private static List<ShardEntry.CompletedTransfer> handovers(ShardMap table, KeyRange range) {
     return table.completedTransfers().stream()
         .filter(move -> !move.range().and(range).isEmpty())
@@ -124,7 +124,7 @@ final class WatchStartResolver {
     }
   }
 
-  /** Opens the watch if all stays have begun, and their positions fit together. */
+  /** Opens the watch if all subscriptions have begun, and their positions fit together. */
   void began() {
     if (isChecking || whole.stays().stream().anyMatch(stay -> stay.firstHeld() == null)) {
       return;
@@ -153,7 +153,7 @@ final class WatchStartResolver {
     }
   }
 
-  /** Rules out that keys have gone and returned between the starts of two stays. */
+  /** Rules out that keys have gone and returned between the starts of two subscriptions. */
   private void check() {
     isChecking = false;
     if (handovers(whole.groups.map(), query.range()).equals(handovers(map, query.range()))) {
@@ -172,7 +172,7 @@ final class WatchStartResolver {
     }
   }
 
-  /** Goes on after a stay could not begin. */
+  /** Goes on after a subscription could not begin. */
   void failed(WatchSignal.Ended why) {
     if (why instanceof WatchSignal.Compacted gone && query.startRevision() > 0) {
       compacted = gone.oldestRevision() > 0 ? gone : compacted;

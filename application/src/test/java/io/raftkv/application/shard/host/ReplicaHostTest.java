@@ -32,7 +32,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The host's decisions, in one thread and without files. */
+/** Tests when a node opens and removes replicas, in one thread and without files. */
 final class ReplicaHostTest {
   private static final Map<String, String> MEMBERS = Map.of("n1", "n1:7000", "n2", "n2:7000");
   private static final Shard NEW = new Shard(1, KeyRange.ALL, Shard.Stage.FILLING, 0, 0, MEMBERS);

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The requests of operators. Shard 1 has the keys from 10 up to 50, on n1, n2 and n3 of four nodes.
+ * Tests the plans for operators' requests about shards. Shard 1 has the keys from 10 up to 50, on
+ * n1, n2 and n3 of four nodes.
  */
 final class AdminPlannerTest {
   private final SimulatedCluster cluster = new SimulatedCluster(rules(3, 0, 0), 4, 0);

@@ -36,8 +36,9 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Nodes and groups that exist only as numbers. The table, the plans and the order of member changes
- * are the real ones. A tick is five seconds, in which each group takes one step.
+ * A cluster for tests of the balancer, whose nodes and groups exist only as numbers. The shard map,
+ * the plans and the order of member changes are the real ones. A tick is five seconds, in which
+ * each group takes one step.
  */
 public final class SimulatedCluster {
   public static final long MIB = 1 << 20;
@@ -50,7 +51,7 @@ public final class SimulatedCluster {
   final Map<String, ClusterView.Node> nodes = new TreeMap<>();
   final List<Kind> changes = new ArrayList<>();
 
-  /** Decides whether an operator cancels a move of keys, just before it would end. */
+  /** Decides whether an operator cancels a transfer of keys, just before it would end. */
   BooleanSupplier cancels = () -> false;
 
   int cancelled;
@@ -139,7 +140,7 @@ public final class SimulatedCluster {
         step::toString);
   }
 
-  /** Applies an operator's order, and lets it end. */
+  /** Applies an operator's request, and lets it end. */
   void order(Function<AdminPlanner, AdminPlanner.AdminPlan> request) {
     AdminPlanner.AdminPlan order = request.apply(orders());
     assertFalse(order.steps().isEmpty(), order::toString);
@@ -264,7 +265,7 @@ public final class SimulatedCluster {
     leaders.compute(shard.id(), (_, old) -> old != null && up.contains(old) ? old : up.getFirst());
   }
 
-  /** Takes the steps of {@code TransferCancellation} for a move that has begun. */
+  /** Takes the steps of {@code TransferCancellation} for a transfer that has begun. */
   private void cancel(Shard shard) {
     long attempt = state.ownership().nextEpoch();
     apply(new ShardCommand.SetStage(shard.id(), shard.stage(), true));

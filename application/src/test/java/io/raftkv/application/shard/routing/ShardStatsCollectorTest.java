@@ -32,7 +32,7 @@ final class ShardStatsCollectorTest {
   }
 
   @Test
-  void theSurveyBelievesTheNewestLeaderAndAddsUpTheLoad() {
+  void theCollectorBelievesTheNewestLeaderAndAddsUpTheLoad() {
     ShardStats deposed = new ShardStats(1, 5, 5, 5, 1, "n1", List.of("n1"), 1, 2);
     ShardStats leader = new ShardStats(1, 6, 6, 6, 2, "n2", List.of("n2"), 10, 20);
     ShardStats candidate = new ShardStats(1, 0, 0, 0, 9, null, List.of(), 0, 0);

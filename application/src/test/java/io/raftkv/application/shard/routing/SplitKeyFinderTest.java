@@ -59,7 +59,7 @@ final class SplitKeyFinderTest {
   }
 
   @Test
-  void goesAroundRangesThatStayTogether() {
+  void goesAroundNoSplitRanges() {
     put(0, "", "a", "t1a", "t1b", "t1c", "t1d", "t2a", "t2b");
     assertBorder("t2", false, prefix("t2"), prefix("t1"), prefix("t1b"));
     assertNull(SplitKeyFinder.half(state, List.of(KeyRange.ALL), false, 50).range());

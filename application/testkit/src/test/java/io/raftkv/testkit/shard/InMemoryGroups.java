@@ -36,7 +36,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The groups of a node without peers, whose logs are in memory. */
+/** The {@link LocalReplicas} of a test node without Raft peers, whose logs are in memory. */
 public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
   private static final long FIRST = 0;
 
@@ -59,7 +59,7 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
     this(other, network -> network);
   }
 
-  /** Creates such a node whose way to the other one has faults. */
+  /** Creates such a node whose transport to the other one has faults. */
   public InMemoryGroups(InMemoryGroups other, UnaryOperator<ShardTransport> faults) {
     this(other, faults, LaggingLog.UP_TO_DATE);
   }

@@ -241,7 +241,9 @@ final class LateAttemptsTest extends ShardsTestCase {
     assertEquals(0, fenced.get());
   }
 
-  /** The held proposal arrives at a random point among the moves, the retry, and later writes. */
+  /**
+   * The held proposal arrives at a random point among the transfers, the retry, and later writes.
+   */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4})
   void eachRequestIsAppliedOnceInAnyOrderOfEvents(long seed) throws InterruptedException {

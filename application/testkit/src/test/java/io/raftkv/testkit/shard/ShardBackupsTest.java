@@ -132,7 +132,7 @@ final class ShardBackupsTest extends ShardsTestCase {
   }
 
   @Test
-  void aBackupHasTheTableAndAllPagesWhileAShardFills() throws InterruptedException {
+  void aBackupHasTheShardMapAndAllPagesWhileAShardFills() throws InterruptedException {
     split();
     for (String key : List.of("a", "m/1", "m/2", "m/3", "x")) {
       put(store(), key, "v".repeat(600_000));
@@ -150,7 +150,7 @@ final class ShardBackupsTest extends ShardsTestCase {
   }
 
   @Test
-  void imagesOutlastCompactionsAndMoves() throws InterruptedException {
+  void imagesOutlastCompactionsAndTransfers() throws InterruptedException {
     long shard = split();
     put(store(), "m/1", "old");
     put(store(), "m/2", "old");

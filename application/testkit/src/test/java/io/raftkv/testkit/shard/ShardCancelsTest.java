@@ -40,7 +40,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Moves are cancelled at every step, while their source or their target has no quorum. */
+/**
+ * Transfers of keys are cancelled at every step, while their source or their target has no quorum.
+ */
 final class ShardCancelsTest extends ShardsTestCase {
   private static final KeyRange KEYS = range("m", "n");
   private static final List<Class<? extends ShardCommand>> STEPS =
@@ -118,7 +120,7 @@ final class ShardCancelsTest extends ShardsTestCase {
     return Objects.requireNonNull(groups.map().find(id));
   }
 
-  /** Runs the move until it takes a random step. The group loses its quorum with that step. */
+  /** Runs the transfer until it takes a random step. The group loses its quorum with that step. */
   private void failDuring(Shard move, long failing) {
     Class<? extends ShardCommand> kind = STEPS.get(random.nextInt(STEPS.size()));
     boolean isLost = random.nextBoolean();
@@ -142,7 +144,7 @@ final class ShardCancelsTest extends ShardsTestCase {
     moveUntil("the failure", hasFailed::get);
   }
 
-  /** Cancels a move and restores the quorum, as the runbook says. Returns what became of it. */
+  /** Cancels a transfer and restores the quorum, as the runbook says. Returns its outcome. */
   private String cancel(Shard move, long failing) {
     if (failing == move.source()) {
       await("the former leader stops", () -> tasks.get() == 0);

@@ -53,7 +53,7 @@ final class ShardLocksTest extends ShardsTestCase {
   }
 
   @Test
-  void contendersAndObserversWaitAcrossMoves() throws Exception {
+  void contendersAndObserversWaitAcrossTransfers() throws Exception {
     long first = split(range("m", "p"));
     Locks.Contender holder = done(acquire(locks, NAME)).contender();
     var waiting = acquire(locks, NAME);

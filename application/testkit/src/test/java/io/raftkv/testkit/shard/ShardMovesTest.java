@@ -50,7 +50,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Moves of large things, moves that stall, and moves that are cancelled. */
+/**
+ * Transfers of large values and auth states, transfers that stall, and transfers that are
+ * cancelled.
+ */
 final class ShardMovesTest extends ShardsTestCase {
   private static final AppendReply NO_QUORUM = new AppendReply.Refused(Refusal.NO_LEADER);
 
@@ -101,7 +104,9 @@ final class ShardMovesTest extends ShardsTestCase {
     moveUntil("the end of the move of shard " + id, () -> !groups.map().isBusy(id));
   }
 
-  /** Runs the moves until a group refuses a step of this kind, as it does until further notice. */
+  /**
+   * Runs the transfers until a group refuses a step of this kind, as it does until further notice.
+   */
   private void stallAt(long group, Class<? extends ShardCommand> kind) {
     AtomicBoolean isStalled = new AtomicBoolean();
     groups.fail(
@@ -184,7 +189,7 @@ final class ShardMovesTest extends ShardsTestCase {
   }
 
   @Test
-  void aStalledMoveHoldsUpNoOtherAndGoesOnLater() {
+  void aStalledTransferHoldsUpNoOtherAndGoesOnLater() {
     put(store(), "m1", "1");
     put(store(), "x1", "2");
     long stalled = add(range("m", "n"));
@@ -198,7 +203,7 @@ final class ShardMovesTest extends ShardsTestCase {
   }
 
   @Test
-  void aMoveThatWaitsForATransactionLetsOthersRun() {
+  void aTransferThatWaitsForATransactionLetsOthersRun() {
     long id = add(range("m", "n"));
     var commit = groups.first().commit();
     UUID stuck = new UUID(1, 1);
@@ -273,7 +278,7 @@ final class ShardMovesTest extends ShardsTestCase {
     assertEquals(Value.of("2"), get("m1"));
   }
 
-  /** Returns the tasks of so many moves, which have not run yet. */
+  /** Returns the tasks of so many transfers, which have not run yet. */
   private List<Runnable> tasks(int count) {
     List<Runnable> tasks = new ArrayList<>();
     await(
@@ -307,11 +312,11 @@ final class ShardMovesTest extends ShardsTestCase {
   }
 
   @Test
-  void withAnOldNodeNoMoveOvertakesAnother() throws InterruptedException {
+  void withAnOldNodeNoTransferOvertakesAnother() throws InterruptedException {
     keepAnOldNode();
     List<Long> ids = List.of(split(range("m", "n")), split(range("x", "y")));
     List<Runnable> moves = new ArrayList<>();
-    for (long id : ids) { // one by one, because moves of the same age fall due in any order
+    for (long id : ids) { // one by one, because transfers of the same age fall due in any order
       step(new ShardCommand.Merge(id, 0));
       moves.addAll(tasks(1));
     }
@@ -323,7 +328,7 @@ final class ShardMovesTest extends ShardsTestCase {
   }
 
   @Test
-  void withAnOldNodeALostAnswerToTheLastStepCostsNoNewCopy() {
+  void withAnOldNodeALostResponseToTheLastStepCostsNoNewCopy() {
     keepAnOldNode();
     long id = add(range("m", "n"));
     AtomicBoolean isLost = new AtomicBoolean();
@@ -338,7 +343,7 @@ final class ShardMovesTest extends ShardsTestCase {
   }
 
   @Test
-  void aMoveWhoseKeysWereReleasedHasToEnd() {
+  void aTransferWhoseKeysWereReleasedHasToEnd() {
     put(store(), "m1", "1");
     long id = add(range("m", "n"));
     stallAt(id, ShardCommand.Acquire.class);
@@ -378,7 +383,7 @@ final class ShardMovesTest extends ShardsTestCase {
   }
 
   @Test
-  void aDirectoryThatNoEntryHoldsReachesTheShards() {
+  void anAuthStateThatNoEntryHoldsReachesTheShards() {
     addUsers(0, 300);
     long id = add(range("m", "n"));
     finish(id);

@@ -89,7 +89,7 @@ final class ShardRetriesTest extends ShardsTestCase {
   }
 
   @Test
-  void aNodeThatHasMissedTheHomeOfATransactionAppliesNoRetry() throws InterruptedException {
+  void aNodeThatHasMissedThePrimaryOfATransactionAppliesNoRetry() throws InterruptedException {
     split(range("x", "y"));
     long home = split(range("m", "n"));
     List<Command.Change> changes = List.of(set("m1"), set("x1"));

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
-/** A client that watches keys, and can resume after its last signal. */
+/** A test client that watches keys over shards, and can resume after its last signal. */
 final class ShardWatcher {
   final Queue<WatchSignal> signals = new ConcurrentLinkedQueue<>();
 

@@ -234,7 +234,7 @@ final class ShardWatchesTest extends ShardsTestCase {
   }
 
   @Test
-  void goesOnWhenAnswersAreLostOrTheHostDies() throws Exception {
+  void goesOnWhenResponsesAreLostOrTheHostDies() throws Exception {
     long id = split();
     ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(distant);
     answersToLose.set(3);
@@ -384,7 +384,7 @@ final class ShardWatchesTest extends ShardsTestCase {
   }
 
   @Test
-  void aDistantWatchEndsWithItsNode() throws Exception {
+  void aRemoteWatchEndsWithItsNode() throws Exception {
     var _ = split(range("m", "p"));
     ShardWatcher watcher = new ShardWatcher(range("m", "p")).begin(distant);
     distant.first().watches().stop();

@@ -90,9 +90,9 @@ final class ShardsTest extends ShardsTestCase {
     assertEquals(5, done.previous().size());
   }
 
-  /** The client does not know whether its write was applied, and repeats it after the move. */
+  /** The client does not know whether its write was applied, and repeats it after the transfer. */
   @Test
-  void aWriteFromBeforeTheMoveIsNotAppliedAgain() throws InterruptedException {
+  void aWriteFromBeforeTheTransferIsNotAppliedAgain() throws InterruptedException {
     Command.Put put = new Command.Put(Key.of("m/1"), Value.of("1"), 0, Precondition.NONE);
     RequestId id = new RequestId("c", 1);
     WriteReply written = store().put(put, id).join();

@@ -34,7 +34,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 
-/** A store over several groups. The keys that begin with m/ can get a shard of their own. */
+/**
+ * The base of tests that use a store over several in-memory groups. The keys that begin with m/ can
+ * get a shard of their own.
+ */
 public abstract class ShardsTestCase {
   public static final Caller ANYBODY = new Caller.Unchecked(Origin.of("127.0.0.1", true, "r1"));
   private static final KeyRange MOVED = KeyRange.prefix("m/".getBytes(StandardCharsets.UTF_8));

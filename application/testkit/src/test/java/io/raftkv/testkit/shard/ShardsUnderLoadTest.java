@@ -31,7 +31,9 @@ final class ShardsUnderLoadTest extends ShardsTestCase {
   private static final List<String> PREFIXES = List.of("a", "m", "n", "o");
   private static final int ROUNDS = 4;
 
-  /** The most writes during one move. All writes together fit into the history, on any machine. */
+  /**
+   * The most writes during one transfer. All writes together fit into the history, on any machine.
+   */
   private static final int WRITES_PER_MOVE = 2_000;
 
   private final Semaphore allowed = new Semaphore(0);
@@ -44,7 +46,9 @@ final class ShardsUnderLoadTest extends ShardsTestCase {
     super(true);
   }
 
-  /** Each client counts its own keys up. No count may be lost, doubled, or told out of order. */
+  /**
+   * Each client counts its own keys up. No count may be lost, doubled, or delivered out of order.
+   */
   @Test
   void keysMoveWhileClientsUseThem() throws Exception {
     List<ShardWatcher> watchers = new ArrayList<>();

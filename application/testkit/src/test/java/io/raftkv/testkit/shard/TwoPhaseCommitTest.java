@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Transactions over several shards are whole, whenever their node fails and wherever keys go. */
+/** Transactions over several shards are atomic, whenever their node fails and wherever keys go. */
 final class TwoPhaseCommitTest extends ShardsTestCase {
   private static final List<String> KEYS = List.of("b", "d", "f");
   private static final List<Command.Change> BATCH =
@@ -182,7 +182,7 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
   }
 
   @Test
-  void aSlowNodeWhoseClaimsWereTakenAwayBeginsAnew() {
+  void aSlowNodeWhoseIntentsWereTakenAwayBeginsAnew() {
     AtomicBoolean once = new AtomicBoolean();
     try (InMemoryGroups node =
         new InMemoryGroups(
@@ -204,7 +204,7 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
   }
 
   @Test
-  void aLostAnswerIsNeverReportedAsARefusal() {
+  void aLostResponseIsNeverReportedAsARefusal() {
     try (InMemoryGroups node =
         new InMemoryGroups(
             groups,
@@ -259,7 +259,7 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
   }
 
   @Test
-  void aLeaseThatRanOutUnderAClaimEndsAfterIt() {
+  void aLeaseThatRanOutUnderAnIntentEndsAfterIt() {
     store().leases().grant(Duration.ofSeconds(2), 7).join();
     Command.Put leased = new Command.Put(Key.of("a"), Value.EMPTY, 0, Precondition.NONE, 7);
     store().put(leased, null).join();
