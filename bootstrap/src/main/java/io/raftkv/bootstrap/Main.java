@@ -66,24 +66,24 @@ public final class Main {
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     LogSetup.apply(
         configuration.value(Settings.LOG_LEVEL), configuration.value(Settings.LOG_FORMAT));
-    UncaughtExceptionPolicy lastResort = new UncaughtExceptionPolicy(CANNOT_RUN, System.err);
-    Thread.setDefaultUncaughtExceptionHandler(lastResort);
+    UncaughtExceptionPolicy exceptionPolicy = new UncaughtExceptionPolicy(CANNOT_RUN, System.err);
+    Thread.setDefaultUncaughtExceptionHandler(exceptionPolicy);
     Path data = configuration.value(Settings.DATA_DIR);
-    lastResort.starting(data);
+    exceptionPolicy.starting(data);
     AtomicBoolean ending = new AtomicBoolean(); // set by the thread that ends the process
     try {
       Node node = NodeComponent.createNode(configuration);
       // Registered before the start, because the start may read a log for minutes.
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, ending), "raftkv-stop"));
-      node.guardHeap(lastResort);
+      node.guardHeap(exceptionPolicy);
       String reason = node.start();
       if (reason != null && ending.compareAndSet(false, true)) {
-        lastResort.cannotStart(reason, CANNOT_RUN);
+        exceptionPolicy.cannotStart(reason, CANNOT_RUN);
       }
-    } catch (Throwable fault) { // else threads that already run would keep a dead server alive
+    } catch (Throwable error) { // else threads that already run would keep a dead server alive
       if (ending.compareAndSet(false, true)) {
-        lastResort.cannotStart(
-            fault, data, fault instanceof TlsException ? BAD_CONFIGURATION : CANNOT_RUN);
+        exceptionPolicy.cannotStart(
+            error, data, error instanceof TlsException ? BAD_CONFIGURATION : CANNOT_RUN);
       }
     }
   }

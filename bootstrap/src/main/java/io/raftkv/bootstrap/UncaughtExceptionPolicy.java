@@ -55,8 +55,8 @@ final class UncaughtExceptionPolicy implements Thread.UncaughtExceptionHandler, 
     }
   }
 
-  private static boolean isFatal(Throwable fault) {
-    return fault instanceof Error;
+  private static boolean isFatal(Throwable error) {
+    return error instanceof Error;
   }
 
   /**
@@ -93,10 +93,10 @@ final class UncaughtExceptionPolicy implements Thread.UncaughtExceptionHandler, 
   }
 
   /** Ends the process in the same way, with a reason derived from the exception. */
-  synchronized void cannotStart(Throwable fault, Path dataFolder, int code) {
+  synchronized void cannotStart(Throwable error, Path dataFolder, int code) {
     freeReserve();
     try {
-      print(StartupErrors.of(fault, dataFolder));
+      print(StartupErrors.of(error, dataFolder));
     } catch (Throwable silenced) { // not enough memory even to load the code that reports
       reportOutOfMemory();
     } finally {
@@ -125,19 +125,19 @@ final class UncaughtExceptionPolicy implements Thread.UncaughtExceptionHandler, 
   }
 
   @Override
-  public void uncaughtException(Thread thread, Throwable fault) {
+  public void uncaughtException(Thread thread, Throwable error) {
     freeReserve();
-    boolean fatal = isFatal(fault);
+    boolean fatal = isFatal(error);
     Path folder = starting;
     if (fatal && folder != null) {
-      cannotStart(fault, folder, exitCode);
+      cannotStart(error, folder, exitCode);
     }
     try {
       LOG.fatal(
           "thread {} ended by an exception that nothing caught{}",
           thread.getName(),
           fatal ? "; the process ends, start it again" : "",
-          fault);
+          error);
       if (fatal) {
         LogSetup.close();
       }

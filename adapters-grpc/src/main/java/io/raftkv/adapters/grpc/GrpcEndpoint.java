@@ -101,7 +101,7 @@ public final class GrpcEndpoint {
             MethodRules.TABLE,
             UnaryResponder::error,
             services(options, useCases, scans, routes, health),
-            List.of(routes, streams, new AuthInterceptor(useCases.entrance())),
+            List.of(routes, streams, new AuthInterceptor(useCases.admissionControl())),
             (builder, _) -> configure(builder, options));
     GrpcServer server = new GrpcServer(api, options, useCases, observer);
     GrpcEndpoint endpoint = new GrpcEndpoint(server, useCases, health, streams, routes);
@@ -160,7 +160,7 @@ public final class GrpcEndpoint {
     NodeStatus status = useCases.node().status();
     synchronized (health) {
       reportServing(!draining && status.notReady() == null);
-      health.setStatus(LIVENESS, serving(status.ailment() == null));
+      health.setStatus(LIVENESS, serving(status.fatalCondition() == null));
     }
   }
 

@@ -39,9 +39,9 @@ public final class HttpEndpoint {
     Dispatcher dispatcher =
         new Dispatcher(
             AllRoutes.of(options, useCases, metrics::scrape),
-            useCases.entrance(),
-            useCases.answers(),
-            useCases.requests(),
+            useCases.admissionControl(),
+            useCases.responseBudget(),
+            useCases.requestBudget(),
             options,
             ids,
             log::ended,

@@ -189,18 +189,18 @@ final class ProtocolTest extends HttpTestCase {
     "SHUTTING_DOWN,shutting_down",
   })
   void refusedWriteGets503(Refusal why, String code) throws IOException {
-    server.log.answer = new AppendReply.Refused(why);
+    server.log.appendReply = new AppendReply.Refused(why);
     RawHttp.Response response = put("/keys/a", "x");
     assertError(503, code, response);
     assertEquals("1", response.header("Retry-After"));
     assertError(503, code, delete("/keys/a"));
-    server.log.answer = null;
+    server.log.appendReply = null;
     assertEquals(404, get("/keys/a").status());
   }
 
   @Test
   void fullStoreGets507() throws IOException {
-    server.log.answer = new AppendReply.Refused(Refusal.STORE_FULL);
+    server.log.appendReply = new AppendReply.Refused(Refusal.STORE_FULL);
     RawHttp.Response response = put("/keys/a", "x");
     assertError(507, "store_full", response);
     assertNull(response.header("Retry-After")); // only deletes help
@@ -208,7 +208,7 @@ final class ProtocolTest extends HttpTestCase {
 
   @Test
   void unknownOutcomeHasItsOwnCode() throws IOException {
-    server.log.answer = new AppendReply.Unknown("leadership was lost");
+    server.log.appendReply = new AppendReply.Unknown("leadership was lost");
     assertError(503, "outcome_unknown", put("/keys/a", "x"));
     assertError(
         503,

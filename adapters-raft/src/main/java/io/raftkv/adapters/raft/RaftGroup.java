@@ -254,7 +254,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   }
 
   @Override
-  public ReplicatedLog router() {
+  public ReplicatedLog log() {
     return this;
   }
 
@@ -269,7 +269,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   }
 
   @Override
-  public LeaseRenewer leaseTimes(LeaseRenewer own) {
+  public LeaseRenewer leaseRenewer(LeaseRenewer own) {
     return leases.over(own);
   }
 

@@ -26,12 +26,12 @@ public final class ApiKeyUsage {
   private static final int PER_COMMAND = 1_000;
 
   private final Map<UUID, Long> noted = new ConcurrentHashMap<>();
-  private final Supplier<AuthState> directory;
+  private final Supplier<AuthState> authState;
   private final GroupCommit groupCommit;
 
   /** Creates the tracker, whose reports reach the auth state through the log. */
-  public ApiKeyUsage(Supplier<AuthState> directory, GroupCommit groupCommit) {
-    this.directory = directory;
+  public ApiKeyUsage(Supplier<AuthState> authState, GroupCommit groupCommit) {
+    this.authState = authState;
     this.groupCommit = groupCommit;
   }
 
@@ -66,7 +66,7 @@ public final class ApiKeyUsage {
   }
 
   private boolean isReported(Map.Entry<UUID, Long> use) {
-    ApiKey key = directory.get().key(use.getKey());
+    ApiKey key = authState.get().key(use.getKey());
     return key == null || key.lastUsedMillis() >= use.getValue();
   }
 }

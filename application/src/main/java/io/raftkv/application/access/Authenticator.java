@@ -24,12 +24,12 @@ final class Authenticator {
   private static final int KEY_CHARS_MAX = 512;
   private static final int TOKEN_CHARS_MAX = 4096;
 
-  private final Supplier<AuthState> directory;
+  private final Supplier<AuthState> authState;
   private final Tokens tokens;
   private final InstantSource clock;
 
-  Authenticator(Supplier<AuthState> directory, Tokens tokens, InstantSource clock) {
-    this.directory = directory;
+  Authenticator(Supplier<AuthState> authState, Tokens tokens, InstantSource clock) {
+    this.authState = authState;
     this.tokens = tokens;
     this.clock = clock;
   }
@@ -37,8 +37,7 @@ final class Authenticator {
   /** The result of authenticating credentials. */
   sealed interface Result {
     /** The credentials belong to a user. */
-    record Known(Principal principal, long directoryRevision, long expiresMillis)
-        implements Result {}
+    record Known(Principal principal, long authRevision, long expiresMillis) implements Result {}
 
     /** The credentials are invalid here, but may be valid by what another node has acknowledged. */
     record Uncertain(String reason) implements Result {}
@@ -47,11 +46,11 @@ final class Authenticator {
     record Refused(String reason) implements Result {}
   }
 
-  Result judged(Credentials credentials) {
-    AuthState now = directory.get();
+  Result authenticate(Credentials credentials) {
+    AuthState now = authState.get();
     long revision = now.revision(); // read first: a concurrent change is checked again
-    Shown shown = shown(credentials, now);
-    if (shown == null) {
+    Identified identified = identified(credentials, now);
+    if (identified == null) {
       String reason = whyUnknown(credentials);
       return switch (credentials) {
         case Credentials.ApiKey(String text) when text.length() <= KEY_CHARS_MAX ->
@@ -64,10 +63,10 @@ final class Authenticator {
             new Result.Refused(reason);
       };
     }
-    Actor actor = shown.actor();
+    Actor actor = identified.actor();
     return switch (now.resolve(actor, clock.millis())) {
       case Resolution.Known(Principal principal) ->
-          new Result.Known(principal, revision, shown.expiresMillis());
+          new Result.Known(principal, revision, identified.expiresMillis());
       case Resolution.Rejected(Denial why) ->
           isFinal(why, actor, now)
               ? new Result.Refused(DenialMessages.of(why))
@@ -92,8 +91,8 @@ final class Authenticator {
   }
 
   /** The user that credentials belong to, and the time at which they expire by themselves. */
-  private record Shown(Actor actor, long expiresMillis) {
-    Shown(Actor actor) {
+  private record Identified(Actor actor, long expiresMillis) {
+    Identified(Actor actor) {
       this(actor, Long.MAX_VALUE);
     }
   }
@@ -109,7 +108,7 @@ final class Authenticator {
   }
 
   /** Returns the user that the credentials belong to, or null if there is none. */
-  private @Nullable Shown shown(Credentials credentials, AuthState now) {
+  private @Nullable Identified identified(Credentials credentials, AuthState now) {
     return switch (credentials) {
       case Credentials.None _, Credentials.Unreadable _ -> null;
       case Credentials.ApiKey(String text) -> {
@@ -117,7 +116,7 @@ final class Authenticator {
         if (key == null) {
           yield null;
         }
-        yield new Shown(
+        yield new Identified(
             new Actor(key.userId(), new Credential.Key(key.id())),
             key.expiresMillis() == ApiKey.NEVER ? Long.MAX_VALUE : key.expiresMillis());
       }
@@ -125,13 +124,15 @@ final class Authenticator {
         Tokens.Claims claims = text.length() > TOKEN_CHARS_MAX ? null : tokens.verify(text);
         yield claims == null || !isValidNow(claims)
             ? null
-            : new Shown(
+            : new Identified(
                 new Actor(claims.userId(), new Credential.Token(claims.id(), claims.epoch())),
                 claims.expiresMillis());
       }
       case Credentials.Certificate(String name) -> {
         User user = now.user(name);
-        yield user == null ? null : new Shown(new Actor(user.id(), new Credential.Certificate()));
+        yield user == null
+            ? null
+            : new Identified(new Actor(user.id(), new Credential.Certificate()));
       }
     };
   }

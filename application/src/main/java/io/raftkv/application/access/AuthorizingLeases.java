@@ -66,7 +66,7 @@ final class AuthorizingLeases implements Leases {
   /** Renews a lease if the caller may change all its keys, since their lives depend on it. */
   @Override
   public CompletableFuture<LeaseReply<Held>> renew(long id) {
-    return write(() -> unless(reach().obstacleToUse(id), () -> leases.renew(id)));
+    return write(() -> unless(leaseAccess().rejectionToUse(id), () -> leases.renew(id)));
   }
 
   @Override
@@ -74,17 +74,18 @@ final class AuthorizingLeases implements Leases {
     return write(
         () ->
             unless(
-                reach().obstacleToFind(id, caller.rights().writable()), () -> leases.revoke(id)));
+                leaseAccess().rejectionToFind(id, caller.rights().writable()),
+                () -> leases.revoke(id)));
   }
 
-  private LeaseAccess reach() {
+  private LeaseAccess leaseAccess() {
     return new LeaseAccess(leases, caller, access.tenants(), access.random());
   }
 
   private static <T> CompletableFuture<LeaseReply<T>> unless(
-      CompletableFuture<@Nullable WriteReply> obstacle,
+      CompletableFuture<@Nullable WriteReply> rejection,
       Supplier<CompletableFuture<LeaseReply<T>>> request) {
-    return obstacle.thenCompose(
+    return rejection.thenCompose(
         why ->
             why == null
                 ? request.get()
@@ -107,7 +108,7 @@ final class AuthorizingLeases implements Leases {
 
   @Override
   public CompletableFuture<LeaseReply<LeaseDetails>> show(long id, int keysAtMost) {
-    return read(now -> unless(now.obstacleToRead(id), () -> now.shown().show(id, keysAtMost)));
+    return read(now -> unless(now.rejectionToRead(id), () -> now.shown().show(id, keysAtMost)));
   }
 
   @Override
@@ -127,14 +128,14 @@ final class AuthorizingLeases implements Leases {
 
   /** Removes the leases of other roots from the page. Takes the next page if none remains. */
   private CompletableFuture<LeaseReply<Page>> ofRoot(Page page, int limit) {
-    List<CompletableFuture<@Nullable WriteReply>> obstacles = new ArrayList<>();
-    page.leases().forEach(lease -> obstacles.add(reach().obstacleToList(lease.id())));
-    return CompletableFuture.allOf(obstacles.toArray(CompletableFuture[]::new))
+    List<CompletableFuture<@Nullable WriteReply>> rejections = new ArrayList<>();
+    page.leases().forEach(lease -> rejections.add(leaseAccess().rejectionToList(lease.id())));
+    return CompletableFuture.allOf(rejections.toArray(CompletableFuture[]::new))
         .thenCompose(
             _ -> {
               List<Held> own = new ArrayList<>();
-              for (int i = 0; i < obstacles.size(); i++) {
-                WriteReply why = obstacles.get(i).join();
+              for (int i = 0; i < rejections.size(); i++) {
+                WriteReply why = rejections.get(i).join();
                 if (why == null) {
                   own.add(page.leases().get(i));
                 } else if (!LeaseAccess.isNotFound(why)) {
@@ -156,9 +157,9 @@ final class AuthorizingLeases implements Leases {
   /** Responds without revealing anything about the leases of other roots. */
   private CompletableFuture<LeaseReply<Boolean>> hasOnlyOwn(long id, KeyRanges keys) {
     if (id == ANY_ID) {
-      return leases.hasOnly(id, keys.or(reach().below().complement()));
+      return leases.hasOnly(id, keys.or(leaseAccess().below().complement()));
     }
-    return unless(obstacleToRead(id), () -> leases.hasOnly(id, keys))
+    return unless(rejectionToRead(id), () -> leases.hasOnly(id, keys))
         .thenApply(
             reply ->
                 reply instanceof LeaseReply.Failed<Boolean>(WriteReply why)
@@ -167,8 +168,8 @@ final class AuthorizingLeases implements Leases {
                     : reply);
   }
 
-  private CompletableFuture<@Nullable WriteReply> obstacleToRead(long id) {
-    return reach().obstacleToFind(id, caller.rights().readable());
+  private CompletableFuture<@Nullable WriteReply> rejectionToRead(long id) {
+    return leaseAccess().rejectionToFind(id, caller.rights().readable());
   }
 
   private Leases shown() {

@@ -77,7 +77,7 @@ final class AuthorizingLocks implements Locks {
         Action.WRITE_KEYS,
         request.name(),
         request.value(),
-        request.patience(),
+        request.waitTimeout(),
         () -> locks.acquire(request));
   }
 
@@ -89,23 +89,23 @@ final class AuthorizingLocks implements Locks {
       Action action, Key name, Value value, Duration wait, Supplier<Pending<T>> request) {
     Denial why = denial(caller, action, name);
     if (why != null) {
-      return new Answered<>(denied(why));
+      return new NotAdmitted<>(denied(why));
     }
     Key root = caller.root();
     if (root == null || !wait.isPositive()) {
-      return new Judged<>(request.get(), action, name, () -> {});
+      return new Reauthorized<>(request.get(), action, name, () -> {});
     }
     long bytes = (long) name.size() + value.size();
     Refusal refusal = access.tenants().beginWatch(root, bytes);
     if (refusal != null) {
-      return new Answered<>(new LockReply.Failed<>(new WriteReply.Refused(refusal)));
+      return new NotAdmitted<>(new LockReply.Failed<>(new WriteReply.Refused(refusal)));
     }
     Runnable end = () -> access.tenants().endWatch(root, bytes);
     try {
-      return new Judged<>(request.get(), action, name, end);
-    } catch (RuntimeException fault) {
+      return new Reauthorized<>(request.get(), action, name, end);
+    } catch (RuntimeException error) {
       end.run();
-      throw fault;
+      throw error;
     }
   }
 
@@ -165,8 +165,8 @@ final class AuthorizingLocks implements Locks {
   }
 
   /** A request that was denied or refused. */
-  private record Answered<T>(CompletableFuture<LockReply<T>> reply) implements Pending<T> {
-    Answered(LockReply<T> reply) {
+  private record NotAdmitted<T>(CompletableFuture<LockReply<T>> reply) implements Pending<T> {
+    NotAdmitted(LockReply<T> reply) {
       this(CompletableFuture.completedFuture(reply));
     }
 
@@ -175,11 +175,11 @@ final class AuthorizingLocks implements Locks {
   }
 
   /** A request whose result is authorized again. */
-  private final class Judged<T> implements Pending<T> {
+  private final class Reauthorized<T> implements Pending<T> {
     private final Pending<T> request;
     private final CompletableFuture<LockReply<T>> reply;
 
-    Judged(Pending<T> request, Action action, Key name, Runnable end) {
+    Reauthorized(Pending<T> request, Action action, Key name, Runnable end) {
       this.request = request;
       this.reply =
           request

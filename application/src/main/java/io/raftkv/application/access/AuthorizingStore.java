@@ -76,8 +76,8 @@ final class AuthorizingStore implements KeyValueStore {
       case KvRequest.Delete delete -> changeDenial(delete.key(), delete.precondition());
       case KvRequest.Batch batch -> batchDenial(batch.changes());
       case KvRequest.SetTimeToLive set -> denial(caller, Action.WRITE_KEYS, set.key());
-      case KvRequest.Txn txn -> denial(caller, txn.transaction().needs());
-      case KvRequest.OrderedTxn txn -> denial(caller, txn.transaction().needs());
+      case KvRequest.Txn txn -> denial(caller, txn.transaction().accesses());
+      case KvRequest.OrderedTxn txn -> denial(caller, txn.transaction().accesses());
       case KvRequest.DeleteRange delete -> deletionDenial(delete.deletion());
       case KvRequest.Compact _ -> denial(Action.COMPACT, access.decide(caller, Action.COMPACT));
       case KvRequest.BumpRevision _ -> roleDenial(Action.COMPACT);
@@ -161,13 +161,13 @@ final class AuthorizingStore implements KeyValueStore {
         : null;
   }
 
-  private @Nullable Denial denial(Caller who, Stream<KeyAccess> needs) {
-    Iterator<KeyAccess> each = needs.iterator();
+  private @Nullable Denial denial(Caller who, Stream<KeyAccess> accesses) {
+    Iterator<KeyAccess> each = accesses.iterator();
     while (each.hasNext()) {
-      KeyAccess need = each.next();
-      if (AccessPolicy.decide(who.rights(), need.action(), need.range())
+      KeyAccess keyAccess = each.next();
+      if (AccessPolicy.decide(who.rights(), keyAccess.action(), keyAccess.range())
           instanceof Decision.Denied(Denial why)) {
-        return denied(need.action(), need.range().soleKey(), why);
+        return denied(keyAccess.action(), keyAccess.range().soleKey(), why);
       }
     }
     return null;
@@ -271,7 +271,7 @@ final class AuthorizingStore implements KeyValueStore {
           case CallerRevalidator.Refreshed.Rejected(Denial gone) ->
               CompletableFuture.completedFuture(
                   new ReadFailure.Denied(denied(Action.READ_KEYS, null, gone)));
-          case CallerRevalidator.Refreshed.Valid(Caller now) -> access.guarded(now).scan(query);
+          case CallerRevalidator.Refreshed.Valid(Caller now) -> access.authorizing(now).scan(query);
         };
   }
 
@@ -290,7 +290,7 @@ final class AuthorizingStore implements KeyValueStore {
       return reply;
     }
     boolean onlyReads = transaction.onlyReads(); // then no state machine has authorized it
-    Denial lost = laterDenial(onlyReads ? transaction.needs() : transaction.reads());
+    Denial lost = laterDenial(onlyReads ? transaction.accesses() : transaction.reads());
     if (lost == null || !(reply instanceof OrderedTxnReply.Done(long revision, var _))) {
       return reply;
     }
@@ -307,13 +307,13 @@ final class AuthorizingStore implements KeyValueStore {
     if (access.callers().isCurrent(caller)) {
       return null;
     }
-    List<KeyAccess> needs = reads.toList();
-    if (needs.isEmpty()) {
+    List<KeyAccess> accesses = reads.toList();
+    if (accesses.isEmpty()) {
       return null;
     }
     return switch (access.callers().refreshed(caller)) {
       case CallerRevalidator.Refreshed.Rejected(Denial gone) -> gone;
-      case CallerRevalidator.Refreshed.Valid(Caller now) -> denial(now, needs.stream());
+      case CallerRevalidator.Refreshed.Valid(Caller now) -> denial(now, accesses.stream());
     };
   }
 
@@ -328,7 +328,7 @@ final class AuthorizingStore implements KeyValueStore {
             && access.callers().refreshed(caller)
                 instanceof CallerRevalidator.Refreshed.Valid(Caller now)
             && new CallerShards(now, access.shards()).mayCompact()
-        ? access.guarded(now).execute(compact)
+        ? access.authorizing(now).execute(compact)
         : CompletableFuture.completedFuture(reply);
   }
 

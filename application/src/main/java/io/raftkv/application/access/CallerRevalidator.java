@@ -14,11 +14,11 @@ import java.util.function.Supplier;
  * applied now. Thread-safe.
  */
 public final class CallerRevalidator {
-  private final Supplier<AuthState> directory;
+  private final Supplier<AuthState> authState;
   private final InstantSource clock;
 
-  public CallerRevalidator(Supplier<AuthState> directory, InstantSource clock) {
-    this.directory = directory;
+  public CallerRevalidator(Supplier<AuthState> authState, InstantSource clock) {
+    this.authState = authState;
     this.clock = clock;
   }
 
@@ -33,7 +33,7 @@ public final class CallerRevalidator {
 
   /** Returns whether the auth state is unchanged since the caller was authenticated. */
   boolean isCurrent(Caller caller) {
-    return directory.get().revision() == caller.directoryRevision();
+    return authState.get().revision() == caller.authRevision();
   }
 
   /** Returns whether the caller's credential has reached its own expiry time. */
@@ -45,7 +45,7 @@ public final class CallerRevalidator {
 
   /** Authenticates the caller again. */
   public Refreshed refreshed(Caller caller) {
-    AuthState now = directory.get();
+    AuthState now = authState.get();
     long revision = now.revision(); // read first: a concurrent change is checked again
     return switch (caller) {
       case Caller.Known known ->

@@ -24,7 +24,7 @@ final class CallerWatchPermit implements WatchPermit {
   }
 
   @Override
-  public Verdict judge(KeyRange asked) {
+  public Verdict authorize(KeyRange requested) {
     return switch (access.callers().refreshed(caller)) {
       case CallerRevalidator.Refreshed.Rejected(Denial gone) -> denied(gone);
       case CallerRevalidator.Refreshed.Valid(Caller now) -> {
@@ -35,7 +35,7 @@ final class CallerWatchPermit implements WatchPermit {
         yield AccessPolicy.decide(now.rights(), Action.READ_KEYS)
                 instanceof Decision.Denied(Denial why)
             ? denied(why)
-            : new Verdict.Visible(now.rights().readable().intersect(asked));
+            : new Verdict.Visible(now.rights().readable().intersect(requested));
       }
     };
   }

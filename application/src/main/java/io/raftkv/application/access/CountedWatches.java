@@ -29,7 +29,7 @@ record CountedWatches(PermittedWatches watches, TenantQuotas tenants, Key root)
         }
 
         @Override
-        public Verdict judge(KeyRange asked) {
+        public Verdict authorize(KeyRange requested) {
           return new Verdict.Denied(Denial.SCOPE);
         }
       };
@@ -46,8 +46,8 @@ record CountedWatches(PermittedWatches watches, TenantQuotas tenants, Key root)
       }
 
       @Override
-      public void askProgress() {
-        watch.askProgress();
+      public void requestProgress() {
+        watch.requestProgress();
       }
 
       @Override

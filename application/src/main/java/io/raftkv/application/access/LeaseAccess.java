@@ -35,24 +35,24 @@ record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGen
   }
 
   /** Returns null if the lease exists for the caller; otherwise the reply to its request. */
-  CompletableFuture<@Nullable WriteReply> obstacleToFind(long id, KeyRanges allowed) {
-    return obstacle(id, allowed, KeyRanges.ALL);
+  CompletableFuture<@Nullable WriteReply> rejectionToFind(long id, KeyRanges allowed) {
+    return rejection(id, allowed, KeyRanges.ALL);
   }
 
-  /** Works as {@link #obstacleToFind}. The caller must also be allowed to change all its keys. */
-  CompletableFuture<@Nullable WriteReply> obstacleToUse(long id) {
-    return obstacle(id, caller.rights().writable(), caller.rights().writable());
+  /** Works as {@link #rejectionToFind}. The caller must also be allowed to change all its keys. */
+  CompletableFuture<@Nullable WriteReply> rejectionToUse(long id) {
+    return rejection(id, caller.rights().writable(), caller.rights().writable());
   }
 
-  private CompletableFuture<@Nullable WriteReply> obstacle(
-      long id, KeyRanges allowed, KeyRanges demanded) {
+  private CompletableFuture<@Nullable WriteReply> rejection(
+      long id, KeyRanges allowed, KeyRanges required) {
     if (reachesAll(allowed)) {
       return CompletableFuture.completedFuture(null);
     }
     // The request also lets this node catch up, so that it knows the lease and its owner.
-    return ask(
+    return ifHasOnly(
         id,
-        demanded,
+        required,
         all ->
             hidden(id, allowed)
                 .thenApply(why -> why != null || all ? why : new WriteReply.Denied(Denial.SCOPE)));
@@ -68,21 +68,21 @@ record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGen
     }
     return caller.root() == null
         ? notFoundIf(false)
-        : ask(
+        : ifHasOnly(
             id,
             below(),
             allBelow ->
                 allBelow
                     ? notFoundIf(false)
-                    : ask(id, below().complement(), LeaseAccess::notFoundIf));
+                    : ifHasOnly(id, below().complement(), LeaseAccess::notFoundIf));
   }
 
   /** Returns null if the lease belongs on the caller's list, which its group has made. */
-  CompletableFuture<@Nullable WriteReply> obstacleToList(long id) {
+  CompletableFuture<@Nullable WriteReply> rejectionToList(long id) {
     Lease lease = tenants.lease(id);
     return caller.root() == null || (lease != null && lease.owner() != null)
         ? notFoundIf(false)
-        : ask(id, below().complement(), LeaseAccess::notFoundIf);
+        : ifHasOnly(id, below().complement(), LeaseAccess::notFoundIf);
   }
 
   /** Returns the keys below the caller's root; all keys if it has none. */
@@ -90,7 +90,7 @@ record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGen
     return Namespace.of(caller.root()).below();
   }
 
-  private CompletableFuture<@Nullable WriteReply> ask(
+  private CompletableFuture<@Nullable WriteReply> ifHasOnly(
       long id, KeyRanges keys, Function<Boolean, CompletableFuture<@Nullable WriteReply>> hasOnly) {
     return leases
         .hasOnly(id, keys)
@@ -107,8 +107,8 @@ record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGen
     return CompletableFuture.completedFuture(isHidden ? NOT_FOUND : null);
   }
 
-  static boolean isNotFound(@Nullable WriteReply obstacle) {
-    return NOT_FOUND.equals(obstacle);
+  static boolean isNotFound(@Nullable WriteReply rejection) {
+    return NOT_FOUND.equals(rejection);
   }
 
   /**
@@ -126,17 +126,17 @@ record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGen
       return write.apply(new MissingLeases(Set.of(), random));
     }
     Set<Long> missing = new HashSet<>(); // each request waits for the response to the one before
-    CompletableFuture<@Nullable WriteReply> obstacle = CompletableFuture.completedFuture(null);
+    CompletableFuture<@Nullable WriteReply> rejection = CompletableFuture.completedFuture(null);
     for (long id : ids.distinct().toList()) {
-      obstacle =
-          obstacle.thenCompose(
+      rejection =
+          rejection.thenCompose(
               before ->
                   before != null
                       ? CompletableFuture.completedFuture(before)
-                      : obstacleToUse(id)
+                      : rejectionToUse(id)
                           .thenApply(why -> isNotFound(why) && missing.add(id) ? null : why));
     }
-    return obstacle.thenCompose(
+    return rejection.thenCompose(
         found ->
             found == null
                 ? write.apply(new MissingLeases(missing, random))

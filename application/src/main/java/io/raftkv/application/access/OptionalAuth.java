@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  *     authentication
  */
 public record OptionalAuth(
-    AccessControl strict, AccessControl open, Supplier<AuthState> directory, AuthObserver observer)
+    AccessControl strict, AccessControl open, Supplier<AuthState> authState, AuthObserver observer)
     implements AccessControl {
   @Override
   public boolean isEnabled() {
@@ -39,33 +39,33 @@ public record OptionalAuth(
     return true;
   }
 
-  private AccessControl judgeOf(Credentials credentials) {
+  private AccessControl delegateFor(Credentials credentials) {
     return switch (credentials) {
       case Credentials.None _ -> open;
       // Many clients have a certificate for TLS alone.
       case Credentials.Certificate(String name) ->
-          directory.get().user(name) == null ? open : strict;
+          authState.get().user(name) == null ? open : strict;
       case Credentials.ApiKey _, Credentials.Bearer _, Credentials.Unreadable _ -> strict;
     };
   }
 
-  private AccessControl judgeOf(Caller caller) {
+  private AccessControl delegateFor(Caller caller) {
     return caller instanceof Caller.Unchecked ? open : strict;
   }
 
   @Override
   public AuthReply authenticate(Credentials credentials, Origin origin) {
-    return judgeOf(credentials).authenticate(credentials, origin);
+    return delegateFor(credentials).authenticate(credentials, origin);
   }
 
   @Override
   public AuthReply authenticateFresh(Credentials credentials, Origin origin) {
-    return judgeOf(credentials).authenticateFresh(credentials, origin);
+    return delegateFor(credentials).authenticateFresh(credentials, origin);
   }
 
   @Override
   public AuthReply confirm(Caller caller, Action action) {
-    return judgeOf(caller).confirm(caller, action);
+    return delegateFor(caller).confirm(caller, action);
   }
 
   @Override
@@ -86,17 +86,17 @@ public record OptionalAuth(
 
   @Override
   public KeyValueStore store(Caller caller) {
-    return judgeOf(caller).store(caller);
+    return delegateFor(caller).store(caller);
   }
 
   @Override
   public Watches watches(Caller caller) {
-    return judgeOf(caller).watches(caller);
+    return delegateFor(caller).watches(caller);
   }
 
   @Override
   public Locks locks(Caller caller) {
-    return judgeOf(caller).locks(caller);
+    return delegateFor(caller).locks(caller);
   }
 
   @Override

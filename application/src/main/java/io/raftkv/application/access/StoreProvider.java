@@ -17,7 +17,7 @@ public interface StoreProvider {
   }
 
   /** Returns the same stores with a shard map. */
-  default StoreProvider in(Supplier<ShardMap> table) {
+  default StoreProvider in(Supplier<ShardMap> shardMap) {
     return new StoreProvider() {
       @Override
       public KeyValueStore forCaller(Caller caller) {
@@ -26,7 +26,7 @@ public interface StoreProvider {
 
       @Override
       public ShardMap shards() {
-        return table.get();
+        return shardMap.get();
       }
     };
   }

@@ -76,13 +76,13 @@ public final class TenantQuotas {
   }
 
   private NavigableMap<Key, Long> apiKeys() {
-    AuthState directory = first.authState();
-    long revision = directory.revision();
+    AuthState authState = first.authState();
+    long revision = authState.revision();
     if (revision != apiKeysRevision) {
       apiKeysRevision = revision;
       apiKeys.clear();
-      for (ApiKey key : directory.keys()) {
-        Key root = directory.rootOf(key.userId());
+      for (ApiKey key : authState.keys()) {
+        Key root = authState.rootOf(key.userId());
         if (root != null) {
           add(apiKeys, root, bytesOf(key));
         }

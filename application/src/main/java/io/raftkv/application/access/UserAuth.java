@@ -51,11 +51,11 @@ public final class UserAuth implements AccessControl {
   private static final String AUTHENTICATE = "authenticate";
   private static final String NO_CREDENTIAL = DenialMessages.of(Denial.NO_CREDENTIAL);
 
-  private final Supplier<AuthState> directory;
+  private final Supplier<AuthState> authState;
   private final CallerRevalidator callers;
   private final boolean always;
-  private final Authenticator judge;
-  private final ApiKeyUsage keyUse;
+  private final Authenticator authenticator;
+  private final ApiKeyUsage keyUsage;
   private final StoreProvider stores;
   private final TenantQuotas tenants;
   private final ReadGate readGate;
@@ -69,16 +69,16 @@ public final class UserAuth implements AccessControl {
    * Creates access control.
    *
    * @param always whether callers need credentials even if the auth state does not require them
-   * @param directory returns the current auth state, which is a new one after a snapshot was
+   * @param authState returns the current auth state, which is a new one after a snapshot was
    *     installed
    * @param readGate the gate through which this node learns what others have acknowledged; no
    *     credential is checked before the auth state has caught up with the log
    */
   public UserAuth(
       boolean always,
-      Supplier<AuthState> directory,
+      Supplier<AuthState> authState,
       Tokens tokens,
-      ApiKeyUsage keyUse,
+      ApiKeyUsage keyUsage,
       StoreProvider stores,
       TenantQuotas tenants,
       ReadGate readGate,
@@ -87,10 +87,10 @@ public final class UserAuth implements AccessControl {
       AuthObserver observer,
       Environment environment) {
     this.always = always;
-    this.directory = directory;
-    this.callers = new CallerRevalidator(directory, environment.clock());
-    this.judge = new Authenticator(directory, tokens, environment.clock());
-    this.keyUse = keyUse;
+    this.authState = authState;
+    this.callers = new CallerRevalidator(authState, environment.clock());
+    this.authenticator = new Authenticator(authState, tokens, environment.clock());
+    this.keyUsage = keyUsage;
     this.stores = stores;
     this.tenants = tenants;
     this.readGate = readGate;
@@ -115,7 +115,7 @@ public final class UserAuth implements AccessControl {
 
   @Override
   public boolean isEnabled() {
-    return always || directory.get().isAuthEnabled();
+    return always || authState.get().isAuthEnabled();
   }
 
   @Override
@@ -146,7 +146,7 @@ public final class UserAuth implements AccessControl {
       case Credentials.None _, Credentials.Unreadable _ -> false;
       case Credentials.ApiKey _, Credentials.Bearer _ -> true;
       // Many clients have a certificate for TLS alone.
-      case Credentials.Certificate _ -> directory.get().hasAdmin();
+      case Credentials.Certificate _ -> authState.get().hasAdmin();
     };
   }
 
@@ -164,20 +164,20 @@ public final class UserAuth implements AccessControl {
     CompletableFuture<AuthReply> reply =
         readGate
             .whenReadable(ReadConsistency.LINEARIZABLE)
-            .thenCompose(_ -> settled(isEnabled() ? otherwise.get() : open(origin)));
+            .thenCompose(_ -> toFuture(isEnabled() ? otherwise.get() : open(origin)));
     return reply.isDone() && !reply.isCompletedExceptionally()
         ? reply.join()
         : new AuthReply.Later(reply);
   }
 
-  private static CompletableFuture<AuthReply> settled(AuthReply reply) {
+  private static CompletableFuture<AuthReply> toFuture(AuthReply reply) {
     return reply instanceof AuthReply.Later(var later)
         ? later
         : CompletableFuture.completedFuture(reply);
   }
 
   private AuthReply open(Origin origin) {
-    long revision = directory.get().revision(); // read first: a concurrent change is checked again
+    long revision = authState.get().revision(); // read first: a concurrent change is checked again
     return isEnabled()
         ? rejected(Method.NONE, origin, NO_CREDENTIAL)
         : new AuthReply.Admitted(new Caller.Unchecked(origin, revision));
@@ -195,12 +195,12 @@ public final class UserAuth implements AccessControl {
     if (!readGate.hasCaughtUp()) {
       return replyAfter(readGate.whenCaughtUp(), () -> replyIfAdmin(credentials, origin));
     }
-    if (!directory.get().hasAdmin()) {
+    if (!authState.get().hasAdmin()) {
       return new AuthReply.Unavailable(Refusal.RECOVERING);
     }
-    Authenticator.Result judged = judge.judged(credentials);
+    Authenticator.Result result = authenticator.authenticate(credentials);
     boolean waits =
-        switch (judged) {
+        switch (result) {
           case Authenticator.Result.Known _ -> fresh;
           case Authenticator.Result.Uncertain _ -> true;
           case Authenticator.Result.Refused _ -> !always; // authentication may have been disabled
@@ -209,12 +209,12 @@ public final class UserAuth implements AccessControl {
         ? replyAfter(
             readGate.whenReadable(ReadConsistency.LINEARIZABLE),
             () -> isEnabled() ? replyIfAdmin(credentials, origin) : open(origin))
-        : reply(judged, credentials, origin);
+        : reply(result, credentials, origin);
   }
 
   private AuthReply replyIfAdmin(Credentials credentials, Origin origin) {
-    return directory.get().hasAdmin()
-        ? reply(judge.judged(credentials), credentials, origin)
+    return authState.get().hasAdmin()
+        ? reply(authenticator.authenticate(credentials), credentials, origin)
         : new AuthReply.Unavailable(Refusal.RECOVERING);
   }
 
@@ -270,8 +270,8 @@ public final class UserAuth implements AccessControl {
     return rejected(method, caller.origin(), reason);
   }
 
-  private AuthReply reply(Authenticator.Result judged, Credentials credentials, Origin origin) {
-    return switch (judged) {
+  private AuthReply reply(Authenticator.Result result, Credentials credentials, Origin origin) {
+    return switch (result) {
       case Authenticator.Result.Known(Principal principal, long _, long _)
           when principal.loopbackOnly() && !origin.isLocal() ->
           rejected(
@@ -289,9 +289,9 @@ public final class UserAuth implements AccessControl {
   /** Notes the use of an API key that was accepted. Refused keys do not count as used. */
   private void noteUse(Principal principal) {
     if (principal.actor().credential() instanceof Credential.Key(UUID id)) {
-      ApiKey key = directory.get().key(id);
+      ApiKey key = authState.get().key(id);
       if (key != null) {
-        keyUse.note(key, clock.millis());
+        keyUsage.note(key, clock.millis());
       }
     }
   }
@@ -338,7 +338,7 @@ public final class UserAuth implements AccessControl {
 
   @Override
   public KeyValueStore store(Caller caller) {
-    return Namespace.of(caller.root()).over(guarded(caller));
+    return Namespace.of(caller.root()).over(authorizing(caller));
   }
 
   @Override
@@ -348,7 +348,7 @@ public final class UserAuth implements AccessControl {
 
   @Override
   public boolean hasRoots() {
-    return directory.get().hasRoots();
+    return authState.get().hasRoots();
   }
 
   @Override
@@ -370,7 +370,7 @@ public final class UserAuth implements AccessControl {
   }
 
   /** Returns the authorizing store, whose keys still include the caller's root prefix. */
-  KeyValueStore guarded(Caller caller) {
+  KeyValueStore authorizing(Caller caller) {
     return new AuthorizingStore(stores.forCaller(caller), caller, this);
   }
 

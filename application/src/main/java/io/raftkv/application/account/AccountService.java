@@ -36,33 +36,33 @@ import org.jspecify.annotations.Nullable;
 public final class AccountService implements Accounts {
   private static final int PREFIXES_MAX = 100;
 
-  private final AuthStore directory;
+  private final AuthStore authStore;
   private final Passwords passwords;
-  private final ApiKeyUsage keyUse;
+  private final ApiKeyUsage keyUsage;
   private final TenantQuotas tenants;
   private final InstantSource clock;
   private final Environment environment;
   private final boolean anyPassword;
 
   public AccountService(
-      AuthStore directory,
+      AuthStore authStore,
       Passwords passwords,
-      ApiKeyUsage keyUse,
+      ApiKeyUsage keyUsage,
       TenantQuotas tenants,
       Environment environment) {
-    this(directory, passwords, keyUse, tenants, environment, false);
+    this(authStore, passwords, keyUsage, tenants, environment, false);
   }
 
   private AccountService(
-      AuthStore directory,
+      AuthStore authStore,
       Passwords passwords,
-      ApiKeyUsage keyUse,
+      ApiKeyUsage keyUsage,
       TenantQuotas tenants,
       Environment environment,
       boolean anyPassword) {
-    this.directory = directory;
+    this.authStore = authStore;
     this.passwords = passwords;
-    this.keyUse = keyUse;
+    this.keyUsage = keyUsage;
     this.tenants = tenants;
     this.clock = environment.clock();
     this.environment = environment;
@@ -71,7 +71,7 @@ public final class AccountService implements Accounts {
 
   @Override
   public Accounts withAnyPassword() {
-    return new AccountService(directory, passwords, keyUse, tenants, environment, true);
+    return new AccountService(authStore, passwords, keyUsage, tenants, environment, true);
   }
 
   /** Returns why the password is not allowed, or null if it is. */
@@ -86,32 +86,32 @@ public final class AccountService implements Accounts {
 
   @Override
   public CompletableFuture<AccountReply<List<User>>> users(Caller caller) {
-    return managed(caller, () -> new AccountReply.Done<>(directory.now().users()));
+    return managed(caller, () -> new AccountReply.Done<>(authStore.now().users()));
   }
 
   @Override
   public CompletableFuture<AccountReply<User>> user(Caller caller, UUID id) {
-    return managed(caller, () -> found(directory.now().user(id)));
+    return managed(caller, () -> found(authStore.now().user(id)));
   }
 
   @Override
   public CompletableFuture<AccountReply<User>> user(Caller caller, String name) {
-    return directory.fresh(
+    return authStore.fresh(
         caller,
         now -> {
           boolean own = now instanceof Caller.Known known && known.principal().name().equals(name);
-          Denial why = own ? null : directory.denial(now, Action.MANAGE_ACCESS);
-          return why == null ? found(directory.now().user(name)) : new AccountReply.Denied<>(why);
+          Denial why = own ? null : authStore.denial(now, Action.MANAGE_ACCESS);
+          return why == null ? found(authStore.now().user(name)) : new AccountReply.Denied<>(why);
         });
   }
 
   /** Reads data that only admins may see. */
   private <T> CompletableFuture<AccountReply<T>> managed(
       Caller caller, Supplier<AccountReply<T>> read) {
-    return directory.fresh(
+    return authStore.fresh(
         caller,
         now -> {
-          Denial why = directory.denial(now, Action.MANAGE_ACCESS);
+          Denial why = authStore.denial(now, Action.MANAGE_ACCESS);
           return why == null ? read.get() : new AccountReply.Denied<>(why);
         });
   }
@@ -128,7 +128,7 @@ public final class AccountService implements Accounts {
     if (invalid != null) {
       return CompletableFuture.completedFuture(invalid);
     }
-    Denial why = directory.denial(caller, Action.MANAGE_ACCESS);
+    Denial why = authStore.denial(caller, Action.MANAGE_ACCESS);
     if (why != null) {
       return CompletableFuture.completedFuture(new AccountReply.Denied<>(why));
     }
@@ -149,7 +149,7 @@ public final class AccountService implements Accounts {
                           0,
                           now,
                           now);
-                  return directory.change(
+                  return authStore.change(
                       caller, "add_user", user.name(), new AccessChange.AddUser(user), _ -> user);
                 }));
   }
@@ -190,12 +190,12 @@ public final class AccountService implements Accounts {
 
   @Override
   public CompletableFuture<AccountReply<User>> setRole(Caller.Known caller, UUID id, Role role) {
-    return new UserRights(directory, clock, caller, id).setRole(role);
+    return new UserRights(authStore, clock, caller, id).setRole(role);
   }
 
   @Override
   public CompletableFuture<AccountReply<User>> removeRole(Caller.Known caller, UUID id) {
-    return new UserRights(directory, clock, caller, id).removeRole();
+    return new UserRights(authStore, clock, caller, id).removeRole();
   }
 
   @Override
@@ -203,7 +203,7 @@ public final class AccountService implements Accounts {
     AccountReply<User> invalid = invalid(Role.READ, scope);
     return invalid != null
         ? CompletableFuture.completedFuture(invalid)
-        : new UserRights(directory, clock, caller, id).setScope(scope);
+        : new UserRights(authStore, clock, caller, id).setScope(scope);
   }
 
   @Override
@@ -220,8 +220,8 @@ public final class AccountService implements Accounts {
   @Override
   public CompletableFuture<AccountReply<User>> setPassword(
       Caller caller, UUID id, @Nullable String newPassword) {
-    User user = directory.now().user(id);
-    Denial why = directory.denial(caller, Action.MANAGE_ACCESS);
+    User user = authStore.now().user(id);
+    Denial why = authStore.denial(caller, Action.MANAGE_ACCESS);
     if (why != null) {
       return CompletableFuture.completedFuture(new AccountReply.Denied<>(why));
     }
@@ -253,18 +253,18 @@ public final class AccountService implements Accounts {
       UUID id,
       AccessChange change,
       Function<AuthState, @Nullable T> result) {
-    User user = directory.now().user(id);
-    return directory.change(
+    User user = authStore.now().user(id);
+    return authStore.change(
         caller, action, user == null ? id.toString() : user.name(), change, result);
   }
 
   @Override
   public CompletableFuture<AccountReply<List<ApiKey>>> keys(Caller.Known caller) {
-    return directory.fresh(
+    return authStore.fresh(
         caller,
         now -> {
           List<ApiKey> shown = new ArrayList<>();
-          for (ApiKey key : directory.now().keys()) {
+          for (ApiKey key : authStore.now().keys()) {
             if (AccessPolicy.decideShow(caller.principal().userId(), now.rights(), key)
                 instanceof Decision.Allowed) {
               shown.add(used(key));
@@ -275,15 +275,15 @@ public final class AccountService implements Accounts {
   }
 
   private ApiKey used(ApiKey key) {
-    return key.usedAt(keyUse.lastUsedMillis(key));
+    return key.usedAt(keyUsage.lastUsedMillis(key));
   }
 
   @Override
   public CompletableFuture<AccountReply<ApiKey>> key(Caller.Known caller, UUID id) {
-    return directory.fresh(
+    return authStore.fresh(
         caller,
         now -> {
-          ApiKey key = directory.now().key(id);
+          ApiKey key = authStore.now().key(id);
           if (key == null) {
             return new AccountReply.Refused<>(AccessRefusal.NO_SUCH_KEY);
           }
@@ -315,7 +315,7 @@ public final class AccountService implements Accounts {
             now,
             timeToLive == null ? ApiKey.NEVER : expiry(now, timeToLive),
             0);
-    if (caller.rights().role() != Role.ADMIN && !directory.now().hasRoomFor(key)) {
+    if (caller.rights().role() != Role.ADMIN && !authStore.now().hasRoomFor(key)) {
       return CompletableFuture.completedFuture(
           new AccountReply.Refused<>(AccessRefusal.TOO_MANY_KEYS));
     }
@@ -323,7 +323,7 @@ public final class AccountService implements Accounts {
     if (root != null && !tenants.hasRoomFor(root, key)) {
       return CompletableFuture.completedFuture(new AccountReply.Unavailable<>(Refusal.OVER_QUOTA));
     }
-    return directory.change(
+    return authStore.change(
         caller,
         "add_api_key",
         key.id().toString(),
@@ -354,13 +354,13 @@ public final class AccountService implements Accounts {
 
   @Override
   public boolean isGood(ApiKey key) {
-    User owner = directory.now().user(key.userId());
+    User owner = authStore.now().user(key.userId());
     return owner != null && !owner.disabled() && !key.isExpired(clock.millis());
   }
 
   @Override
   public CompletableFuture<AccountReply<UUID>> deleteKey(Caller.Known caller, UUID id) {
-    return directory.change(
+    return authStore.change(
         caller, "delete_api_key", id.toString(), new AccessChange.DeleteKey(id), _ -> id);
   }
 }

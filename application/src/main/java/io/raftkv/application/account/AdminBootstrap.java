@@ -38,7 +38,7 @@ public final class AdminBootstrap {
   /** The time for which a follower leaves the first user to the leader. */
   private static final Duration FOLLOWER_DELAY = Duration.ofSeconds(2);
 
-  private final Supplier<AuthState> directory;
+  private final Supplier<AuthState> authState;
   private final ReadGate readGate;
   private final GroupCommit groupCommit;
   private final Passwords passwords;
@@ -72,14 +72,14 @@ public final class AdminBootstrap {
    * @param leads whether this node leads, or is alone
    */
   public AdminBootstrap(
-      Supplier<AuthState> directory,
+      Supplier<AuthState> authState,
       ReadGate readGate,
       GroupCommit groupCommit,
       Passwords passwords,
       Secrets secrets,
       BooleanSupplier leads,
       Environment environment) {
-    this.directory = directory;
+    this.authState = authState;
     this.readGate = readGate;
     this.groupCommit = groupCommit;
     this.passwords = passwords;
@@ -98,12 +98,12 @@ public final class AdminBootstrap {
   }
 
   private boolean isFulfilled() {
-    return directory.get().hasAdmin() && (!secrets.reset() || reset);
+    return authState.get().hasAdmin() && (!secrets.reset() || reset);
   }
 
   /** Returns whether the first user still has the default password. */
   public boolean hasDefaultPassword() {
-    User admin = directory.get().user(ADMIN);
+    User admin = authState.get().user(ADMIN);
     return admin != null && admin.loopbackOnly();
   }
 
@@ -111,8 +111,8 @@ public final class AdminBootstrap {
   public boolean ignoresKey() {
     String text = secrets.apiKey();
     return text != null
-        && directory.get().hasAdmin()
-        && directory.get().key(ApiKeySecrets.digest(text)) == null;
+        && authState.get().hasAdmin()
+        && authState.get().key(ApiKeySecrets.digest(text)) == null;
   }
 
   /**
@@ -137,7 +137,7 @@ public final class AdminBootstrap {
 
   /** Returns whether the leader has had its time to create the first user, and has not done so. */
   private boolean isOverdue() {
-    if (!readGate.hasCaughtUp() || directory.get().hasAdmin()) {
+    if (!readGate.hasCaughtUp() || authState.get().hasAdmin()) {
       return false;
     }
     Instant now = clock.instant();
@@ -165,7 +165,7 @@ public final class AdminBootstrap {
         new User(
             environment.newId(), ADMIN, hash, Role.ADMIN, Scope.ALL, false, byDefault, 0, now, now);
     AccessChange change =
-        secrets.reset() && directory.get().hasAdmin()
+        secrets.reset() && authState.get().hasAdmin()
             ? new AccessChange.ResetAdmin(admin)
             : new AccessChange.CreateFirstAdmin(admin, key(admin, now));
     return groupCommit

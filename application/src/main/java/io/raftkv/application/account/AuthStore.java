@@ -36,14 +36,14 @@ public final class AuthStore {
   private final CallerRevalidator callers;
   private final GroupCommit groupCommit;
   private final ReadGate readGate;
-  private final Supplier<CompletableFuture<Boolean>> spread;
+  private final Supplier<CompletableFuture<Boolean>> propagate;
   private final Auditor audit;
 
   /**
    * Creates the store over the state that this node has applied.
    *
    * @param always whether callers need credentials even if the auth state does not require them
-   * @param spread propagates this node's auth state to the groups of all shards, and returns
+   * @param propagate propagates this node's auth state to the groups of all shards, and returns
    *     whether they have it
    * @param clock the clock by which credentials expire
    */
@@ -52,7 +52,7 @@ public final class AuthStore {
       Supplier<AuthState> applied,
       GroupCommit groupCommit,
       ReadGate readGate,
-      Supplier<CompletableFuture<Boolean>> spread,
+      Supplier<CompletableFuture<Boolean>> propagate,
       AuditLog audit,
       InstantSource clock) {
     this.always = always;
@@ -60,7 +60,7 @@ public final class AuthStore {
     this.callers = new CallerRevalidator(applied, clock);
     this.groupCommit = groupCommit;
     this.readGate = readGate;
-    this.spread = spread;
+    this.propagate = propagate;
     this.audit = new Auditor(audit);
   }
 
@@ -74,7 +74,7 @@ public final class AuthStore {
    * authentication is enabled before this node knows it, so a "no" waits until this node has caught
    * up.
    */
-  CompletableFuture<Boolean> whenDemandKnown() {
+  CompletableFuture<Boolean> whenAuthEnabledKnown() {
     return always || now().isAuthEnabled()
         ? CompletableFuture.completedFuture(true)
         : readGate.whenReadable(ReadConsistency.LINEARIZABLE).thenApply(_ -> now().isAuthEnabled());
@@ -90,7 +90,7 @@ public final class AuthStore {
   /**
    * Returns whether the configuration enables authentication, so that no request can disable it.
    */
-  boolean alwaysDemandsCredentials() {
+  boolean alwaysRequiresCredentials() {
     return always;
   }
 
@@ -132,11 +132,11 @@ public final class AuthStore {
         .thenApply(
             reached ->
                 reached.refusal() == null
-                    ? judged(caller, read)
+                    ? revalidated(caller, read)
                     : new AccountReply.Unavailable<>(reached.refusal()));
   }
 
-  private <T> AccountReply<T> judged(Caller caller, Function<Caller, AccountReply<T>> read) {
+  private <T> AccountReply<T> revalidated(Caller caller, Function<Caller, AccountReply<T>> read) {
     return switch (callers.refreshed(caller)) {
       case CallerRevalidator.Refreshed.Valid(Caller now) -> read.apply(now);
       case CallerRevalidator.Refreshed.Rejected(Denial why) -> new AccountReply.Denied<>(why);
@@ -168,7 +168,7 @@ public final class AuthStore {
     return groupCommit
         .submit(
             caller instanceof Caller.Known known
-                ? new Command.Authenticated(known.authority(), command)
+                ? new Command.Authenticated(known.authContext(), command)
                 : command,
             caller.origin().trace())
         .thenCompose(
@@ -225,7 +225,7 @@ public final class AuthStore {
         .thenCompose(
             reached ->
                 reached.refusal() == null
-                    ? spread.get().thenApply(all -> all || onlyAdds)
+                    ? propagate.get().thenApply(all -> all || onlyAdds)
                     : CompletableFuture.completedFuture(false))
         .thenApply(
             everywhere -> {

@@ -16,8 +16,8 @@ final class HashingOverload {
   static <T> CompletableFuture<AccountReply<T>> asThrottled(
       CompletableFuture<AccountReply<T>> reply) {
     return reply.exceptionally(
-        fault -> {
-          Throwable cause = fault instanceof CompletionException ? fault.getCause() : fault;
+        error -> {
+          Throwable cause = error instanceof CompletionException ? error.getCause() : error;
           if (cause instanceof Passwords.BusyException) {
             return new AccountReply.Throttled<>(RETRY);
           }

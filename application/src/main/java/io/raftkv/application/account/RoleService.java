@@ -27,40 +27,40 @@ import org.jspecify.annotations.Nullable;
 public final class RoleService implements Roles {
   private static final int SECRET_BYTES = 32;
 
-  private final AuthStore directory;
+  private final AuthStore authStore;
   private final InstantSource clock;
   private final RandomGenerator random;
 
-  public RoleService(AuthStore directory, Environment environment) {
-    this.directory = directory;
+  public RoleService(AuthStore authStore, Environment environment) {
+    this.authStore = authStore;
     this.clock = environment.clock();
     this.random = environment.secureRandom();
   }
 
   @Override
   public CompletableFuture<Status> status() {
-    return directory.status();
+    return authStore.status();
   }
 
   @Override
   public CompletableFuture<AccountReply<List<NamedRole>>> roles(Caller caller) {
-    return directory.fresh(
+    return authStore.fresh(
         caller,
         now -> {
-          Denial why = directory.denial(now, Action.MANAGE_ACCESS);
+          Denial why = authStore.denial(now, Action.MANAGE_ACCESS);
           return why == null
-              ? new AccountReply.Done<>(directory.now().roles())
+              ? new AccountReply.Done<>(authStore.now().roles())
               : new AccountReply.Denied<>(why);
         });
   }
 
   @Override
   public CompletableFuture<AccountReply<NamedRole>> role(Caller caller, String name) {
-    return directory.fresh(
+    return authStore.fresh(
         caller,
         now -> {
-          Denial why = hasRole(now, name) ? null : directory.denial(now, Action.MANAGE_ACCESS);
-          NamedRole role = directory.now().role(name);
+          Denial why = hasRole(now, name) ? null : authStore.denial(now, Action.MANAGE_ACCESS);
+          NamedRole role = authStore.now().role(name);
           if (why != null) {
             return new AccountReply.Denied<>(why);
           }
@@ -73,7 +73,7 @@ public final class RoleService implements Roles {
   private boolean hasRole(Caller caller, String name) {
     User user =
         caller instanceof Caller.Known known
-            ? directory.now().user(known.principal().userId())
+            ? authStore.now().user(known.principal().userId())
             : null;
     return user != null && user.roles().contains(name);
   }
@@ -87,7 +87,7 @@ public final class RoleService implements Roles {
       Function<String, AccessChange> change,
       Function<AuthState, @Nullable T> result) {
     return User.isName(role)
-        ? directory.change(caller, action, object, change.apply(role), result)
+        ? authStore.change(caller, action, object, change.apply(role), result)
         : CompletableFuture.completedFuture(new AccountReply.Refused<>(AccessRefusal.NO_SUCH_ROLE));
   }
 
@@ -164,27 +164,27 @@ public final class RoleService implements Roles {
   }
 
   private String nameOf(UUID id) {
-    User user = directory.now().user(id);
+    User user = authStore.now().user(id);
     return user == null ? id.toString() : user.name();
   }
 
   /** If the configuration enables authentication, the switch in the auth state stays as it is. */
   @Override
-  public CompletableFuture<AccountReply<Long>> demandCredentials(Caller caller) {
-    if (directory.alwaysDemandsCredentials()) {
-      return directory.fresh(
+  public CompletableFuture<AccountReply<Long>> enableAuth(Caller caller) {
+    if (authStore.alwaysRequiresCredentials()) {
+      return authStore.fresh(
           caller,
           now -> {
-            Denial why = directory.denial(now, Action.MANAGE_ACCESS);
+            Denial why = authStore.denial(now, Action.MANAGE_ACCESS);
             return why == null
-                ? new AccountReply.Done<>(directory.now().revision())
+                ? new AccountReply.Done<>(authStore.now().revision())
                 : new AccountReply.Denied<>(why);
           });
     }
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
     String text = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
-    return directory.change(
+    return authStore.change(
         caller,
         "demand_credentials",
         "",
@@ -193,14 +193,14 @@ public final class RoleService implements Roles {
   }
 
   @Override
-  public CompletableFuture<AccountReply<Long>> endDemand(Caller caller) {
-    return directory.alwaysDemandsCredentials()
+  public CompletableFuture<AccountReply<Long>> disableAuth(Caller caller) {
+    return authStore.alwaysRequiresCredentials()
         ? CompletableFuture.completedFuture(
             new AccountReply.Invalid<>(
                 "demanded_by_configuration",
                 "the configuration demands credentials; only a start without auth.enabled ends"
                     + " that"))
-        : directory.change(
+        : authStore.change(
             caller,
             "end_demand_for_credentials",
             "",

@@ -29,7 +29,7 @@ public final class SessionService implements Sessions {
 
   private static final String CHANGE_PASSWORD = "change_password";
 
-  private final AuthStore directory;
+  private final AuthStore authStore;
   private final Passwords passwords;
   private final Tokens tokens;
   private final AttemptLimiter limiter;
@@ -44,14 +44,14 @@ public final class SessionService implements Sessions {
    * @param tokenLife the lifetime of a token, at least a second
    */
   public SessionService(
-      AuthStore directory,
+      AuthStore authStore,
       Passwords passwords,
       Tokens tokens,
       AttemptLimiter limiter,
       AuthObserver observer,
       Duration tokenLife,
       Environment environment) {
-    this.directory = directory;
+    this.authStore = authStore;
     this.passwords = passwords;
     this.tokens = tokens;
     this.limiter = limiter;
@@ -64,12 +64,12 @@ public final class SessionService implements Sessions {
   @Override
   public CompletableFuture<AccountReply<Session>> login(
       Origin origin, String name, String password) {
-    return directory
-        .whenDemandKnown()
+    return authStore
+        .whenAuthEnabledKnown()
         .thenCompose(
-            demanded ->
-                demanded
-                    ? directory.whenCaughtUp().thenCompose(r -> login(r, origin, name, password))
+            enabled ->
+                enabled
+                    ? authStore.whenCaughtUp().thenCompose(r -> login(r, origin, name, password))
                     : CompletableFuture.completedFuture(new AccountReply.NotNeeded<>()));
   }
 
@@ -90,7 +90,7 @@ public final class SessionService implements Sessions {
     if (wait.isPositive()) {
       return CompletableFuture.completedFuture(throttled(name, origin, wait));
     }
-    User user = directory.now().user(name);
+    User user = authStore.now().user(name);
     String hash = user == null ? "" : user.passwordHash();
     return HashingOverload.asThrottled(
         passwords
@@ -100,7 +100,7 @@ public final class SessionService implements Sessions {
 
   private <T> AccountReply<T> throttled(String name, Origin origin, Duration wait) {
     observer.attempt(Method.PASSWORD, Outcome.THROTTLED);
-    directory
+    authStore
         .audit()
         .record(name, "password", origin, LOGIN, "", Verdict.DENIED, "too many attempts");
     return new AccountReply.Throttled<>(wait);
@@ -112,14 +112,14 @@ public final class SessionService implements Sessions {
    */
   private AccountReply<Session> loggedIn(
       Origin origin, String name, String checkedHash, boolean matches) {
-    User user = directory.now().user(name);
+    User user = authStore.now().user(name);
     if (!matches
         || user == null
         || user.disabled()
         || !user.passwordHash().equals(checkedHash)
         || (user.loopbackOnly() && !origin.isLocal())) {
       observer.attempt(Method.PASSWORD, Outcome.FAILURE);
-      directory
+      authStore
           .audit()
           .record(
               name, "password", origin, LOGIN, "", Verdict.DENIED, why(matches, user, checkedHash));
@@ -127,7 +127,7 @@ public final class SessionService implements Sessions {
     }
     limiter.succeeded(name, origin);
     observer.attempt(Method.PASSWORD, Outcome.SUCCESS);
-    directory.audit().record(name, "password", origin, LOGIN, "", Verdict.ALLOWED, "");
+    authStore.audit().record(name, "password", origin, LOGIN, "", Verdict.ALLOWED, "");
     return new AccountReply.Done<>(session(user, user.epoch()));
   }
 
@@ -167,10 +167,10 @@ public final class SessionService implements Sessions {
     if (token == null) {
       return CompletableFuture.completedFuture(notByToken());
     }
-    return directory.fresh(
+    return authStore.fresh(
         caller,
         _ -> {
-          User user = directory.now().user(caller.principal().userId());
+          User user = authStore.now().user(caller.principal().userId());
           return user == null
               ? new AccountReply.Denied<>(Denial.NO_USER)
               : new AccountReply.Done<>(session(user, token.epoch()));
@@ -187,7 +187,7 @@ public final class SessionService implements Sessions {
   }
 
   private @Nullable User userOf(Caller.Known caller) {
-    return directory.now().user(caller.principal().userId());
+    return authStore.now().user(caller.principal().userId());
   }
 
   /**
@@ -205,7 +205,7 @@ public final class SessionService implements Sessions {
       return CompletableFuture.completedFuture(new AccountReply.Denied<>(Denial.NO_USER));
     }
     long until = clock.millis() + tokenLife.toMillis() + RevokedToken.KEPT_BEYOND_MILLIS;
-    return directory.change(
+    return authStore.change(
         caller,
         "logout",
         user.name(),
@@ -244,7 +244,7 @@ public final class SessionService implements Sessions {
   }
 
   private AccountReply<User> wrong(Caller.Known caller, User user) {
-    directory.audit().denied(caller, CHANGE_PASSWORD, user.name(), "wrong old password");
+    authStore.audit().denied(caller, CHANGE_PASSWORD, user.name(), "wrong old password");
     return new AccountReply.Invalid<>("invalid_password", "the old password is not the right one");
   }
 
@@ -259,7 +259,7 @@ public final class SessionService implements Sessions {
         .hash(newPassword)
         .thenCompose(
             hash ->
-                directory.change(
+                authStore.change(
                     caller,
                     CHANGE_PASSWORD,
                     user.name(),

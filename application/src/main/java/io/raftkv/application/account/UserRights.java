@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * <p>The role {@code none} is stored as the role {@link Role#READ} for {@link Scope#NONE}. No API
  * shows a stored role beside that scope, so no higher one may be stored there, or outlast it.
  */
-record UserRights(AuthStore directory, InstantSource clock, Caller.Known caller, UUID id) {
+record UserRights(AuthStore authStore, InstantSource clock, Caller.Known caller, UUID id) {
   CompletableFuture<AccountReply<User>> setRole(Role role) {
     return withUser(
         user ->
@@ -65,13 +65,13 @@ record UserRights(AuthStore directory, InstantSource clock, Caller.Known caller,
    */
   private CompletableFuture<AccountReply<User>> withUser(
       Function<Optional<User>, CompletableFuture<AccountReply<User>>> change) {
-    return directory
+    return authStore
         .<Optional<User>>fresh(
             caller,
             now ->
                 new AccountReply.Done<>(
-                    Optional.ofNullable(directory.now().user(id))
-                        .filter(_ -> directory.denial(now, Action.MANAGE_ACCESS) == null)))
+                    Optional.ofNullable(authStore.now().user(id))
+                        .filter(_ -> authStore.denial(now, Action.MANAGE_ACCESS) == null)))
         .thenCompose(
             reply ->
                 switch (reply) {
@@ -96,8 +96,8 @@ record UserRights(AuthStore directory, InstantSource clock, Caller.Known caller,
   }
 
   private CompletableFuture<AccountReply<User>> store(String action, AccessChange change) {
-    User user = directory.now().user(id);
-    return directory.change(
+    User user = authStore.now().user(id);
+    return authStore.change(
         caller, action, user == null ? id.toString() : user.name(), change, now -> now.user(id));
   }
 }

@@ -35,23 +35,28 @@ public sealed interface Admission {
 
   /** The request may continue. Gives access to what the caller may reach. Thread-safe. */
   final class Granted implements Admission {
-    private final AdmissionControl entrance;
+    private final AdmissionControl admissionControl;
     private final Caller caller;
     private final Action action;
     private final String name;
-    private final boolean judged;
+    private final boolean authorized;
 
     /**
      * Creates an admission.
      *
-     * @param judged whether the caller's rights were checked
+     * @param authorized whether the caller's rights were checked
      */
-    Granted(AdmissionControl entrance, Caller caller, Action action, String name, boolean judged) {
-      this.entrance = entrance;
+    Granted(
+        AdmissionControl admissionControl,
+        Caller caller,
+        Action action,
+        String name,
+        boolean authorized) {
+      this.admissionControl = admissionControl;
       this.caller = caller;
       this.action = action;
       this.name = name;
-      this.judged = judged;
+      this.authorized = authorized;
     }
 
     public Caller caller() {
@@ -66,8 +71,8 @@ public sealed interface Admission {
       return name;
     }
 
-    boolean isJudged() {
-      return judged;
+    boolean isAuthorized() {
+      return authorized;
     }
 
     /**
@@ -75,7 +80,7 @@ public sealed interface Admission {
      * Returns this admission if nothing has changed.
      */
     public Admission confirm() {
-      return entrance.confirm(this);
+      return admissionControl.confirm(this);
     }
 
     /** Returns whether the caller may reach all keys. */
@@ -96,13 +101,14 @@ public sealed interface Admission {
     }
 
     /** Returns where the caller's keys are now. */
-    public CallerShards tenancy() {
-      return new CallerShards(caller, entrance.access().shards());
+    public CallerShards callerShards() {
+      return new CallerShards(caller, admissionControl.access().shards());
     }
 
     /** Returns the filter for the figures about the store and the cluster. */
-    public StatusFilter figures() {
-      return new StatusFilter(tenancy(), entrance.access(), entrance.scheduler());
+    public StatusFilter statusFilter() {
+      return new StatusFilter(
+          callerShards(), admissionControl.access(), admissionControl.scheduler());
     }
 
     /**
@@ -110,9 +116,9 @@ public sealed interface Admission {
      * caller with a shard of its own needs only the right to read for that.
      */
     public Granted copyingOwnStore() {
-      return tenancy().ownShard() == null
+      return callerShards().ownShard() == null
           ? this
-          : new Granted(entrance, caller, Action.READ_KEYS, name, judged);
+          : new Granted(admissionControl, caller, Action.READ_KEYS, name, authorized);
     }
 
     /** Returns the parts of a range of the store that the caller may read, as its own keys. */
@@ -125,17 +131,17 @@ public sealed interface Admission {
 
     /** Returns the key-value store as the caller may see it. */
     public KeyValueStore store() {
-      return entrance.access().store(caller);
+      return admissionControl.access().store(caller);
     }
 
     /** Returns the watches, limited to the keys that the caller may see. */
     public Watches watches() {
-      return entrance.access().watches(caller);
+      return admissionControl.access().watches(caller);
     }
 
     /** Returns the locks and elections as the caller may use them. */
     public Locks locks() {
-      return entrance.access().locks(caller);
+      return admissionControl.access().locks(caller);
     }
   }
 }

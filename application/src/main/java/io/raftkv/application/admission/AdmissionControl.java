@@ -114,7 +114,7 @@ public final class AdmissionControl {
    * @param name the request's name in the audit log
    */
   public Admission admit(Credentials credentials, Origin origin, Action action, String name) {
-    return answer(
+    return decide(
         action.least() == Role.ADMIN
             ? access.authenticateFresh(credentials, origin)
             : access.authenticate(credentials, origin),
@@ -126,7 +126,7 @@ public final class AdmissionControl {
 
   /** Admits a caller whom the API has identified itself. */
   public Admission admit(Caller caller, Action action, String name) {
-    return answer(caller, action, name, true);
+    return decide(caller, action, name, true);
   }
 
   /**
@@ -136,7 +136,7 @@ public final class AdmissionControl {
    * @param name the request's name in the audit log
    */
   public Admission identify(Credentials credentials, Origin origin, Action action, String name) {
-    return answer(access.authenticate(credentials, origin), origin, action, name, false);
+    return decide(access.authenticate(credentials, origin), origin, action, name, false);
   }
 
   /**
@@ -154,24 +154,25 @@ public final class AdmissionControl {
     return new Admission.Refused(why);
   }
 
-  private Admission answer(
-      AuthReply reply, Origin origin, Action action, String name, boolean judges) {
+  private Admission decide(
+      AuthReply reply, Origin origin, Action action, String name, boolean authorizes) {
     return switch (reply) {
-      case AuthReply.Admitted(Caller caller) -> answer(caller, action, name, judges);
+      case AuthReply.Admitted(Caller caller) -> decide(caller, action, name, authorizes);
       case AuthReply.Rejected(String reason) -> rejected(reason, origin);
       case AuthReply.Unavailable(Refusal why) -> new Admission.Refused(Problems.of(why));
       case AuthReply.Later(CompletableFuture<AuthReply> later) ->
-          new Admission.Later(later, settled -> answer(settled, origin, action, name, judges));
+          new Admission.Later(
+              later, resolved -> decide(resolved, origin, action, name, authorizes));
     };
   }
 
-  private Admission answer(Caller caller, Action action, String name, boolean judges) {
+  private Admission decide(Caller caller, Action action, String name, boolean authorizes) {
     Problem excess = count(caller);
     if (excess != null) {
       return new Admission.Refused(excess);
     }
-    Admission.Granted granted = new Admission.Granted(this, caller, action, name, judges);
-    return judges ? judge(granted) : granted;
+    Admission.Granted granted = new Admission.Granted(this, caller, action, name, authorizes);
+    return authorizes ? authorize(granted) : granted;
   }
 
   private Admission rejected(String reason, Origin origin) {
@@ -179,12 +180,12 @@ public final class AdmissionControl {
     return new Admission.Refused(excess == null ? Problems.unauthenticated(reason) : excess);
   }
 
-  private Admission judge(Admission.Granted granted) {
+  private Admission authorize(Admission.Granted granted) {
     Action action = granted.action();
     return access.permit(granted.caller(), action, granted.name())
             instanceof Decision.Denied(Denial why)
         ? new Admission.Refused(
-            why == Denial.ROLE ? Problems.needs(action.least()) : Problems.of(why))
+            why == Denial.ROLE ? Problems.roleRequired(action.least()) : Problems.of(why))
         : granted;
   }
 
@@ -196,14 +197,14 @@ public final class AdmissionControl {
   private Admission confirmed(Admission.Granted before, AuthReply reply) {
     return switch (reply) {
       case AuthReply.Admitted(Caller now)
-          when now.directoryRevision() == before.caller().directoryRevision() ->
-          before.isJudged() ? before : judge(before);
+          when now.authRevision() == before.caller().authRevision() ->
+          before.isAuthorized() ? before : authorize(before);
       case AuthReply.Admitted(Caller now) ->
-          judge(new Admission.Granted(this, now, before.action(), before.name(), true));
+          authorize(new Admission.Granted(this, now, before.action(), before.name(), true));
       case AuthReply.Rejected(String reason) -> rejected(reason, before.caller().origin());
       case AuthReply.Unavailable(Refusal why) -> new Admission.Refused(Problems.of(why));
       case AuthReply.Later(CompletableFuture<AuthReply> later) ->
-          new Admission.Later(later, settled -> confirmed(before, settled));
+          new Admission.Later(later, resolved -> confirmed(before, resolved));
     };
   }
 }

@@ -26,7 +26,7 @@ public record CallerShards(Caller caller, ShardMap map) {
   public static boolean isSetApart(Shard shard, ShardMap map) {
     return !shard.automatic()
         || map.noSplitRanges().stream()
-            .anyMatch(kept -> !kept.range().and(shard.range()).isEmpty());
+            .anyMatch(noSplit -> !noSplit.range().and(shard.range()).isEmpty());
   }
 
   /** Returns whether the caller has a root, and is no admin. */
@@ -59,7 +59,7 @@ public record CallerShards(Caller caller, ShardMap map) {
   }
 
   /** Returns the group that has all keys which the caller may read; otherwise {@link #FIRST}. */
-  public long home() {
+  public long owningGroup() {
     List<KeyRange> readable = caller.rights().readable().parts();
     Shard shard = readable.isEmpty() ? null : shardAtStart(readable.getFirst());
     return shard != null && KeyRanges.of(List.of(shard.range())).covers(readable.getLast())

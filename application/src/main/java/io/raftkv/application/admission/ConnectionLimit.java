@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionLimit {
   /** The time that a client has to send its first byte after it has connected. */
-  static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long FIRST_BYTE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final int max;
   private final int spare;
@@ -68,7 +68,7 @@ public final class ConnectionLimit {
      * Notes that the client has sent something: the connection keeps its slot from now on. A spare
      * slot is kept only until others need it, since one response is all that it is for.
      */
-    public void speaks() {
+    public void markActive() {
       synchronized (ConnectionLimit.this) {
         silent.remove(this);
       }
@@ -117,7 +117,7 @@ public final class ConnectionLimit {
     synchronized (this) {
       if (regularOpen >= max) {
         crowded++;
-        evicted = oldest(silent, PATIENCE_NANOS);
+        evicted = oldest(silent, FIRST_BYTE_TIMEOUT_NANOS);
         if (evicted == null && spares.size() >= spare) {
           evicted = oldest(spares, 0);
           if (evicted == null) {
@@ -142,8 +142,8 @@ public final class ConnectionLimit {
     return admitted;
   }
 
-  private @Nullable Slot oldest(Set<Slot> places, long leastNanos) {
-    Iterator<Slot> byAge = places.iterator();
+  private @Nullable Slot oldest(Set<Slot> slots, long leastNanos) {
+    Iterator<Slot> byAge = slots.iterator();
     if (!byAge.hasNext()) {
       return null;
     }

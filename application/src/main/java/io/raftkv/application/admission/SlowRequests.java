@@ -21,7 +21,7 @@ public final class SlowRequests {
   private final LongSupplier nanoTime;
   // Guarded by this.
   private long minuteBegan;
-  private int told;
+  private int logged;
   private long suppressed;
 
   /**
@@ -62,13 +62,13 @@ public final class SlowRequests {
     long now = nanoTime.getAsLong();
     if (now - minuteBegan >= MINUTE_NANOS) {
       minuteBegan = now;
-      told = 0;
+      logged = 0;
     }
-    if (told == PER_MINUTE) {
+    if (logged == PER_MINUTE) {
       suppressed++;
       return SILENT;
     }
-    told++;
+    logged++;
     long before = suppressed;
     suppressed = 0;
     return before;

@@ -31,13 +31,13 @@ public final class StatusFilter {
   /** The longest wait for the revision. Operators need the other figures without a quorum, too. */
   private static final long WAIT_MILLIS = 500;
 
-  private final CallerShards tenancy;
+  private final CallerShards callerShards;
   private final AccessControl access;
   private final Scheduler scheduler;
 
-  StatusFilter(CallerShards tenancy, AccessControl access, Scheduler scheduler) {
+  StatusFilter(CallerShards callerShards, AccessControl access, Scheduler scheduler) {
     this.scheduler = scheduler;
-    this.tenancy = tenancy;
+    this.callerShards = callerShards;
     this.access = access;
   }
 
@@ -50,16 +50,16 @@ public final class StatusFilter {
 
   /** Returns the memory. That of a tenant lacks the keys in shards that it shares with others. */
   public Memory memory(StoreStatistics all, Shards shards) {
-    Key root = tenancy.caller().root();
-    if (root == null || !tenancy.isTenant()) {
+    Key root = callerShards.caller().root();
+    if (root == null || !callerShards.isTenant()) {
       return new Memory(all.memoryBytes(), all.quotaBytes());
     }
     long bytes = access.bytesOutside(KeyRange.prefix(root.toByteArray()));
     for (Shards.View shard : shards(shards)) {
       bytes += shard.memoryBytes();
     }
-    Shard home = tenancy.map().shardOf(root);
-    long quota = home == null ? 0 : tenancy.map().quotaOf(home);
+    Shard rootShard = callerShards.map().shardOf(root);
+    long quota = rootShard == null ? 0 : callerShards.map().quotaOf(rootShard);
     return new Memory(bytes, quota == 0 ? all.quotaBytes() : quota);
   }
 
@@ -68,7 +68,7 @@ public final class StatusFilter {
    * tenant's revision is unknown, and its keys are 0, while nobody can read them.
    */
   public CompletableFuture<StoreStatistics> statistics(NodeStatusProvider node, Shards shards) {
-    if (!tenancy.isTenant()) {
+    if (!callerShards.isTenant()) {
       return scheduler
           .completeOnTimeout(node.whenReadable().copy(), false, Duration.ofMillis(WAIT_MILLIS))
           .thenApply(
@@ -79,7 +79,7 @@ public final class StatusFilter {
     }
     Memory memory = memory(node.statistics(), shards);
     return access
-        .store(tenancy.caller())
+        .store(callerShards.caller())
         .scan(new PageQuery(List.of(KeyRange.ALL), 0, false, 1, 1, ReadConsistency.STALE, true))
         .thenApply(
             reply ->
@@ -96,13 +96,15 @@ public final class StatusFilter {
 
   /** Returns a revision of the first group; 0 for a tenant whose keys are in a shard. */
   public long revisionOfFirstGroup(long revision) {
-    return tenancy.isTenant() && tenancy.home() != CallerShards.FIRST ? 0 : revision;
+    return callerShards.isTenant() && callerShards.owningGroup() != CallerShards.FIRST
+        ? 0
+        : revision;
   }
 
   /** Returns the shards; for a tenant, those that have no keys outside of its root. */
   public List<Shards.View> shards(Shards shards) {
-    Key root = tenancy.caller().root();
-    if (root == null || !tenancy.isTenant()) {
+    Key root = callerShards.caller().root();
+    if (root == null || !callerShards.isTenant()) {
       return shards.list();
     }
     KeyRanges own = Scope.rootedAt(root).ranges();
@@ -113,12 +115,12 @@ public final class StatusFilter {
 
   /** Returns the load of the nodes; none for a tenant. */
   public List<Shards.Host> hosts(Shards shards) {
-    return tenancy.isTenant() ? List.of() : shards.hosts();
+    return callerShards.isTenant() ? List.of() : shards.hosts();
   }
 
   /** Returns the leadership; for a tenant, without the indexes of the log. */
   public Leadership of(Leadership all) {
-    return tenancy.isTenant()
+    return callerShards.isTenant()
         ? new Leadership(
             all.nodeId(),
             all.role(),
@@ -141,7 +143,7 @@ public final class StatusFilter {
 
   /** Returns the members; for a tenant, without their indexes and sizes. */
   public List<Cluster.Member> of(List<Cluster.Member> all) {
-    return tenancy.isTenant() ? all.stream().map(this::member).toList() : all;
+    return callerShards.isTenant() ? all.stream().map(this::member).toList() : all;
   }
 
   private Cluster.Member member(Cluster.Member member) {
@@ -155,14 +157,14 @@ public final class StatusFilter {
         0,
         0,
         0,
-        member.obstacle(),
+        member.unavailableReason(),
         of(member.condition()),
         member.addresses());
   }
 
   /** Returns a node's condition; for a tenant, without sizes, also those in messages of alarms. */
   public @Nullable NodeCondition of(@Nullable NodeCondition all) {
-    if (all == null || !tenancy.isTenant()) {
+    if (all == null || !callerShards.isTenant()) {
       return all;
     }
     List<Alarm> alarms =

@@ -15,18 +15,18 @@ import io.raftkv.application.budget.ResponseBudget;
 /**
  * The use cases of a node, which all its APIs serve.
  *
- * @param entrance admits requests, and gives access to keys
+ * @param admissionControl admits requests, and gives access to keys
  * @param sessions logs users in; only while admission control {@linkplain
  *     AdmissionControl#hasAccounts has accounts}
  * @param accounts manages users. While nobody needs credentials, only the API of etcd does that
  * @param roles manages named roles, as {@code accounts} manages users
  * @param deadlines converts times to live, by the node's clock
  * @param slow selects the slow requests that the log warns about
- * @param answers the memory for the responses under way in all APIs
- * @param requests the memory for the bodies of the requests under way in all APIs
+ * @param responseBudget the memory for the responses under way in all APIs
+ * @param requestBudget the memory for the bodies of the requests under way in all APIs
  */
 public record UseCases(
-    AdmissionControl entrance,
+    AdmissionControl admissionControl,
     Sessions sessions,
     Accounts accounts,
     Roles roles,
@@ -37,5 +37,5 @@ public record UseCases(
     Shards shards,
     Deadlines deadlines,
     SlowRequests slow,
-    ResponseBudget answers,
-    ByteBudget requests) {}
+    ResponseBudget responseBudget,
+    ByteBudget requestBudget) {}

@@ -16,7 +16,7 @@ public sealed interface Caller {
   Origin origin();
 
   /** Returns the auth revision at which the caller was authenticated, or 0 if it was not. */
-  default long directoryRevision() {
+  default long authRevision() {
     return 0;
   }
 
@@ -34,9 +34,9 @@ public sealed interface Caller {
   /**
    * A caller of a server that requires no credentials. The caller may do everything.
    *
-   * @param directoryRevision the auth revision at which authentication was disabled
+   * @param authRevision the auth revision at which authentication was disabled
    */
-  record Unchecked(Origin origin, long directoryRevision) implements Caller {
+  record Unchecked(Origin origin, long authRevision) implements Caller {
     /** Creates a caller of a server that will never require credentials. */
     public Unchecked(Origin origin) {
       this(origin, 0);
@@ -59,15 +59,15 @@ public sealed interface Caller {
   /**
    * A caller with a valid credential.
    *
-   * @param directoryRevision the auth revision at which the credential was checked
+   * @param authRevision the auth revision at which the credential was checked
    * @param expiresMillis the time when the token or API key expires, in milliseconds since the
    *     epoch; {@code Long.MAX_VALUE} if never
    */
-  record Known(Principal principal, long directoryRevision, long expiresMillis, Origin origin)
+  record Known(Principal principal, long authRevision, long expiresMillis, Origin origin)
       implements Caller {
     /** Returns the auth context that the caller's commands carry. */
-    public AuthContext authority() {
-      return new AuthContext(principal.actor(), directoryRevision);
+    public AuthContext authContext() {
+      return new AuthContext(principal.actor(), authRevision);
     }
 
     @Override

@@ -50,7 +50,7 @@ public final class BackupSchedule implements Backups {
   private volatile @Nullable Stored newest;
   private volatile @Nullable String failure;
   private final Duration pause;
-  private final Duration patience;
+  private final Duration followerDelay;
   private @Nullable Instant began;
   private Instant next = Instant.MIN;
   private Duration retry = FIRST_RETRY;
@@ -78,7 +78,8 @@ public final class BackupSchedule implements Backups {
     this.observer = observer;
     Duration share = every.dividedBy(SHARE);
     this.pause = shorter(share, PAUSE_MAX);
-    this.patience = share.plusMillis((long) (environment.random().nextDouble() * share.toMillis()));
+    this.followerDelay =
+        share.plusMillis((long) (environment.random().nextDouble() * share.toMillis()));
   }
 
   private static Duration shorter(Duration one, Duration other) {
@@ -87,7 +88,7 @@ public final class BackupSchedule implements Backups {
 
   @Override
   public State state() {
-    return new State(backups.place(), newest, failure);
+    return new State(backups.target(), newest, failure);
   }
 
   @Override
@@ -99,7 +100,7 @@ public final class BackupSchedule implements Backups {
 
   /** Completes all waiting calls of {@link #takeNow} with this failure. */
   private void refuseRequests(String why) {
-    waiting().forEach(request -> request.complete(new State(backups.place(), newest, why)));
+    waiting().forEach(request -> request.complete(new State(backups.target(), newest, why)));
   }
 
   private List<CompletableFuture<State>> waiting() {
@@ -115,16 +116,16 @@ public final class BackupSchedule implements Backups {
       take(true);
     } catch (IOException e) {
       failed(e);
-    } catch (RuntimeException fault) {
-      waiting.forEach(request -> request.completeExceptionally(fault));
-      throw fault;
+    } catch (RuntimeException error) {
+      waiting.forEach(request -> request.completeExceptionally(error));
+      throw error;
     }
     waiting.forEach(request -> request.complete(state()));
   }
 
-  private void failed(IOException fault) {
-    failure = reasons.apply(fault);
-    observer.failed(fault);
+  private void failed(IOException error) {
+    failure = reasons.apply(error);
+    observer.failed(error);
   }
 
   private static Stored stored(BackupName name) {
@@ -187,17 +188,19 @@ public final class BackupSchedule implements Backups {
     }
   }
 
-  private Instant due(List<BackupName> archives, Instant now, Instant since, boolean hasQuorum) {
+  private Instant due(List<BackupName> names, Instant now, Instant since, boolean hasQuorum) {
     Duration grace =
-        !hasQuorum ? patience.multipliedBy(2) : leads.getAsBoolean() ? Duration.ZERO : patience;
+        !hasQuorum
+            ? followerDelay.multipliedBy(2)
+            : leads.getAsBoolean() ? Duration.ZERO : followerDelay;
     // Backups that a wrong clock has dated ahead are ignored: they would suspend the schedule.
     Instant end = now.plus(shorter(every, BackupName.CLOCKS_APART));
     Optional<BackupName> latest =
-        archives.stream()
+        names.stream()
             .filter(name -> name.takenAt().isBefore(end))
             .max(Comparator.comparing(BackupName::takenAt).thenComparing(BackupName.BY_AGE));
     newest = latest.map(BackupSchedule::stored).orElse(null);
-    observer.found(latest.map(BackupName::takenAt), archives.size());
+    observer.found(latest.map(BackupName::takenAt), names.size());
     return latest
         .map(BackupName::takenAt)
         .map(taken -> taken.plus(every))

@@ -23,8 +23,8 @@ public record RetentionPolicy(int newest, int days) {
   }
 
   /** Returns the backups that may be removed, oldest first. */
-  public List<BackupName> obsolete(List<BackupName> archives) {
-    List<BackupName> newestFirst = archives.stream().sorted(BackupName.BY_AGE.reversed()).toList();
+  public List<BackupName> obsolete(List<BackupName> backups) {
+    List<BackupName> newestFirst = backups.stream().sorted(BackupName.BY_AGE.reversed()).toList();
     Set<LocalDate> seen = new HashSet<>();
     List<BackupName> obsolete = new ArrayList<>();
     for (int i = 0; i < newestFirst.size(); i++) {
@@ -36,7 +36,7 @@ public record RetentionPolicy(int newest, int days) {
     return obsolete.reversed();
   }
 
-  private static LocalDate day(BackupName archive) {
-    return LocalDate.ofInstant(archive.takenAt(), ZoneOffset.UTC);
+  private static LocalDate day(BackupName backup) {
+    return LocalDate.ofInstant(backup.takenAt(), ZoneOffset.UTC);
   }
 }

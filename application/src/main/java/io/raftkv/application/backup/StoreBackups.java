@@ -29,10 +29,10 @@ import java.util.random.RandomGenerator;
  * the store's own backups are listed, counted and removed. Not thread-safe.
  */
 public final class StoreBackups {
-  private final BackupStore place;
+  private final BackupStore target;
   private final BackupFormat format;
   private final Snapshots snapshots;
-  private final RetentionPolicy rule;
+  private final RetentionPolicy policy;
   private final InstantSource clock;
   private final StoreIdentity identity;
   private final RandomGenerator random;
@@ -68,16 +68,16 @@ public final class StoreBackups {
   public record Cleared(int removed, int spared) {}
 
   public StoreBackups(
-      BackupStore place,
+      BackupStore target,
       BackupFormat format,
       Snapshots snapshots,
-      RetentionPolicy rule,
+      RetentionPolicy policy,
       Environment environment,
       StoreIdentity identity) {
-    this.place = place;
+    this.target = target;
     this.format = format;
     this.snapshots = snapshots;
-    this.rule = rule;
+    this.policy = policy;
     this.clock = environment.clock();
     this.random = environment.secureRandom();
     this.identity = identity;
@@ -87,12 +87,12 @@ public final class StoreBackups {
   public List<BackupName> list() throws IOException {
     Optional<String> own = identity.name();
     Set<String> names = new HashSet<>();
-    place.list().forEach(stored -> names.add(stored.name()));
+    target.list().forEach(stored -> names.add(stored.name()));
     doubtful.retainAll(names);
     names.removeAll(doubtful);
     for (String name : List.copyOf(doubtful)) {
       try {
-        place.remove(name);
+        target.remove(name);
         doubtful.remove(name);
       } catch (IOException stillThere) {
         // The file does not count as a backup, and the next listing tries to remove it again.
@@ -106,8 +106,8 @@ public final class StoreBackups {
   }
 
   /** Returns the folder or bucket, for messages. */
-  String place() {
-    return place.describe();
+  String target() {
+    return target.describe();
   }
 
   /**
@@ -188,20 +188,20 @@ public final class StoreBackups {
       long bytes = write(name, snapshot, progress);
       doubtful.remove(name);
       return bytes;
-    } catch (IOException | RuntimeException fault) {
+    } catch (IOException | RuntimeException error) {
       try {
-        place.remove(name); // the next listing tries again
+        target.remove(name); // the next listing tries again
       } catch (IOException | RuntimeException again) {
-        fault.addSuppressed(again);
+        error.addSuppressed(again);
       }
-      throw fault;
+      throw error;
     }
   }
 
   private long write(String name, InputStream snapshot, LongConsumer progress) throws IOException {
     MessageDigest written = sha256();
     Counted counted = new Counted(progress);
-    place.write(
+    target.write(
         name,
         out -> {
           try {
@@ -213,14 +213,14 @@ public final class StoreBackups {
         });
     if (!MessageDigest.isEqual(written.digest(), readBack(name))) {
       throw new IOException(
-          place.describe() + " has not kept " + name + " as it was written; it is removed again");
+          target.describe() + " has not kept " + name + " as it was written; it is removed again");
     }
     return counted.bytes;
   }
 
   private byte[] readBack(String name) throws IOException {
     MessageDigest read = sha256();
-    try (InputStream back = new DigestInputStream(place.read(name), read)) {
+    try (InputStream back = new DigestInputStream(target.read(name), read)) {
       back.transferTo(OutputStream.nullOutputStream());
     }
     return read.digest();
@@ -232,16 +232,16 @@ public final class StoreBackups {
    * all that is left of data that the store has lost. Blocks.
    */
   public Cleared removeObsolete(BackupName taken) throws IOException {
-    List<BackupName> archives = list();
+    List<BackupName> backups = list();
     List<BackupName> obsolete =
-        rule.obsolete(
-            archives.stream()
-                .filter(archive -> BackupName.BY_AGE.compare(archive, taken) <= 0)
+        policy.obsolete(
+            backups.stream()
+                .filter(backup -> BackupName.BY_AGE.compare(backup, taken) <= 0)
                 .toList());
-    for (BackupName archive : obsolete) {
-      place.remove(archive.text());
+    for (BackupName backup : obsolete) {
+      target.remove(backup.text());
     }
-    return new Cleared(obsolete.size(), (int) archives.stream().filter(taken::contradicts).count());
+    return new Cleared(obsolete.size(), (int) backups.stream().filter(taken::contradicts).count());
   }
 
   private static MessageDigest sha256() {

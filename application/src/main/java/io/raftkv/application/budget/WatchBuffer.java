@@ -147,11 +147,11 @@ public final class WatchBuffer {
 
     /** Ends the watch without the signals that are held back. The client resumes before them. */
     private void end(WatchSignal.Ended why) {
-      WatchSignal.Ended told = why;
+      WatchSignal.Ended signal = why;
       if (!held.isEmpty()) {
         budget.stopWaiting(this);
         if (why instanceof WatchSignal.Compacted(long resume, long oldest) && resume > 0) {
-          told =
+          signal =
               new WatchSignal.Compacted(
                   held.getFirst().signal() instanceof WatchSignal.Changed first
                       ? first.of().revision()
@@ -160,7 +160,7 @@ public final class WatchBuffer {
         }
         held.clear();
       }
-      watcher.next(told);
+      watcher.next(signal);
       startSending();
     }
 

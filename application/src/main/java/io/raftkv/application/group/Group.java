@@ -40,8 +40,8 @@ public final class Group {
   private final ReadGate readGate;
   private final RecentBarrier recentBarrier;
   private final ReplicatedStore store;
-  private final LeaseExpirer leaseClock;
-  private final TtlSweeper expiry;
+  private final LeaseExpirer leaseExpirer;
+  private final TtlSweeper ttlSweeper;
   private final Snapshots snapshots;
   private final WatchHub watches;
   private volatile ReplicatedState state;
@@ -63,17 +63,17 @@ public final class Group {
       WatchObserver observer) {
     this.environment = environment;
     LongSupplier nanoTime = environment.scheduler()::nanoTime;
-    ChangePublisher publication = new ChangePublisher(cache);
-    stateMachine = new StateMachine(options.retention(), publication);
+    ChangePublisher publisher = new ChangePublisher(cache);
+    stateMachine = new StateMachine(options.retention(), publisher);
     state = ReplicatedState.of(stateMachine);
     this.replication = replication.apply(stateMachine::view);
     commit =
-        new GroupCommit(this.replication.router(), options.commit(), environment.clock(), nanoTime);
+        new GroupCommit(this.replication.log(), options.commit(), environment.clock(), nanoTime);
     readGate = new ReadGate(this.replication.barrier());
     recentBarrier = new RecentBarrier(readGate, nanoTime);
-    leaseClock =
+    leaseExpirer =
         new LeaseExpirer(stateMachine, this.replication.leaderTerm(), commit::submit, nanoTime);
-    publication.onLeases(leaseClock);
+    publisher.onLeases(leaseExpirer);
     store =
         new ReplicatedStore(
             commit,
@@ -82,16 +82,16 @@ public final class Group {
             cache,
             environment,
             options.quotaBytes(),
-            this.replication.leaseTimes(leaseClock));
-    expiry =
+            this.replication.leaseRenewer(leaseExpirer));
+    ttlSweeper =
         new TtlSweeper(
             stateMachine,
             commit,
             this.replication.clock(),
             () -> this.replication.cluster().leadership().isLeader());
-    snapshots = new LogSnapshots(this.replication.router(), this.replication.barrier());
+    snapshots = new LogSnapshots(this.replication.log(), this.replication.barrier());
     watches = new WatchHub(stateMachine, readGate, store::isOpen, watching, observer, nanoTime);
-    publication.onPublished(watches::published);
+    publisher.onPublished(watches::published);
   }
 
   /** Sets the observer of the state's growth. Call this before {@link #start}. */
@@ -120,7 +120,7 @@ public final class Group {
     long before;
     do {
       before = stateMachine.view().appliedIndex();
-      expiry.sweep().join();
+      ttlSweeper.sweep().join();
     } while (stateMachine.view().appliedIndex() != before);
   }
 
@@ -167,12 +167,12 @@ public final class Group {
     return store;
   }
 
-  public LeaseExpirer leaseClock() {
-    return leaseClock;
+  public LeaseExpirer leaseExpirer() {
+    return leaseExpirer;
   }
 
-  public TtlSweeper expiry() {
-    return expiry;
+  public TtlSweeper ttlSweeper() {
+    return ttlSweeper;
   }
 
   public Snapshots snapshots() {

@@ -44,7 +44,7 @@ public final class AlarmRules {
   private static final int SLACK = 5;
 
   private final Alarms alarms;
-  private final Duration patience;
+  private final Duration noLeaderTimeout;
   private final StallTimer leaderless = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private long refused;
   private long fullFrom = FULL;
@@ -61,7 +61,7 @@ public final class AlarmRules {
   public AlarmRules(Alarms alarms, Duration electionTimeout) {
     this.alarms = alarms;
     Duration elections = electionTimeout.multipliedBy(ELECTIONS);
-    this.patience = elections.compareTo(LEADERLESS) > 0 ? elections : LEADERLESS;
+    this.noLeaderTimeout = elections.compareTo(LEADERLESS) > 0 ? elections : LEADERLESS;
   }
 
   /**
@@ -124,24 +124,24 @@ public final class AlarmRules {
    */
   public void members(boolean hasLeader, List<Member> members, long nanoTime) {
     boolean missing = !hasLeader && !members.isEmpty();
-    Duration without = leaderless.look(missing, 0, nanoTime);
+    Duration without = leaderless.check(missing, 0, nanoTime);
     alarms.set(
         AlarmCode.NO_LEADER,
-        without.compareTo(patience) >= 0
+        without.compareTo(noLeaderTimeout) >= 0
             ? "the cluster has no leader and takes no writes: " + Quorum.of(members).text()
             : null);
     List<String> away = new ArrayList<>();
-    Map<String, StallTimer> looked = new HashMap<>();
+    Map<String, StallTimer> checked = new HashMap<>();
     for (Member member : members) {
       StallTimer silence =
           silences.getOrDefault(
               member.id(), new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2)));
-      looked.put(member.id(), silence);
-      if (silence.look(!member.answers(), 0, nanoTime).compareTo(SILENT) >= 0) {
+      checked.put(member.id(), silence);
+      if (silence.check(!member.responds(), 0, nanoTime).compareTo(SILENT) >= 0) {
         away.add(member.id());
       }
     }
-    silences = looked; // without the members that were removed
+    silences = checked; // without the members that were removed
     alarms.set(
         AlarmCode.MEMBER_SILENT,
         away.isEmpty()
@@ -163,8 +163,8 @@ public final class AlarmRules {
       NodeCondition condition = member.condition();
       boolean differs =
           condition == null
-              ? !member.answers() && otherSecret.contains(member.id())
-              : !secretsAgree(mine, condition.secretMarks());
+              ? !member.responds() && otherSecret.contains(member.id())
+              : !secretsAgree(mine, condition.secretFingerprints());
       if (differs) {
         others.add(member.id());
       }

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates a node's health. Checks that the parts which have work to do make progress; an idle
- * node is healthy. A part that stops is given some time first. One thread calls {@link #judge}
+ * node is healthy. A part that stops is given some time first. One thread calls {@link #evaluate}
  * every {@link #PERIOD}.
  */
 public final class HealthEvaluator {
-  /** The time between two calls of {@link #judge}. */
+  /** The time between two calls of {@link #evaluate}. */
   public static final Duration PERIOD = Duration.ofMillis(500);
 
   /** The time after which a write to the disk counts as stalled. */
@@ -33,10 +33,10 @@ public final class HealthEvaluator {
   static final Duration CUT_OFF = Duration.ofSeconds(1);
 
   private final long silentMillis;
-  private final StallTimer disk = standstill();
-  private final StallTimer apply = standstill();
-  private final StallTimer replica = standstill();
-  private final StallTimer contact = standstill();
+  private final StallTimer disk = newTimer();
+  private final StallTimer apply = newTimer();
+  private final StallTimer replica = newTimer();
+  private final StallTimer contact = newTimer();
 
   /**
    * Creates the evaluator of a node, which is healthy at first.
@@ -47,21 +47,21 @@ public final class HealthEvaluator {
     silentMillis = 2 * electionTimeout.toMillis();
   }
 
-  private static StallTimer standstill() {
+  private static StallTimer newTimer() {
     return new StallTimer(PERIOD.multipliedBy(2));
   }
 
   /** Returns the node's health. */
-  public HealthStatus judge(ProgressSample now, long nanoTime) {
-    Duration writeStall = disk.look(now.writing(), now.writes(), nanoTime);
+  public HealthStatus evaluate(ProgressSample now, long nanoTime) {
+    Duration writeStall = disk.check(now.writing(), now.writes(), nanoTime);
     // While the disk hangs, nothing that needs it can progress, and no restart would help.
     boolean diskWorks = writeStall.compareTo(DISK_STALLED) < 0;
     Duration applyStall =
-        apply.look(diskWorks && now.committed() > now.applied(), now.applied(), nanoTime);
-    Duration absence = replica.look(diskWorks && now.ended(), 0, nanoTime);
-    Duration silence = contact.look(now.contactMillis() > silentMillis, 0, nanoTime);
+        apply.check(diskWorks && now.committed() > now.applied(), now.applied(), nanoTime);
+    Duration absence = replica.check(diskWorks && now.ended(), 0, nanoTime);
+    Duration silence = contact.check(now.contactMillis() > silentMillis, 0, nanoTime);
     return new HealthStatus(
-        notReady(now, writeStall, applyStall, silence), ailment(applyStall, absence));
+        notReady(now, writeStall, applyStall, silence), fatalCondition(applyStall, absence));
   }
 
   private static @Nullable NotReady notReady(
@@ -91,7 +91,7 @@ public final class HealthEvaluator {
         : null;
   }
 
-  private static @Nullable FatalCondition ailment(Duration applyStall, Duration absence) {
+  private static @Nullable FatalCondition fatalCondition(Duration applyStall, Duration absence) {
     if (applyStall.compareTo(APPLY_DEAD) >= 0) {
       return new FatalCondition(
           "apply_stalled",

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A regular check of the node's health, which keeps the last status for callers. If the disk of a
- * leader hangs, it hands the leadership to another node. One thread calls {@link #look}; any thread
+ * leader hangs, it hands the leadership to another node. One thread calls {@link #tick}; any thread
  * may read the status.
  */
 public final class HealthMonitor {
@@ -19,12 +19,12 @@ public final class HealthMonitor {
 
   private final Replication replication;
   private final ReplicaHost shards;
-  private final HealthEvaluator judge;
+  private final HealthEvaluator evaluator;
   private final BooleanSupplier isWriting;
   private final LongSupplier writes;
   private final LongSupplier nanoTime;
   private int stalled; // consecutive checks with a stalled disk
-  private volatile HealthStatus judgement = HealthStatus.WELL;
+  private volatile HealthStatus status = HealthStatus.WELL;
 
   /**
    * Creates the monitor of a node, which is healthy at first.
@@ -41,16 +41,16 @@ public final class HealthMonitor {
       LongSupplier nanoTime) {
     this.replication = shards.first().replication();
     this.shards = shards;
-    this.judge = new HealthEvaluator(electionTimeout);
+    this.evaluator = new HealthEvaluator(electionTimeout);
     this.isWriting = isWriting;
     this.writes = writes;
     this.nanoTime = nanoTime;
   }
 
   /** Checks the node. Called every {@link HealthEvaluator#PERIOD}. */
-  public void look() {
-    judgement = judge.judge(vitals(), nanoTime.getAsLong());
-    boolean hangs = judgement.isDiskStalled();
+  public void tick() {
+    status = evaluator.evaluate(sample(), nanoTime.getAsLong());
+    boolean hangs = status.isDiskStalled();
     replication.diskStalled(hangs);
     shards.shards().forEach(shard -> shard.replication().diskStalled(hangs));
     stalled = hangs ? stalled + 1 : 0;
@@ -61,11 +61,11 @@ public final class HealthMonitor {
     }
   }
 
-  private ProgressSample vitals() {
+  private ProgressSample sample() {
     Leadership leadership = replication.cluster().leadership();
     boolean follows = leadership.leaderId() != null && !leadership.isLeader();
     // Missing entries come with the snapshot that the node fetches.
-    boolean installs = replication.router().unavailableReason() == Refusal.RECOVERING;
+    boolean installs = replication.log().unavailableReason() == Refusal.RECOVERING;
     return new ProgressSample(
         isWriting.getAsBoolean(),
         writes.getAsLong(),
@@ -75,7 +75,7 @@ public final class HealthMonitor {
         replication.participation().ended());
   }
 
-  HealthStatus judgement() {
-    return judgement;
+  HealthStatus status() {
+    return status;
   }
 }

@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
  * The health of a node.
  *
  * @param notReady why the node should get no traffic; null if it should get traffic
- * @param ailment why the node should be restarted; null if a restart would not help
+ * @param fatalCondition why the node should be restarted; null if a restart would not help
  */
 public record HealthStatus(
-    NodeStatus.@Nullable NotReady notReady, NodeStatus.@Nullable FatalCondition ailment) {
+    NodeStatus.@Nullable NotReady notReady, NodeStatus.@Nullable FatalCondition fatalCondition) {
   /** The health of a node without any problem. */
   public static final HealthStatus WELL = new HealthStatus(null, null);
 

@@ -6,43 +6,43 @@ import java.util.List;
 /**
  * The members of a cluster, divided into those that respond and those that do not.
  *
- * @param answering the names of those that do, with this node
+ * @param responding the names of those that do, with this node
  * @param silent the names of those that do not
  */
-public record Quorum(List<String> answering, List<String> silent) {
+public record Quorum(List<String> responding, List<String> silent) {
   /** Sorts the members. */
   public static Quorum of(List<Member> members) {
     return new Quorum(
-        members.stream().filter(Member::answers).map(Member::id).toList(),
-        members.stream().filter(member -> !member.answers()).map(Member::id).toList());
+        members.stream().filter(Member::responds).map(Member::id).toList(),
+        members.stream().filter(member -> !member.responds()).map(Member::id).toList());
   }
 
   /** Returns whether enough members answer to elect a leader. */
   boolean isMajority() {
-    return answering.size() >= needed();
+    return responding.size() >= needed();
   }
 
   private int needed() {
-    return (answering.size() + silent.size()) / 2 + 1;
+    return (responding.size() + silent.size()) / 2 + 1;
   }
 
   /** Returns a text that says which members answer and which do not, and what to do. */
   public String text() {
-    if (answering.isEmpty() && silent.isEmpty()) {
+    if (responding.isEmpty() && silent.isEmpty()) {
       return "this node does not know the members yet";
     }
     if (silent.isEmpty()) {
       return "all members answer, so an election should end within seconds";
     }
     String who = names(silent) + (silent.size() == 1 ? " does not answer" : " do not answer");
-    String others = names(answering) + (answering.size() == 1 ? " answers" : " answer");
+    String others = names(responding) + (responding.size() == 1 ? " answers" : " answer");
     return isMajority()
         ? who + ", but " + others + ", so an election should end within seconds"
         : who
             + "; "
             + needed()
             + " of "
-            + (answering.size() + silent.size())
+            + (responding.size() + silent.size())
             + " members are needed, and only "
             + others
             + "; start the others, or repair the network to them";

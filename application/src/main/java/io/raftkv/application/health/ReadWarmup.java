@@ -21,12 +21,12 @@ public final class ReadWarmup {
    * The time after the first response when the node counts as ready all the same. If every read
    * takes long, a slow node is better than none.
    */
-  static final Duration PATIENCE = Duration.ofSeconds(15);
+  static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private final ReadGate readGate;
   private final LongSupplier nanoTime;
   private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
-  private volatile @Nullable Long answeredNanos; // the time of the first response
+  private volatile @Nullable Long firstResponseNanos; // the time of the first response
   private volatile boolean prompt;
 
   public ReadWarmup(ReadGate readGate, LongSupplier nanoTime) {
@@ -43,23 +43,23 @@ public final class ReadWarmup {
    * Makes the next read, unless one was prompt or is under way. One thread calls this method at
    * regular intervals. Does not block.
    */
-  public void look() {
+  public void tick() {
     if (!prompt && underWay.isDone()) {
       long began = nanoTime.getAsLong();
       underWay =
           readGate
               .whenReadable(ReadConsistency.LINEARIZABLE)
-              .thenAccept(reached -> judge(reached, began));
+              .thenAccept(reached -> recordRead(reached, began));
     }
   }
 
-  private void judge(ReadBarrier.Reached reached, long began) {
+  private void recordRead(ReadBarrier.Reached reached, long began) {
     if (reached.refusal() == null) {
       long now = nanoTime.getAsLong();
-      Long first = answeredNanos;
-      answeredNanos = first == null ? now : first;
+      Long first = firstResponseNanos;
+      firstResponseNanos = first == null ? now : first;
       prompt =
-          now - began <= PROMPT.toNanos() || (first != null && now - first >= PATIENCE.toNanos());
+          now - began <= PROMPT.toNanos() || (first != null && now - first >= TIMEOUT.toNanos());
     }
   }
 }

@@ -61,7 +61,7 @@ public final class Readiness {
    * Returns why the node needs a restart; null if it does not. A full disk, a missing leader or a
    * log that takes long to read are no reasons: a restart would not help.
    */
-  public NodeStatus.@Nullable FatalCondition ailment() {
+  public NodeStatus.@Nullable FatalCondition fatalCondition() {
     if (phase != Phase.SERVING) {
       return null;
     }
@@ -69,7 +69,7 @@ public final class Readiness {
       NodeStatus.NotReady why = reason(Refusal.LOG_FAILED);
       return new NodeStatus.FatalCondition(why.code(), why.message());
     }
-    return health.judgement().ailment();
+    return health.status().fatalCondition();
   }
 
   /**
@@ -82,49 +82,51 @@ public final class Readiness {
       case RECOVERING -> because("recovering", "the node is reading its log; wait");
       case DRAINING -> because("draining", "the node is stopping; use another one");
       case SERVING -> {
-        Refusal obstacle = replication.router().unavailableReason();
-        if (obstacle == null && stateMachine.view().restored()) {
+        Refusal unavailable = replication.log().unavailableReason();
+        if (unavailable == null && stateMachine.view().restored()) {
           yield because("recovering", "the store is starting from a backup; wait");
         }
-        NodeStatus.NotReady judged = health.judgement().notReady();
+        NodeStatus.NotReady byHealth = health.status().notReady();
         Replication.Participation part = replication.participation();
         if (part.joining()) {
           yield because("joining", "the node is waiting to join its cluster");
         }
-        if (obstacle == Refusal.NO_LEADER && health.judgement().isDiskStalled()) {
-          yield judged; // a vote must be written to the disk first
+        if (unavailable == Refusal.NO_LEADER && health.status().isDiskStalled()) {
+          yield byHealth; // a vote must be written to the disk first
         }
-        if (obstacle == Refusal.NO_LEADER) {
+        if (unavailable == Refusal.NO_LEADER) {
           yield because(
               NO_LEADER,
               "no leader elected: " + Quorum.of(replication.cluster().lastReported()).text());
         }
-        if (obstacle != null) {
-          NodeStatus.NotReady why = reason(obstacle);
+        if (unavailable != null) {
+          NodeStatus.NotReady why = reason(unavailable);
           yield part.trouble() == null ? why : because(why.code(), part.trouble());
         }
-        if (judged == null && part.cannotCallLeader()) {
+        if (byHealth == null && part.cannotCallLeader()) {
           yield because(
               "cut_off",
               "the leader does not answer the calls of this node; check the network to the"
                   + " leader's raft.raft_addr");
         }
-        yield behind(part, leadership, judged);
+        yield behind(part, leadership, byHealth);
       }
     };
   }
 
   /** Returns why a node whose log takes writes is not ready yet, or null if it is. */
   private NodeStatus.@Nullable NotReady behind(
-      Replication.Participation part, Leadership leadership, NodeStatus.@Nullable NotReady judged) {
+      Replication.Participation part,
+      Leadership leadership,
+      NodeStatus.@Nullable NotReady byHealth) {
     if (readGate.hasCaughtUp() && awaitsFirstUser()) {
       return firstUserMissing();
     }
     long lag =
         Math.max(leadership.commitIndex(), part.leaderCommitIndex()) - leadership.appliedIndex();
-    if (judged != null || (reads.arePrompt() && lag <= LAG_MAX)) {
-      String shard = judged == null ? shards.obstacle() : null;
-      return shard == null ? judged : because("catching_up", shard);
+    if (byHealth != null || (reads.arePrompt() && lag <= LAG_MAX)) {
+      String shard = byHealth == null ? shards.unavailableReason() : null;
+      return shard == null ? byHealth : because("catching_up", shard);
     }
     return because(
         "catching_up",
@@ -142,8 +144,8 @@ public final class Readiness {
     return requiresCredentials && !stateMachine.authState().hasAdmin();
   }
 
-  private static NodeStatus.NotReady reason(Refusal obstacle) {
-    return switch (obstacle) {
+  private static NodeStatus.NotReady reason(Refusal unavailable) {
+    return switch (unavailable) {
       case NO_LEADER -> because(NO_LEADER, "no leader elected");
       case DISK_FULL ->
           because("disk_full", "the disk is full; make room, and the node accepts writes again");

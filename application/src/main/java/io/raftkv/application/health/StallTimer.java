@@ -10,7 +10,7 @@ import java.time.Duration;
 final class StallTimer {
   private final long stepNanos;
   private long position;
-  private long lookedNanos;
+  private long checkedNanos;
   private long stillNanos;
   private boolean begun;
 
@@ -26,15 +26,15 @@ final class StallTimer {
    * @param now the position that the work has reached
    * @return how long the position has been the same although there should be progress
    */
-  Duration look(boolean due, long now, long nanoTime) {
+  Duration check(boolean due, long now, long nanoTime) {
     if (due && begun && now == position) {
-      stillNanos += Math.clamp(nanoTime - lookedNanos, 0, stepNanos);
+      stillNanos += Math.clamp(nanoTime - checkedNanos, 0, stepNanos);
     } else {
       stillNanos = 0;
     }
     begun = due;
     position = now;
-    lookedNanos = nanoTime;
+    checkedNanos = nanoTime;
     return Duration.ofNanos(stillNanos);
   }
 }

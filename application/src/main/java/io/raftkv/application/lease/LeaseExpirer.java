@@ -131,7 +131,7 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
     var _ =
         leader
             .confirmed()
-            .whenComplete((confirmed, fault) -> ticked(current, fault == null ? confirmed : -1));
+            .whenComplete((confirmed, error) -> ticked(current, error == null ? confirmed : -1));
   }
 
   private void ticked(long began, long confirmed) {
@@ -267,35 +267,35 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
 
   /** Responds as the leader. */
   @Override
-  public CompletableFuture<Response> ask(Request question) {
+  public CompletableFuture<Response> send(Request request) {
     long current = leader.current();
-    Response answer;
+    Response response;
     synchronized (this) {
-      answer = enter(current) ? answer(question) : new Response.Refused(Refusal.NO_LEADER);
+      response = enter(current) ? response(request) : new Response.Refused(Refusal.NO_LEADER);
     }
-    return answer instanceof Response.Refused
-        ? CompletableFuture.completedFuture(answer)
+    return response instanceof Response.Refused
+        ? CompletableFuture.completedFuture(response)
         : leader
             .confirmed()
             .thenApply(
                 confirmed ->
-                    confirmed == current ? answer : new Response.Refused(Refusal.NO_LEADER));
+                    confirmed == current ? response : new Response.Refused(Refusal.NO_LEADER));
   }
 
-  private Response answer(Request question) {
-    if (machine.authState().revision() > question.directoryRevision()) {
+  private Response response(Request request) {
+    if (machine.authState().revision() > request.authRevision()) {
       return new Response.AccessChanged();
     }
     long now = nowNanos(nanoTime.getAsLong());
-    List<Long> millis = new ArrayList<>(question.renewed().size() + question.asked().size());
-    for (long id : question.renewed()) {
+    List<Long> millis = new ArrayList<>(request.renewed().size() + request.queried().size());
+    for (long id : request.renewed()) {
       Timer timer = timers.get(id);
       if (timer != null && !timer.isEnding) {
         timer.renew(now);
       }
       millis.add(timer != null && timer.isEnding ? ENDING : remainingMillis(timer, now));
     }
-    for (long id : question.asked()) {
+    for (long id : request.queried()) {
       millis.add(remainingMillis(timers.get(id), now));
     }
     return new Response.Remaining(millis);

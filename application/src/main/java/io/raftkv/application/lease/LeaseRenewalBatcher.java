@@ -35,7 +35,7 @@ public final class LeaseRenewalBatcher {
   private static final int BATCH_MAX = 10_000;
 
   private final LeaseRenewer leader;
-  private final Duration patience;
+  private final Duration timeout;
   private final LongSupplier nanoTime;
   private final BiConsumer<Duration, Runnable> timer;
 
@@ -46,7 +46,7 @@ public final class LeaseRenewalBatcher {
   private record Waiting(
       long lease,
       boolean renews,
-      long directoryRevision,
+      long authRevision,
       long sinceNanos,
       CompletableFuture<Reply> reply) {}
 
@@ -72,11 +72,11 @@ public final class LeaseRenewalBatcher {
    */
   public LeaseRenewalBatcher(
       LeaseRenewer leader,
-      Duration patience,
+      Duration timeout,
       LongSupplier nanoTime,
       BiConsumer<Duration, Runnable> timer) {
     this.leader = leader;
-    this.patience = patience;
+    this.timeout = timeout;
     this.nanoTime = nanoTime;
     this.timer = timer;
   }
@@ -84,22 +84,21 @@ public final class LeaseRenewalBatcher {
   /**
    * Renews the lease.
    *
-   * @param directoryRevision the revision by which the caller was authorized, as in {@link
+   * @param authRevision the revision by which the caller was authorized, as in {@link
    *     LeaseRenewer.Request}
    */
-  public CompletableFuture<Reply> renew(long lease, long directoryRevision) {
-    return ask(lease, true, directoryRevision);
+  public CompletableFuture<Reply> renew(long lease, long authRevision) {
+    return enqueue(lease, true, authRevision);
   }
 
   /** Asks how long the lease still lives. */
   public CompletableFuture<Reply> remaining(long lease) {
-    return ask(lease, false, Long.MAX_VALUE);
+    return enqueue(lease, false, Long.MAX_VALUE);
   }
 
-  private CompletableFuture<Reply> ask(long lease, boolean renews, long directoryRevision) {
+  private CompletableFuture<Reply> enqueue(long lease, boolean renews, long authRevision) {
     Waiting waiting =
-        new Waiting(
-            lease, renews, directoryRevision, nanoTime.getAsLong(), new CompletableFuture<>());
+        new Waiting(lease, renews, authRevision, nanoTime.getAsLong(), new CompletableFuture<>());
     synchronized (this) {
       queue.add(waiting);
       if (busy) {
@@ -114,7 +113,7 @@ public final class LeaseRenewalBatcher {
   private void sendNext() {
     List<Waiting> renewals = new ArrayList<>();
     List<Waiting> others = new ArrayList<>();
-    long directoryRevision = Long.MAX_VALUE;
+    long authRevision = Long.MAX_VALUE;
     synchronized (this) {
       if (queue.isEmpty()) {
         busy = false;
@@ -123,37 +122,37 @@ public final class LeaseRenewalBatcher {
       while (!queue.isEmpty() && renewals.size() + others.size() < BATCH_MAX) {
         Waiting next = queue.remove();
         (next.renews() ? renewals : others).add(next);
-        directoryRevision = Math.min(directoryRevision, next.directoryRevision());
+        authRevision = Math.min(authRevision, next.authRevision());
       }
     }
     long began = nanoTime.getAsLong();
-    LeaseRenewer.Request question =
-        new LeaseRenewer.Request(directoryRevision, leases(renewals), leases(others));
+    LeaseRenewer.Request request =
+        new LeaseRenewer.Request(authRevision, leases(renewals), leases(others));
     List<Waiting> batch = new ArrayList<>(renewals);
     batch.addAll(others);
-    CompletableFuture<LeaseRenewer.Response> answer;
+    CompletableFuture<LeaseRenewer.Response> response;
     try {
-      answer = leader.ask(question);
-    } catch (RuntimeException fault) {
-      answer = CompletableFuture.failedFuture(fault);
+      response = leader.send(request);
+    } catch (RuntimeException error) {
+      response = CompletableFuture.failedFuture(error);
     }
-    var _ = answer.whenComplete((answered, fault) -> finish(batch, began, answered, fault));
+    var _ = response.whenComplete((received, error) -> finish(batch, began, received, error));
   }
 
-  private static List<Long> leases(List<Waiting> questions) {
-    return questions.stream().map(Waiting::lease).toList();
+  private static List<Long> leases(List<Waiting> requests) {
+    return requests.stream().map(Waiting::lease).toList();
   }
 
   private void finish(
       List<Waiting> batch,
       long began,
-      LeaseRenewer.@Nullable Response answer,
-      @Nullable Throwable fault) {
+      LeaseRenewer.@Nullable Response response,
+      @Nullable Throwable error) {
     List<Waiting> again = new ArrayList<>();
     long took = nanoTime.getAsLong() - began;
-    switch (answer) {
+    switch (response) {
       case null -> {
-        Throwable why = fault == null ? new IllegalStateException("no answer") : fault;
+        Throwable why = error == null ? new IllegalStateException("no answer") : error;
         batch.forEach(waiting -> waiting.reply().completeExceptionally(why));
       }
       case LeaseRenewer.Response.Remaining(List<Long> millis) -> {
@@ -169,7 +168,7 @@ public final class LeaseRenewalBatcher {
       case LeaseRenewer.Response.AccessChanged _ ->
           batch.forEach(
               waiting -> {
-                if (waiting.directoryRevision() == Long.MAX_VALUE) {
+                if (waiting.authRevision() == Long.MAX_VALUE) {
                   again.add(waiting);
                 } else {
                   waiting.reply().complete(new Reply.AccessChanged());
@@ -217,7 +216,7 @@ public final class LeaseRenewalBatcher {
     List<Waiting> late = new ArrayList<>();
     synchronized (this) {
       for (Waiting waiting : again.reversed()) {
-        if (now - waiting.sinceNanos() >= patience.toNanos()) {
+        if (now - waiting.sinceNanos() >= timeout.toNanos()) {
           late.add(waiting);
         } else {
           queue.addFirst(waiting);

@@ -32,14 +32,14 @@ final class LeaderChangeWaiter extends LockQueueWaiter<Queue> {
 
   @Override
   void start() {
-    look();
+    readQueue();
   }
 
   @Override
   void seen(Queue queue) {
     Contender first = queue.first();
     if (isLate() || (first == null ? 0 : first.revision()) != known) {
-      settle(new LockReply.Done<>(queue));
+      complete(new LockReply.Done<>(queue));
     } else if (first == null) {
       watch(KeyRange.prefix(LockQueueReader.prefix(name)), Set.of(Kind.PUT), queue.revision());
     } else {

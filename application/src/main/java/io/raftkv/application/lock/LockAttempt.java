@@ -60,7 +60,7 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
   private @Nullable Contender kept; // this contender, if it was first when it was to leave
 
   LockAttempt(KeyValueStore store, Watches watches, Scheduler scheduler, Request request) {
-    super(store, watches, scheduler, request.name(), request.patience());
+    super(store, watches, scheduler, request.name(), request.waitTimeout());
     this.request = request;
     this.lease = request.lease();
   }
@@ -146,7 +146,7 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
         if (isCancelled()) {
           leave();
         } else {
-          look();
+          readQueue();
         }
       }
       case OrderedTxnReply.Unread _ -> retry(this::join);
@@ -170,29 +170,29 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
   @Override
   void seen(Queue queue) {
     List<Contender> contenders = queue.contenders();
-    int place = placeIn(contenders);
-    if (place < 0) {
+    int position = positionIn(contenders);
+    if (position < 0) {
       fail(new LockReply.Lost<>());
-    } else if (place == 0) {
+    } else if (position == 0) {
       win(contenders.getFirst());
     } else if (isLate()) {
       remove(
           () ->
-              settle(
+              complete(
                   kept == null
                       ? new LockReply.Taken<>(contenders.getFirst())
                       : new LockReply.Done<>(new Acquired(kept, null))));
     } else {
-      watch(KeyRange.of(contenders.get(place - 1).key()), REMOVALS, queue.revision());
+      watch(KeyRange.of(contenders.get(position - 1).key()), REMOVALS, queue.revision());
       watch(KeyRange.of(key()), REMOVALS, queue.revision());
     }
   }
 
   /** Returns the position of this request's contender, from 0; -1 if it has gone. */
-  private int placeIn(List<Contender> contenders) {
-    for (int place = 0; place < contenders.size(); place++) {
-      if (contenders.get(place).lease() == lease && contenders.get(place).token() == token) {
-        return place;
+  private int positionIn(List<Contender> contenders) {
+    for (int position = 0; position < contenders.size(); position++) {
+      if (contenders.get(position).lease() == lease && contenders.get(position).token() == token) {
+        return position;
       }
     }
     return -1;
@@ -200,7 +200,7 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
 
   private void win(Contender self) {
     if (granted == null) {
-      settle(new LockReply.Done<>(new Acquired(self, null)));
+      complete(new LockReply.Done<>(new Acquired(self, null)));
       return;
     }
     await(
@@ -212,9 +212,9 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
           }
           switch (reply) {
             case LeaseReply.Done<Leases.Held>(Leases.Held held) ->
-                settle(new LockReply.Done<>(new Acquired(self, held)));
+                complete(new LockReply.Done<>(new Acquired(self, held)));
             case LeaseReply.Failed<Leases.Held>(WriteReply.Refused(Refusal why)) ->
-                refuse(why, this::look);
+                refuse(why, this::readQueue);
             case LeaseReply.Failed<Leases.Held> _ -> fail(new LockReply.Lost<>());
           }
         });
@@ -227,7 +227,7 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
         why instanceof LockReply.Failed<Acquired>(WriteReply.Refused _)
             || why instanceof LockReply.Unwatched<Acquired>(WatchSignal.Refused _);
     if (isRefused && granted == null && !isLate() && !isCancelled()) {
-      settle(why);
+      complete(why);
     } else {
       super.fail(why);
     }
@@ -281,13 +281,13 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
   }
 
   private CompletableFuture<Boolean> removeWaiter(List<Contender> contenders) {
-    int place = placeIn(contenders);
-    kept = place == 0 ? contenders.getFirst() : null;
-    if (place <= 0 || contenders.get(place).revision() != written) {
+    int position = positionIn(contenders);
+    kept = position == 0 ? contenders.getFirst() : null;
+    if (position <= 0 || contenders.get(position).revision() != written) {
       return CompletableFuture.completedFuture(true);
     }
     KeyRange itself = KeyRange.of(key());
-    Contender before = contenders.get(place - 1);
+    Contender before = contenders.get(position - 1);
     List<Condition> stillWaits =
         List.of(
             new Condition(itself, Relation.EQUAL, new Operand.ModRevision(written)),

@@ -39,7 +39,7 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
   private final Watches watches;
   private final Scheduler scheduler;
   private final Duration wait;
-  private final SerialExecutor turns = new SerialExecutor();
+  private final SerialExecutor executor = new SerialExecutor();
   private final CompletableFuture<LockReply<T>> reply = new CompletableFuture<>();
   private final List<Watch> open = new ArrayList<>();
   private CompletableFuture<?> deadline = CompletableFuture.completedFuture(null);
@@ -59,12 +59,12 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
 
   /** Begins the request. */
   final LockQueueWaiter<T> begin() {
-    turns.run(
+    executor.run(
         () -> {
           late = !wait.isPositive();
           if (!late && wait.compareTo(Locks.UNLIMITED) < 0) {
             deadline = scheduler.after(wait);
-            var _ = deadline.thenRun(() -> turns.run(this::expire));
+            var _ = deadline.thenRun(() -> executor.run(this::expire));
           }
           start();
         });
@@ -74,7 +74,7 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
   private void expire() {
     late = true;
     if (!busy && !isOver()) {
-      look();
+      readQueue();
     }
   }
 
@@ -85,11 +85,11 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
 
   @Override
   public final void cancel() {
-    turns.run(
+    executor.run(
         () -> {
           if (!cancelled) {
             cancelled = true;
-            settle(new LockReply.Lost<>());
+            complete(new LockReply.Lost<>());
             if (!busy) {
               leave();
             }
@@ -125,15 +125,15 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
     busy = true;
     var _ =
         result.whenComplete(
-            (value, fault) ->
-                turns.run(
+            (value, error) ->
+                executor.run(
                     () -> {
                       busy = false;
-                      if (fault == null) {
+                      if (error == null) {
                         step.accept(value);
                       } else {
-                        rest();
-                        reply.completeExceptionally(fault);
+                        stopWaiting();
+                        reply.completeExceptionally(error);
                         leave();
                       }
                     }));
@@ -147,7 +147,7 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
   /** Runs a task of this request after the time, unless the returned future is cancelled. */
   final CompletableFuture<?> later(Duration time, Runnable task) {
     CompletableFuture<?> due = scheduler.after(time);
-    var _ = due.thenRun(() -> turns.run(task));
+    var _ = due.thenRun(() -> executor.run(task));
     return due;
   }
 
@@ -156,7 +156,7 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
   }
 
   /** Reads the queue. */
-  final void look() {
+  final void readQueue() {
     closeWatches();
     boolean wasDivided = isDivided();
     await(
@@ -171,8 +171,8 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
               case Reading.Read(Queue queue) -> seen(queue);
               case Reading.Failed(ReadFailure.Denied(Denial why)) ->
                   fail(new LockReply.Failed<>(new WriteReply.Denied(why)));
-              case Reading.Failed(ReadFailure.Refused(Refusal why)) -> refuse(why, this::look);
-              case Reading.Failed _ -> retry(this::look); // compacted between two pages
+              case Reading.Failed(ReadFailure.Refused(Refusal why)) -> refuse(why, this::readQueue);
+              case Reading.Failed _ -> retry(this::readQueue); // compacted between two pages
             }
           }
         });
@@ -209,7 +209,7 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
               @Override
               public void next(WatchSignal signal) {
                 if (signal instanceof WatchSignal.Changed || signal instanceof WatchSignal.Ended) {
-                  turns.run(() -> signalled(opened, signal));
+                  executor.run(() -> signalled(opened, signal));
                 }
               }
             }));
@@ -221,25 +221,25 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
     }
     closeWatches(); // a transfer of keys ends all of them at once, and one reading is enough
     switch (signal) {
-      case WatchSignal.Compacted _ -> retry(this::look);
-      case WatchSignal.Refused(Refusal why) when mayPass(why) -> retry(this::look);
+      case WatchSignal.Compacted _ -> retry(this::readQueue);
+      case WatchSignal.Refused(Refusal why) when mayPass(why) -> retry(this::readQueue);
       case WatchSignal.Ended ended -> fail(new LockReply.Unwatched<>(ended));
-      default -> look();
+      default -> readQueue();
     }
   }
 
   /** Fails the request, and undoes what it did. */
   void fail(LockReply<T> why) {
-    settle(why);
+    complete(why);
     leave();
   }
 
-  final void settle(LockReply<T> result) {
-    rest();
+  final void complete(LockReply<T> result) {
+    stopWaiting();
     reply.complete(result);
   }
 
-  private void rest() {
+  private void stopWaiting() {
     closeWatches();
     deadline.cancel(false);
   }

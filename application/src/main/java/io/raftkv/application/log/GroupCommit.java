@@ -158,10 +158,10 @@ public final class GroupCommit {
     CompletableFuture<AppendReply> reply;
     try {
       reply = log.append(new CommandBatch(clock.millis(), commands), traces);
-    } catch (RuntimeException fault) {
-      reply = CompletableFuture.failedFuture(fault);
+    } catch (RuntimeException error) {
+      reply = CompletableFuture.failedFuture(error);
     }
-    var _ = reply.whenComplete((appended, fault) -> completed(batch, appended, fault));
+    var _ = reply.whenComplete((appended, error) -> completed(batch, appended, error));
   }
 
   private @Nullable InFlight nextBatch() {
@@ -206,7 +206,7 @@ public final class GroupCommit {
   }
 
   private void completed(
-      InFlight batch, @Nullable AppendReply appended, @Nullable Throwable fault) {
+      InFlight batch, @Nullable AppendReply appended, @Nullable Throwable error) {
     lock.lock();
     try {
       inFlight.remove(batch);
@@ -223,7 +223,7 @@ public final class GroupCommit {
           one ->
               one.reply()
                   .completeExceptionally(
-                      fault == null ? new IllegalStateException("the log gave no reply") : fault));
+                      error == null ? new IllegalStateException("the log gave no reply") : error));
     } else {
       for (int i = 0; i < pending.size(); i++) {
         pending.get(i).reply().complete(replyOf(appended, i));

@@ -40,7 +40,7 @@ public final class ReadGate {
   }
 
   /** Returns why the state is wrong or will stay old; null if it is neither. Never waits. */
-  public @Nullable Refusal obstacle() {
+  public @Nullable Refusal unavailableReason() {
     return barrier.unavailableReason();
   }
 

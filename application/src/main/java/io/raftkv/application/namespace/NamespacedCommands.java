@@ -12,15 +12,15 @@ import java.util.List;
  * store's keys.
  */
 final class NamespacedCommands {
-  private final Namespace root;
+  private final Namespace namespace;
 
-  NamespacedCommands(Namespace root) {
-    this.root = root;
+  NamespacedCommands(Namespace namespace) {
+    this.namespace = namespace;
   }
 
   Command.Put put(Command.Put put) {
     return new Command.Put(
-        root.toStore(put.key()),
+        namespace.toStore(put.key()),
         put.value(),
         put.deadlineMillis(),
         put.precondition(),
@@ -31,14 +31,14 @@ final class NamespacedCommands {
     return switch (change) {
       case Command.Put put -> put(put);
       case Command.Delete(var key, var precondition) ->
-          new Command.Delete(root.toStore(key), precondition);
+          new Command.Delete(namespace.toStore(key), precondition);
     };
   }
 
   Transaction transaction(Transaction transaction) {
     return new Transaction(
         transaction.comparisons().stream()
-            .map(one -> new Comparison(root.toStore(one.key()), one.relation(), one.operand()))
+            .map(one -> new Comparison(namespace.toStore(one.key()), one.relation(), one.operand()))
             .toList(),
         operations(transaction.then()),
         operations(transaction.otherwise()));
@@ -52,7 +52,8 @@ final class NamespacedCommands {
     return switch (operation) {
       case Transaction.Operation.Write(Command.Change change) ->
           new Transaction.Operation.Write(change(change));
-      case Transaction.Operation.Read(var key) -> new Transaction.Operation.Read(root.toStore(key));
+      case Transaction.Operation.Read(var key) ->
+          new Transaction.Operation.Read(namespace.toStore(key));
     };
   }
 
@@ -61,7 +62,8 @@ final class NamespacedCommands {
         transaction.conditions().stream()
             .map(
                 one ->
-                    new TxnTree.Condition(root.toStore(one.range()), one.relation(), one.operand()))
+                    new TxnTree.Condition(
+                        namespace.toStore(one.range()), one.relation(), one.operand()))
             .toList(),
         transaction.then().stream().map(this::operation).toList(),
         transaction.otherwise().stream().map(this::operation).toList(),
@@ -73,7 +75,7 @@ final class NamespacedCommands {
       case OrderedTransaction.Operation.Write(TxnTree.Write write) ->
           new OrderedTransaction.Operation.Write(write(write));
       case OrderedTransaction.Operation.Read(var range, var reverse, var limit, var counts) ->
-          new OrderedTransaction.Operation.Read(root.toStore(range), reverse, limit, counts);
+          new OrderedTransaction.Operation.Read(namespace.toStore(range), reverse, limit, counts);
       case OrderedTransaction.Operation.Nested(OrderedTransaction inner) ->
           new OrderedTransaction.Operation.Nested(transaction(inner));
     };
@@ -83,8 +85,8 @@ final class NamespacedCommands {
     return switch (write) {
       case TxnTree.Write.Put(Command.Put put) -> new TxnTree.Write.Put(put(put));
       case TxnTree.Write.Rewrite(var key, var value, var lifetime) ->
-          new TxnTree.Write.Rewrite(root.toStore(key), value, lifetime);
-      case TxnTree.Write.Delete(var range) -> new TxnTree.Write.Delete(root.toStore(range));
+          new TxnTree.Write.Rewrite(namespace.toStore(key), value, lifetime);
+      case TxnTree.Write.Delete(var range) -> new TxnTree.Write.Delete(namespace.toStore(range));
     };
   }
 }

@@ -9,16 +9,16 @@ import java.util.concurrent.CompletableFuture;
 /** The leases as seen from a {@link Namespace}, whose keys lack the root prefix. */
 final class NamespacedLeases implements Leases {
   private final Leases leases;
-  private final Namespace root;
+  private final Namespace namespace;
 
   /**
    * Creates the view.
    *
    * @param leases the leases without the keys that the caller does not see
    */
-  NamespacedLeases(Leases leases, Namespace root) {
+  NamespacedLeases(Leases leases, Namespace namespace) {
     this.leases = leases;
-    this.root = root;
+    this.namespace = namespace;
   }
 
   @Override
@@ -46,7 +46,7 @@ final class NamespacedLeases implements Leases {
                     ? new LeaseReply.Done<>(
                         new LeaseDetails(
                             shown.lease(),
-                            shown.keys().stream().map(root::toCaller).toList(),
+                            shown.keys().stream().map(namespace::toCaller).toList(),
                             shown.hasMoreKeys()))
                     : reply);
   }
@@ -58,11 +58,11 @@ final class NamespacedLeases implements Leases {
 
   @Override
   public Leases within(KeyRanges visible) {
-    return new NamespacedLeases(leases.within(root.toStore(visible)), root);
+    return new NamespacedLeases(leases.within(namespace.toStore(visible)), namespace);
   }
 
   @Override
   public CompletableFuture<LeaseReply<Boolean>> hasOnly(long id, KeyRanges keys) {
-    return leases.hasOnly(id, root.toStore(keys));
+    return leases.hasOnly(id, namespace.toStore(keys));
   }
 }

@@ -27,36 +27,38 @@ import org.jspecify.annotations.Nullable;
  */
 final class NamespacedStore implements KeyValueStore {
   private final KeyValueStore store;
-  private final Namespace root;
+  private final Namespace namespace;
   private final NamespacedCommands commands;
 
-  NamespacedStore(KeyValueStore store, Namespace root) {
+  NamespacedStore(KeyValueStore store, Namespace namespace) {
     this.store = store;
-    this.root = root;
-    this.commands = new NamespacedCommands(root);
+    this.namespace = namespace;
+    this.commands = new NamespacedCommands(namespace);
   }
 
   @Override
   public <R> CompletableFuture<R> execute(KvRequest<R> request) {
     return switch (request) {
-      case KvRequest.Get get when root.hasRoomFor(get.key()) ->
+      case KvRequest.Get get when namespace.hasRoomFor(get.key()) ->
           request.futureOf(
               get,
               store.execute(
-                  new KvRequest.Get(root.toStore(get.key()), get.revision(), get.consistency())));
-      case KvRequest.Put put when root.hasRoomFor(put.put().key()) ->
+                  new KvRequest.Get(
+                      namespace.toStore(get.key()), get.revision(), get.consistency())));
+      case KvRequest.Put put when namespace.hasRoomFor(put.put().key()) ->
           request.futureOf(put, store.put(commands.put(put.put()), put.id()));
-      case KvRequest.Delete delete when root.hasRoomFor(delete.key()) ->
+      case KvRequest.Delete delete when namespace.hasRoomFor(delete.key()) ->
           request.futureOf(
-              delete, store.delete(root.toStore(delete.key()), delete.precondition(), delete.id()));
-      case KvRequest.SetTimeToLive set when root.hasRoomFor(set.key()) ->
+              delete,
+              store.delete(namespace.toStore(delete.key()), delete.precondition(), delete.id()));
+      case KvRequest.SetTimeToLive set when namespace.hasRoomFor(set.key()) ->
           request.futureOf(
-              set, store.setTimeToLive(root.toStore(set.key()), set.timeToLive(), set.id()));
+              set, store.setTimeToLive(namespace.toStore(set.key()), set.timeToLive(), set.id()));
       case KvRequest.Batch batch when hasRoomFor(batch.changes()) ->
           request.futureOf(batch, forward(batch));
-      case KvRequest.Txn txn when hasRoomFor(txn.transaction().needs()) ->
+      case KvRequest.Txn txn when hasRoomFor(txn.transaction().accesses()) ->
           request.futureOf(txn, forward(txn));
-      case KvRequest.OrderedTxn txn when hasRoomFor(txn.transaction().needs()) ->
+      case KvRequest.OrderedTxn txn when hasRoomFor(txn.transaction().accesses()) ->
           request.futureOf(txn, forward(txn));
       // One of the keys is too long with the root in front of it.
       case KvRequest.Get _,
@@ -80,13 +82,13 @@ final class NamespacedStore implements KeyValueStore {
 
   private CompletableFuture<TxnReply> forward(KvRequest.Txn txn) {
     Transaction transaction = txn.transaction();
-    return store.txn(commands.transaction(transaction), ifKeys(transaction.needs(), txn.id()));
+    return store.txn(commands.transaction(transaction), ifKeys(transaction.accesses(), txn.id()));
   }
 
   private CompletableFuture<OrderedTxnReply> forward(KvRequest.OrderedTxn txn) {
     OrderedTransaction transaction = txn.transaction();
     return store
-        .txn(commands.transaction(transaction), ifKeys(transaction.needs(), txn.id()))
+        .txn(commands.transaction(transaction), ifKeys(transaction.accesses(), txn.id()))
         .thenApply(
             reply ->
                 reply instanceof OrderedTxnReply.Done(long revision, var chosen)
@@ -96,13 +98,13 @@ final class NamespacedStore implements KeyValueStore {
 
   private CompletableFuture<PageReply> forward(KvRequest.Scan scan) {
     return store
-        .scan(scan.query().withRanges(root.toStore(scan.query().ranges())))
+        .scan(scan.query().withRanges(namespace.toStore(scan.query().ranges())))
         .thenApply(
             reply ->
                 switch (reply) {
                   case PageReply.Page page ->
                       new PageReply.Page(
-                          root.toCaller(page.entries()),
+                          namespace.toCaller(page.entries()),
                           page.hasMore(),
                           page.storeRevision(),
                           page.total(),
@@ -112,14 +114,15 @@ final class NamespacedStore implements KeyValueStore {
   }
 
   private CompletableFuture<RangeDeletionReply> forward(KvRequest.DeleteRange delete) {
-    List<KeyRange> ranges = root.toStore(delete.deletion().ranges());
+    List<KeyRange> ranges = namespace.toStore(delete.deletion().ranges());
     return store
         .deleteRange(delete.deletion().withRanges(ranges), ranges.isEmpty() ? null : delete.id())
         .thenApply(
             reply ->
                 switch (reply) {
                   case RangeDeletionReply.Done(long revision, long keys, var previous, var all) ->
-                      new RangeDeletionReply.Done(revision, keys, root.toCaller(previous), all);
+                      new RangeDeletionReply.Done(
+                          revision, keys, namespace.toCaller(previous), all);
                   case RangeDeletionReply.Stopped stopped -> stopped;
                 });
   }
@@ -128,19 +131,21 @@ final class NamespacedStore implements KeyValueStore {
    * Returns the id if the request is about some key. A request without keys changes nothing, and
    * the first group would remember it outside of the root's quota.
    */
-  private @Nullable RequestId ifKeys(Stream<KeyAccess> needs, @Nullable RequestId id) {
-    return id == null || needs.allMatch(need -> root.toStore(need.range()).isEmpty()) ? null : id;
+  private @Nullable RequestId ifKeys(Stream<KeyAccess> accesses, @Nullable RequestId id) {
+    return id == null || accesses.allMatch(access -> namespace.toStore(access.range()).isEmpty())
+        ? null
+        : id;
   }
 
   /** Returns whether the accesses are all about keys that the store can have. */
-  private boolean hasRoomFor(Stream<KeyAccess> needs) {
-    return needs
-        .map(need -> need.range().soleKey())
-        .allMatch(key -> key == null || root.hasRoomFor(key));
+  private boolean hasRoomFor(Stream<KeyAccess> accesses) {
+    return accesses
+        .map(access -> access.range().soleKey())
+        .allMatch(key -> key == null || namespace.hasRoomFor(key));
   }
 
   private boolean hasRoomFor(List<Command.Change> changes) {
-    return changes.stream().allMatch(change -> root.hasRoomFor(change.key()));
+    return changes.stream().allMatch(change -> namespace.hasRoomFor(change.key()));
   }
 
   private OrderedTxnReply.Chosen chosen(OrderedTxnReply.Chosen chosen) {
@@ -151,7 +156,7 @@ final class NamespacedStore implements KeyValueStore {
   private OrderedTxnReply.Result result(OrderedTxnReply.Result result) {
     return switch (result) {
       case OrderedTxnReply.Result.Read(var entries, boolean hasMore, long total) ->
-          new OrderedTxnReply.Result.Read(root.toCaller(entries), hasMore, total);
+          new OrderedTxnReply.Result.Read(namespace.toCaller(entries), hasMore, total);
       case OrderedTxnReply.Result.Nested(var chosen) ->
           new OrderedTxnReply.Result.Nested(chosen(chosen));
       case OrderedTxnReply.Result.Written _, OrderedTxnReply.Result.Deleted _ -> result;
@@ -160,7 +165,7 @@ final class NamespacedStore implements KeyValueStore {
 
   @Override
   public Leases leases() {
-    return new NamespacedLeases(store.leases().within(root.below()), root);
+    return new NamespacedLeases(store.leases().within(namespace.below()), namespace);
   }
 
   @Override

@@ -15,21 +15,21 @@ import java.util.List;
 /** The watches as seen from a {@link Namespace}, whose keys lack the root prefix. */
 final class NamespacedWatches implements Watches {
   private final Watches watches;
-  private final Namespace root;
+  private final Namespace namespace;
 
-  NamespacedWatches(Watches watches, Namespace root) {
+  NamespacedWatches(Watches watches, Namespace namespace) {
     this.watches = watches;
-    this.root = root;
+    this.namespace = namespace;
   }
 
   @Override
   public Watch open(WatchQuery query, Watcher watcher) {
     return watches.open(
         new WatchQuery(
-            root.toStore(query.range()),
+            namespace.toStore(query.range()),
             query.kinds(),
             query.startRevision(),
-            query.told(),
+            query.delivered(),
             query.initial(),
             query.progressInterval(),
             query.resume()),
@@ -58,13 +58,13 @@ final class NamespacedWatches implements Watches {
 
   @Override
   public boolean isInOneShard(KeyRange range) {
-    return watches.isInOneShard(root.toStore(range));
+    return watches.isInOneShard(namespace.toStore(range));
   }
 
   private WatchSignal toCaller(WatchSignal signal) {
     return switch (signal) {
       case WatchSignal.Initial(long revision, var entries, boolean last) ->
-          new WatchSignal.Initial(revision, root.toCaller(entries), last);
+          new WatchSignal.Initial(revision, namespace.toCaller(entries), last);
       case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> toCaller(of, shown);
       case WatchSignal.Opened _, WatchSignal.Progress _, WatchSignal.Ended _ -> signal;
     };
@@ -82,7 +82,7 @@ final class NamespacedWatches implements Watches {
       KeyChange own =
           new KeyChange(
               change.kind(),
-              root.toCaller(change.key()),
+              namespace.toCaller(change.key()),
               change.now(),
               change.conditional(),
               change.before());

@@ -26,7 +26,7 @@ public final class MissingKeyException extends UnreadableBytesException {
   }
 
   @Override
-  public MissingKeyException in(String place) {
-    return new MissingKeyException(place, key, advice);
+  public MissingKeyException in(String location) {
+    return new MissingKeyException(location, key, advice);
   }
 }

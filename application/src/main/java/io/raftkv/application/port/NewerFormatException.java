@@ -27,7 +27,7 @@ public final class NewerFormatException extends UnreadableBytesException {
   }
 
   @Override
-  public NewerFormatException in(String place) {
-    return new NewerFormatException(place, format, newest);
+  public NewerFormatException in(String location) {
+    return new NewerFormatException(location, format, newest);
   }
 }

@@ -12,5 +12,5 @@ public abstract class UnreadableBytesException extends MalformedBytesException {
   }
 
   /** Returns the same exception with the file or entry that contains the bytes. */
-  public abstract UnreadableBytesException in(String place);
+  public abstract UnreadableBytesException in(String location);
 }

@@ -96,7 +96,7 @@ public final class Problems {
   }
 
   /** Returns the problem of a caller whose role is not sufficient. */
-  public static Problem needs(Role role) {
+  public static Problem roleRequired(Role role) {
     return forbidden(
         "this needs the role " + role.name().toLowerCase(Locale.ROOT) + "; ask an admin for it");
   }
@@ -242,7 +242,7 @@ public final class Problems {
   }
 
   /** Returns the problem of a request whose response found no room in the node's budget. */
-  public static Problem noMemoryForAnswer() {
+  public static Problem noMemoryForResponse() {
     return new Problem(
         Kind.UNAVAILABLE,
         "overloaded",
@@ -278,7 +278,7 @@ public final class Problems {
 
   /** Returns the problem of an ordered transaction that was not proposed. */
   public static Problem of(OrderedTxnReply.Invalid invalid) {
-    return switch (invalid.fault()) {
+    return switch (invalid.invalidReason()) {
       case TOO_MANY_OPERATIONS ->
           invalid(
               "too_many_operations",

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
  * ids that no group knows, and would delete keys that the client writes next.
  */
 record DeletionRecord(
-    WriteRouter delivery, List<KeyRange> ranges, RequestId id, RangeDeletionReply.Done done) {
+    WriteRouter router, List<KeyRange> ranges, RequestId id, RangeDeletionReply.Done done) {
   private static final WriteReply DONE =
       new WriteReply.Applied(new Outcome.ShardCommandApplied(0, false));
   private static final WriteReply MOVED = new WriteReply.Refused(Refusal.MOVED);
@@ -38,10 +38,11 @@ record DeletionRecord(
    * Records the outcome in the groups, unless a node is too old for that. Returns the reply for the
    * client.
    */
-  CompletableFuture<RangeDeletionReply> spread() {
-    return new RetryBudget(delivery.groups())
+  CompletableFuture<RangeDeletionReply> recordEverywhere() {
+    return new RetryBudget(router.groups())
         .repeat(
-            () -> WriteRoute.of(ranges, delivery.groups()).thenCompose(this::along), MOVED::equals)
+            () -> WriteRoute.of(ranges, router.groups()).thenCompose(this::recordAlong),
+            MOVED::equals)
         .thenApply(
             reply ->
                 isDone(reply) || reply.equals(UPGRADING)
@@ -52,16 +53,17 @@ record DeletionRecord(
                             "a shard has not confirmed the end of the deletion; repeat it")));
   }
 
-  private CompletableFuture<WriteReply> along(WriteRoute route) {
+  private CompletableFuture<WriteReply> recordAlong(WriteRoute route) {
     if (route.refusal() != null) {
       return CompletableFuture.completedFuture(new WriteReply.Refused(route.refusal()));
     }
     if (route.holders().size() <= 1 && route.former().isEmpty()) {
       return CompletableFuture.completedFuture(DONE); // the outcome has come from the only holder
     }
-    return checkVersions(delivery.groups())
+    return checkVersions(router.groups())
         .thenCompose(
-            reply -> isDone(reply) ? tell(route) : CompletableFuture.completedFuture(reply));
+            reply ->
+                isDone(reply) ? recordInHolders(route) : CompletableFuture.completedFuture(reply));
   }
 
   /**
@@ -74,19 +76,19 @@ record DeletionRecord(
         : first.submit(new Command.ShardOp(new ShardCommand.RequireFences()));
   }
 
-  private CompletableFuture<WriteReply> tell(WriteRoute route) {
-    TwoPhaseCommand.RecordedOutcome answer =
+  private CompletableFuture<WriteReply> recordInHolders(WriteRoute route) {
+    TwoPhaseCommand.RecordedOutcome recorded =
         new TwoPhaseCommand.RecordedOutcome(
-            DedupRules.clientOf(delivery.sender().authority(), id),
+            DedupRules.clientOf(router.context().authContext(), id),
             id.sequence(),
             new Outcome.RangeDeleted(done.revision(), done.keys(), null));
     CompletableFuture<WriteReply> all = CompletableFuture.completedFuture(DONE);
     for (Map.Entry<Long, List<KeyRange>> holder : route.holders().entrySet()) {
       all =
           all.thenCombine(
-              ShardLocator.byId(holder.getKey(), delivery.groups())
+              ShardLocator.byId(holder.getKey(), router.groups())
                   .submit(
-                      new TwoPhaseCommand.RecordOutcome(KeyRanges.of(holder.getValue()), answer)),
+                      new TwoPhaseCommand.RecordOutcome(KeyRanges.of(holder.getValue()), recorded)),
               (one, other) -> isDone(one) ? other : one);
     }
     return all;

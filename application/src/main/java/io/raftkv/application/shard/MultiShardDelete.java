@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * other attempts that are still under way.
  */
 final class MultiShardDelete {
-  private final WriteRouter delivery;
-  private final KvRequest.DeleteRange whole;
+  private final WriteRouter router;
+  private final KvRequest.DeleteRange request;
   private final RangeDeletion deletion;
   private final @Nullable RequestId id;
   private final List<KeyEntry> previous = new ArrayList<>();
@@ -54,25 +54,25 @@ final class MultiShardDelete {
   private long deleted;
   private long revision;
 
-  MultiShardDelete(WriteRouter delivery, KvRequest.DeleteRange whole) {
-    this.delivery = delivery;
-    this.whole = whole;
-    this.deletion = whole.deletion();
-    this.id = whole.id();
+  MultiShardDelete(WriteRouter router, KvRequest.DeleteRange request) {
+    this.router = router;
+    this.request = request;
+    this.deletion = request.deletion();
+    this.id = request.id();
     this.left = deletion.ranges();
   }
 
   /** Deletes the keys that are left. Each attempt that deletes some gets its full time anew. */
   CompletableFuture<RangeDeletionReply> run() {
     long before = deleted;
-    return new RetryBudget(delivery.groups())
-        .untilFound(whole, this::deleteNextPart)
+    return new RetryBudget(router.groups())
+        .repeatWhileMoved(request, this::deleteNextPart)
         .thenCompose(
             reply -> {
-              WriteReply why = whole.failure(reply);
+              WriteReply why = request.failure(reply);
               if (why == null
                   ? !left.isEmpty()
-                  : whole.refusal(reply) == Refusal.MOVED && deleted > before) {
+                  : request.refusal(reply) == Refusal.MOVED && deleted > before) {
                 return run();
               }
               return why == null
@@ -87,28 +87,28 @@ final class MultiShardDelete {
         new RangeDeletionReply.Done(revision, deleted, List.copyOf(previous), hasAllPrevious);
     return id == null
         ? CompletableFuture.completedFuture(done)
-        : new DeletionRecord(delivery, deletion.ranges(), id, done).spread();
+        : new DeletionRecord(router, deletion.ranges(), id, done).recordEverywhere();
   }
 
   private CompletableFuture<RangeDeletionReply> deleteNextPart() {
-    ShardMap map = delivery.groups().map();
+    ShardMap map = router.groups().map();
     List<ShardSpan> parts = partsLeft(map);
     if (id != null && parts.size() > 1 && !isKnownAsUnfinished) {
       return prepare(id)
           .thenCompose(
               known -> {
-                RangeDeletionReply reply = KvRequests.recalled(call(left, id), known);
+                RangeDeletionReply reply = KvRequests.replyToRetry(partRequest(left, id), known);
                 isKnownAsUnfinished = reply == null;
                 return reply == null
                     ? deleteNextPart()
-                    : CompletableFuture.completedFuture(noted(reply, List.of()));
+                    : CompletableFuture.completedFuture(recordReply(reply, List.of()));
               });
     }
     ShardSpan part = parts.getFirst();
     RequestId ofPart = id == null || parts.size() == 1 ? id : idOf(part, id, map);
-    return delivery
-        .attempt(call(part.ranges(), ofPart))
-        .thenApply(reply -> noted(reply, parts.subList(1, parts.size())));
+    return router
+        .attempt(partRequest(part.ranges(), ofPart))
+        .thenApply(reply -> recordReply(reply, parts.subList(1, parts.size())));
   }
 
   /**
@@ -128,20 +128,20 @@ final class MultiShardDelete {
         .toList();
   }
 
-  private KvRequest.DeleteRange call(List<KeyRange> ranges, @Nullable RequestId callId) {
+  private KvRequest.DeleteRange partRequest(List<KeyRange> ranges, @Nullable RequestId partId) {
     long room = deletion.previousBytes();
     for (KeyEntry entry : previous) {
       room -= entry.versioned().value().size();
     }
     // Only the outcome of the whole request counts the keys of earlier parts.
-    boolean isLast = id != null && id.equals(callId);
+    boolean isLast = id != null && id.equals(partId);
     RequestId partOf = isLast || !allKnowFences ? null : id;
     return new KvRequest.DeleteRange(
-        new RangeDeletion(ranges, 0, Math.max(0, room), isLast ? deleted : 0, partOf), callId);
+        new RangeDeletion(ranges, 0, Math.max(0, room), isLast ? deleted : 0, partOf), partId);
   }
 
   /** Notes what was deleted, and returns the reply. */
-  private RangeDeletionReply noted(RangeDeletionReply reply, List<ShardSpan> rest) {
+  private RangeDeletionReply recordReply(RangeDeletionReply reply, List<ShardSpan> rest) {
     switch (reply) {
       case RangeDeletionReply.Stopped(long keys, _) -> {
         add(keys, List.of());
@@ -167,13 +167,15 @@ final class MultiShardDelete {
    * knows only the versions of its own replicas, and would take a format that other nodes cannot
    * read.
    */
-  private CompletableFuture<ShardResponse.StoredOutcome> prepare(RequestId request) {
-    return DeletionRecord.checkVersions(delivery.groups())
+  private CompletableFuture<ShardResponse.StoredOutcome> prepare(RequestId requestId) {
+    return DeletionRecord.checkVersions(router.groups())
         .thenCompose(
             reply -> {
               allKnowFences = reply instanceof WriteReply.Applied;
               Refusal why = reply instanceof WriteReply.Refused no ? no.why() : Refusal.TIMED_OUT;
-              return allKnowFences || why == Refusal.UPGRADING ? recall(request) : refused(why);
+              return allKnowFences || why == Refusal.UPGRADING
+                  ? lookupOutcome(requestId)
+                  : refused(why);
             });
   }
 
@@ -181,8 +183,8 @@ final class MultiShardDelete {
    * Asks whether an earlier attempt has completed the deletion. No holder can refuse a stale shard
    * map here, so the shard map catches up first.
    */
-  private CompletableFuture<ShardResponse.StoredOutcome> recall(RequestId request) {
-    LocalReplicas groups = delivery.groups();
+  private CompletableFuture<ShardResponse.StoredOutcome> lookupOutcome(RequestId requestId) {
+    LocalReplicas groups = router.groups();
     return groups
         .first()
         .readGate()
@@ -191,12 +193,12 @@ final class MultiShardDelete {
             reached ->
                 reached.refusal() == null
                     ? WriteRoute.of(deletion.ranges(), groups)
-                        .thenCompose(route -> recall(route, request))
+                        .thenCompose(route -> lookupOutcome(route, requestId))
                     : refused(reached.refusal()));
   }
 
-  private CompletableFuture<ShardResponse.StoredOutcome> recall(
-      WriteRoute route, RequestId request) {
+  private CompletableFuture<ShardResponse.StoredOutcome> lookupOutcome(
+      WriteRoute route, RequestId requestId) {
     if (route.refusal() != null) {
       return refused(route.refusal());
     }
@@ -206,7 +208,7 @@ final class MultiShardDelete {
     for (long group : asked.isEmpty() ? List.of(holders.getLast()) : holders) {
       asked.put(group, WriteRoute.LATEST);
     }
-    return WriteRoute.ask(asked, delivery.groups(), delivery.sender(), request);
+    return WriteRoute.lookupOutcomeIn(asked, router.groups(), router.context(), requestId);
   }
 
   private static CompletableFuture<ShardResponse.StoredOutcome> refused(Refusal why) {
@@ -218,22 +220,22 @@ final class MultiShardDelete {
    * that a group never takes other keys for deleted. It does not depend on the request's own
    * ranges, because each new name takes the place of a client.
    */
-  private RequestId idOf(ShardSpan part, RequestId request, ShardMap map) {
+  private RequestId idOf(ShardSpan part, RequestId requestId, ShardMap map) {
     Shard own = part.shard();
-    Stream<Shard> bordering =
+    Stream<Shard> bounding =
         own != null
             ? Stream.of(own)
             : deletion.ranges().stream().flatMap(range -> map.touching(range).stream()).distinct();
     String text =
-        request.client()
+        requestId.client()
             + (own == null ? " outside " : " inside ")
-            + bordering.map(shard -> borders(shard.range())).collect(Collectors.joining(" "));
+            + bounding.map(shard -> bounds(shard.range())).collect(Collectors.joining(" "));
     return new RequestId(
         "part:" + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)),
-        request.sequence());
+        requestId.sequence());
   }
 
-  private static String borders(KeyRange range) {
+  private static String bounds(KeyRange range) {
     return hex(range.from()) + range.fromInclusive() + "-" + hex(range.to()) + range.toInclusive();
   }
 

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class MultiShardScan {
   private final LocalReplicas groups;
-  private final RequestContext sender;
+  private final RequestContext context;
   private final PageQuery query;
 
   private final List<KeyEntry> entries = new ArrayList<>();
@@ -34,31 +34,31 @@ final class MultiShardScan {
   private long readAt;
   private long current;
 
-  MultiShardScan(LocalReplicas groups, RequestContext sender, PageQuery query) {
+  MultiShardScan(LocalReplicas groups, RequestContext context, PageQuery query) {
     this.groups = groups;
-    this.sender = sender;
+    this.context = context;
     this.query = query;
   }
 
-  CompletableFuture<PageReply> run(List<ShardSpan> parts) {
+  CompletableFuture<PageReply> run(List<ShardSpan> spans) {
     // The query's revision counts only in the shard where the page begins.
-    revisions.put(firstGroup(parts), query.revision());
-    return next(query.reverse() ? parts.reversed() : parts);
+    revisions.put(firstGroup(spans), query.revision());
+    return next(query.reverse() ? spans.reversed() : spans);
   }
 
-  private CompletableFuture<PageReply> next(List<ShardSpan> parts) {
-    if (parts.isEmpty() || (hasMore && !query.counts())) {
+  private CompletableFuture<PageReply> next(List<ShardSpan> spans) {
+    if (spans.isEmpty() || (hasMore && !query.counts())) {
       return CompletableFuture.completedFuture(
           new PageReply.Page(entries, hasMore, revisionOfNextPage(), total, current));
     }
-    return read(parts.getFirst())
+    return read(spans.getFirst())
         .thenCompose(
             reply ->
                 switch (reply) {
                   case PageReply.Page page -> {
-                    revisions.put(parts.getFirst().group(), page.storeRevision());
+                    revisions.put(spans.getFirst().group(), page.storeRevision());
                     add(page);
-                    yield next(parts.subList(1, parts.size()));
+                    yield next(spans.subList(1, spans.size()));
                   }
                   case ReadFailure.Compacted _ when query.revision() == 0 ->
                       CompletableFuture.completedFuture(new ReadFailure.Refused(Refusal.MOVED));
@@ -82,11 +82,11 @@ final class MultiShardScan {
     hasMore = page.hasMore();
   }
 
-  private CompletableFuture<PageReply> read(ShardSpan part) {
+  private CompletableFuture<PageReply> read(ShardSpan span) {
     PageQuery here =
         new PageQuery(
-            part.ranges(),
-            revisions.getOrDefault(part.group(), 0L),
+            span.ranges(),
+            revisions.getOrDefault(span.group(), 0L),
             query.reverse(),
             query.limit() == Integer.MAX_VALUE
                 ? query.limit()
@@ -94,7 +94,7 @@ final class MultiShardScan {
             Math.max(0, query.valueBytes() - bytes),
             query.consistency(),
             query.counts());
-    return new ReadRouter(groups, sender).read(part.shard(), new KvRequest.Scan(here));
+    return new ReadRouter(groups, context).read(span.shard(), new KvRequest.Scan(here));
   }
 
   /** Returns the revision of the shard in which the next page begins. */
@@ -106,7 +106,7 @@ final class MultiShardScan {
     return revisions.getOrDefault(firstGroup(ShardSpan.of(rest, groups.map())), readAt);
   }
 
-  private long firstGroup(List<ShardSpan> parts) {
-    return (query.reverse() ? parts.getLast() : parts.getFirst()).group();
+  private long firstGroup(List<ShardSpan> spans) {
+    return (query.reverse() ? spans.getLast() : spans.getFirst()).group();
   }
 }

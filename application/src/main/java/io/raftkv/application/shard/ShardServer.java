@@ -39,50 +39,51 @@ public final class ShardServer {
   public ShardServer(LocalReplicas groups, RangeFeedServer watches) {
     this.groups = groups;
     this.watches = watches;
-    this.images = new PinnedImages(groups, PinnedImages.KEPT);
+    this.images = new PinnedImages(groups, PinnedImages.TIME_TO_LIVE);
   }
 
-  public CompletableFuture<ShardResponse> answer(ShardRequest visit) {
-    Group group = visit.shard() == 0 ? groups.first() : groups.of(visit.shard());
+  public CompletableFuture<ShardResponse> respond(ShardRequest request) {
+    Group group = request.shard() == 0 ? groups.first() : groups.of(request.shard());
     if (group == null
-        || !(needsKeys(visit.question())
+        || !(needsKeys(request.body())
             ? ShardLocator.isReady(group)
             : ShardLocator.takesPart(group))) {
       return CompletableFuture.completedFuture(ABSENT);
     }
-    LocalShard place = new LocalShard(groups, visit.shard(), group);
-    return switch (visit.question()) {
-      case ShardRequest.Execute(RequestContext sender, KvRequest<?> request, long nextAttempt) ->
-          execute(place, sender, limited(request), nextAttempt);
-      case ShardRequest.LookupOutcome question -> place.recall(question).thenApply(reply -> reply);
-      case ShardRequest.PrepareAndRead question ->
-          place.claim(question).thenApply(ShardServer::response);
-      case ShardRequest.CheckOwnership(var keys) -> place.holds(keys).thenApply(reply -> reply);
+    LocalShard replica = new LocalShard(groups, request.shard(), group);
+    return switch (request.body()) {
+      case ShardRequest.Execute(RequestContext context, KvRequest<?> kvRequest, long nextEpoch) ->
+          execute(replica, context, limited(kvRequest), nextEpoch);
+      case ShardRequest.LookupOutcome body -> replica.lookupOutcome(body).thenApply(reply -> reply);
+      case ShardRequest.PrepareAndRead body ->
+          replica.prepare(body).thenApply(ShardServer::response);
+      case ShardRequest.CheckOwnership(var keys) ->
+          replica.ownership(keys).thenApply(reply -> reply);
       case ShardRequest.ListLeaseKeys(long lease, var within, int keysAtMost) ->
-          place.leased(lease, within, keysAtMost).thenApply(ShardServer::bounded);
+          replica.listLeaseKeys(lease, within, keysAtMost).thenApply(ShardServer::bounded);
       case ShardRequest.EndCopy(var lease) ->
-          place.endCopy(lease).thenApply(ShardResponse.CopyEnded::new);
+          replica.endCopy(lease).thenApply(ShardResponse.CopyEnded::new);
       case ShardRequest.Propose(var command) ->
-          place.submit(command).thenApply(ShardResponse.Written::new);
+          replica.submit(command).thenApply(ShardResponse.Written::new);
       case ShardRequest.SyncAuthState(long revision) ->
-          place.amendDirectory(revision).thenApply(done -> new ShardResponse.Ownership(done, null));
-      case StatsRequest question -> groups.distant().survey().answer(place, question);
-      case ImageRequest question -> images.answer(group, question);
-      case FeedRequest question -> watches.answer(visit.shard(), question);
+          replica
+              .syncAuthState(revision)
+              .thenApply(done -> new ShardResponse.Ownership(done, null));
+      case StatsRequest body -> groups.shardClient().stats().respond(replica, body);
+      case ImageRequest body -> images.respond(group, body);
+      case FeedRequest body -> watches.respond(request.shard(), body);
     };
   }
 
   private static <R> CompletableFuture<ShardResponse> execute(
-      LocalShard shard, RequestContext sender, KvRequest<R> request, long nextAttempt) {
+      LocalShard shard, RequestContext context, KvRequest<R> request, long nextEpoch) {
     return switch (request) {
       case KvRequest.Read<R> read ->
           shard
-              .read(sender, read)
+              .read(context, read)
               .thenApply(result -> ShardResponse.of(read, result.reply(), result.authRevision()));
       case KvRequest.Write<R> write ->
-          shard
-              .write(sender, write, nextAttempt)
-              .thenApply(reply -> ShardResponse.of(write, reply));
+          shard.write(context, write, nextEpoch).thenApply(reply -> ShardResponse.of(write, reply));
     };
   }
 
@@ -106,9 +107,9 @@ public final class ShardServer {
   }
 
   /** Returns whether the group of a new shard must not serve the request yet. */
-  private static boolean needsKeys(ShardRequest.Body question) {
-    return question instanceof ShardRequest.Execute
-        || question instanceof ImageRequest
-        || question instanceof FeedRequest;
+  private static boolean needsKeys(ShardRequest.Body body) {
+    return body instanceof ShardRequest.Execute
+        || body instanceof ImageRequest
+        || body instanceof FeedRequest;
   }
 }

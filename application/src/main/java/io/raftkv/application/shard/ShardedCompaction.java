@@ -29,28 +29,28 @@ import java.util.function.Predicate;
  * compacted only by its own user, or by a revision that no other group has reached.
  */
 record ShardedCompaction(LocalReplicas groups, Caller caller) {
-  CompletableFuture<WriteReply> run(KvRequest.PlainWrite call) {
+  CompletableFuture<WriteReply> run(KvRequest.PlainWrite request) {
     ShardMap map = groups.map();
     if (map.live().isEmpty() && caller.rights().role() == Role.ADMIN) {
-      return LocalShard.first(groups).write(RequestContext.of(caller), call);
+      return LocalShard.first(groups).write(RequestContext.of(caller), request);
     }
     Shard own = new CallerShards(caller, map).ownShard();
     if (own != null) {
-      return new RetryBudget(groups).untilFound(call, () -> write(own, call));
+      return new RetryBudget(groups).repeatWhileMoved(request, () -> write(own, request));
     }
     if (caller.rights().role() != Role.ADMIN) { // its shard has just changed
-      return CompletableFuture.completedFuture(call.denied(Denial.ROLE));
+      return CompletableFuture.completedFuture(request.denied(Denial.ROLE));
     }
     List<Shard> filled =
         map.live().stream().filter(shard -> shard.stage() != Shard.Stage.FILLING).toList();
-    if (!(call instanceof KvRequest.Compact compact)) {
+    if (!(request instanceof KvRequest.Compact compact)) {
       return writeAll(
-          filled, call, (one, other) -> isCompacted(one) && !isCompacted(other) ? other : one);
+          filled, request, (one, other) -> isCompacted(one) && !isCompacted(other) ? other : one);
     }
     Predicate<Shard> isApart = shard -> CallerShards.isSetApart(shard, map);
     return writeAll(
             filled.stream().filter(isApart.negate()).toList(),
-            call,
+            request,
             (one, other) -> !isCompacted(one) && !isAhead(other) ? other : one)
         .thenCompose(
             reply ->
@@ -59,24 +59,24 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
                     : CompletableFuture.completedFuture(reply));
   }
 
-  private CompletableFuture<WriteReply> write(Shard shard, KvRequest.PlainWrite call) {
-    return ShardLocator.ownGroup(shard, groups).write(RequestContext.of(caller), call);
+  private CompletableFuture<WriteReply> write(Shard shard, KvRequest.PlainWrite request) {
+    return ShardLocator.ownGroup(shard, groups).write(RequestContext.of(caller), request);
   }
 
   /** Sends the request to the first group and to the shards, and chooses one of the replies. */
   private CompletableFuture<WriteReply> writeAll(
-      List<Shard> shards, KvRequest.PlainWrite call, BinaryOperator<WriteReply> choice) {
+      List<Shard> shards, KvRequest.PlainWrite request, BinaryOperator<WriteReply> choice) {
     CompletableFuture<WriteReply> reply =
-        LocalShard.first(groups).write(RequestContext.of(caller), call);
+        LocalShard.first(groups).write(RequestContext.of(caller), request);
     for (Shard shard : shards) {
-      reply = reply.thenCombine(write(shard, call), choice);
+      reply = reply.thenCombine(write(shard, request), choice);
     }
     return reply;
   }
 
   /** Compacts the shard that has reached the revision, if all others say that they have not. */
   private CompletableFuture<WriteReply> compactSole(
-      List<Shard> shards, KvRequest.Compact call, WriteReply otherwise) {
+      List<Shard> shards, KvRequest.Compact request, WriteReply otherwise) {
     KvRequest.Scan nothing =
         new KvRequest.Scan(new PageQuery(List.of(), 0, false, 1, 0, ReadConsistency.LINEARIZABLE));
     CompletableFuture<List<Shard>> possible =
@@ -87,7 +87,7 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
               ShardLocator.ownGroup(shard, groups).read(RequestContext.of(caller), nothing),
               (left, result) -> {
                 if (result.reply() instanceof PageReply.Page page
-                    && page.currentRevision() < call.revision()) {
+                    && page.currentRevision() < request.revision()) {
                   left.remove(shard);
                 }
                 return left;
@@ -96,7 +96,7 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
     return possible.thenCompose(
         left ->
             left.size() == 1
-                ? write(left.getFirst(), call)
+                ? write(left.getFirst(), request)
                 : CompletableFuture.completedFuture(otherwise));
   }
 

@@ -110,7 +110,7 @@ final class ShardedLeases implements Leases {
     return keysAtMost == 0
         ? shown
         : shown.thenCombine(
-            shown.thenCompose(_ -> leased(id, visible, keysAtMost + 1)),
+            shown.thenCompose(_ -> listLeaseKeys(id, visible, keysAtMost + 1)),
             (reply, others) -> {
               if (!(reply instanceof LeaseReply.Done<LeaseDetails>(LeaseDetails here))) {
                 return reply;
@@ -132,13 +132,14 @@ final class ShardedLeases implements Leases {
   /**
    * Returns keys of the lease in all shards. This node must have caught up with the first group.
    */
-  private CompletableFuture<ShardResponse.Keys> leased(long id, KeyRanges within, int keysAtMost) {
+  private CompletableFuture<ShardResponse.Keys> listLeaseKeys(
+      long id, KeyRanges within, int keysAtMost) {
     CompletableFuture<ShardResponse.Keys> all =
         CompletableFuture.completedFuture(new ShardResponse.Keys(List.of(), null));
-    for (ShardHandle place : new LeaseCopies(groups).holders(id)) {
+    for (ShardHandle handle : new LeaseCopies(groups).holders(id)) {
       all =
           all.thenCombine(
-              place.leased(id, within, keysAtMost),
+              handle.listLeaseKeys(id, within, keysAtMost),
               (before, more) ->
                   new ShardResponse.Keys(
                       Stream.concat(before.keys().stream(), more.keys().stream()).toList(),
@@ -164,7 +165,7 @@ final class ShardedLeases implements Leases {
     return outside.isEmpty()
         ? here
         : here.thenCombine(
-            here.thenCompose(_ -> leased(id, outside, 1)),
+            here.thenCompose(_ -> listLeaseKeys(id, outside, 1)),
             (reply, others) -> {
               if (others.refusal() != null) {
                 return new LeaseReply.Failed<>(new WriteReply.Refused(others.refusal()));

@@ -25,14 +25,14 @@ import java.util.concurrent.CompletableFuture;
 final class ShardedStore implements KeyValueStore {
   private final LocalReplicas groups;
   private final Caller caller;
-  private final RequestContext sender;
-  private final WriteRouter delivery;
+  private final RequestContext context;
+  private final WriteRouter router;
 
   ShardedStore(LocalReplicas groups, Caller caller, TransactionCounts counts) {
     this.groups = groups;
     this.caller = caller;
-    this.sender = RequestContext.of(caller);
-    this.delivery = new WriteRouter(groups, sender, counts);
+    this.context = RequestContext.of(caller);
+    this.router = new WriteRouter(groups, context, counts);
   }
 
   @Override
@@ -41,36 +41,36 @@ final class ShardedStore implements KeyValueStore {
       case KvRequest.Get get -> request.futureOf(get, readKey(get));
       case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan));
       case KvRequest.DeleteRange delete when delete.deletion().atOnceKeys() == 0 ->
-          request.futureOf(delete, new MultiShardDelete(delivery, delete).run());
+          request.futureOf(delete, new MultiShardDelete(router, delete).run());
       case KvRequest.Compact compact ->
           request.futureOf(compact, new ShardedCompaction(groups, caller).run(compact));
       case KvRequest.BumpRevision bump ->
           request.futureOf(bump, new ShardedCompaction(groups, caller).run(bump));
-      case KvRequest.Write<R> write -> delivery.run(write);
+      case KvRequest.Write<R> write -> router.run(write);
     };
   }
 
   private CompletableFuture<ReadReply> readKey(KvRequest.Get get) {
     return new RetryBudget(groups)
-        .untilFound(
-            get, () -> new ReadRouter(groups, sender).read(groups.map().shardOf(get.key()), get));
+        .repeatWhileMoved(
+            get, () -> new ReadRouter(groups, context).read(groups.map().shardOf(get.key()), get));
   }
 
   /** Reads the page, and begins anew if the shards change meanwhile. */
   private CompletableFuture<PageReply> readPage(KvRequest.Scan scan) {
     PageQuery query = scan.query();
     return new RetryBudget(groups)
-        .untilFound(
+        .repeatWhileMoved(
             scan,
             () ->
-                new MultiShardScan(groups, sender, query)
+                new MultiShardScan(groups, context, query)
                     .run(ShardSpan.of(query.ranges(), groups.map())));
   }
 
   @Override
   public Leases leases() {
     return groups.map().live().isEmpty()
-        ? groups.first().store().forSender(sender).leases()
+        ? groups.first().store().forSender(context).leases()
         : new ShardedLeases(groups, caller, KeyRanges.ALL);
   }
 

@@ -33,71 +33,72 @@ import java.util.stream.Stream;
  * map has it. The same {@link Fence} stops a write that was held up while its keys left and
  * returned.
  */
-record WriteRouter(LocalReplicas groups, RequestContext sender, TransactionCounts counts) {
+record WriteRouter(LocalReplicas groups, RequestContext context, TransactionCounts counts) {
   /** Sends the write, and waits for its keys if they are being transferred or have an intent. */
-  <R> CompletableFuture<R> run(KvRequest.Write<R> call) {
-    return new RetryBudget(groups).untilFound(call, () -> attempt(call));
+  <R> CompletableFuture<R> run(KvRequest.Write<R> request) {
+    return new RetryBudget(groups).repeatWhileMoved(request, () -> attempt(request));
   }
 
   /** Sends the write once. */
-  <R> CompletableFuture<R> attempt(KvRequest.Write<R> call) {
-    long nextAttempt = WriteRoute.nextAttempt(groups);
+  <R> CompletableFuture<R> attempt(KvRequest.Write<R> request) {
+    long nextEpoch = WriteRoute.nextEpoch(groups);
     if (groups.map().all().isEmpty()) {
-      return LocalShard.first(groups).write(sender, call, nextAttempt);
+      return LocalShard.first(groups).write(context, request, nextEpoch);
     }
-    if (call instanceof KvRequest.OrderedTxn txn
-        && TxnReplies.fault(txn.transaction()) instanceof OrderedTxnReply.Fault fault) {
+    if (request instanceof KvRequest.OrderedTxn txn
+        && TxnReplies.validate(txn.transaction()) instanceof OrderedTxnReply.InvalidReason fault) {
       return CompletableFuture.completedFuture(
-          call.replyOf(txn, new OrderedTxnReply.Invalid(fault)));
+          request.replyOf(txn, new OrderedTxnReply.Invalid(fault)));
     }
-    return WriteRoute.of(ranges(call), groups).thenCompose(route -> along(route, call));
+    return WriteRoute.of(ranges(request), groups).thenCompose(route -> sendAlong(route, request));
   }
 
   /** Returns all keys that the write can read or change. */
-  private static List<KeyRange> ranges(KvRequest.Write<?> call) {
-    Stream<KeyAccess> needs =
-        switch (call) {
-          case KvRequest.Txn(var transaction, _) -> transaction.needs();
-          case KvRequest.OrderedTxn(var transaction, _) -> transaction.needs();
-          default -> KeyAccess.of(KvRequests.command(call));
+  private static List<KeyRange> ranges(KvRequest.Write<?> request) {
+    Stream<KeyAccess> accesses =
+        switch (request) {
+          case KvRequest.Txn(var transaction, _) -> transaction.accesses();
+          case KvRequest.OrderedTxn(var transaction, _) -> transaction.accesses();
+          default -> KeyAccess.of(KvRequests.command(request));
         };
-    return needs.map(KeyAccess::range).toList();
+    return accesses.map(KeyAccess::range).toList();
   }
 
-  private <R> CompletableFuture<R> along(WriteRoute route, KvRequest.Write<R> call) {
+  private <R> CompletableFuture<R> sendAlong(WriteRoute route, KvRequest.Write<R> request) {
     if (route.refusal() != null) {
-      return CompletableFuture.completedFuture(call.refused(route.refusal()));
+      return CompletableFuture.completedFuture(request.refused(route.refusal()));
     }
     if (route.holders().size() > 1) {
-      return call instanceof KvRequest.DeleteRange(var deletion, _) && deletion.atOnceKeys() == 0
-          ? CompletableFuture.completedFuture(call.refused(Refusal.MOVED)) // to be parted anew
-          : new TwoPhaseCommit<>(groups, sender, counts, route, call).run();
+      return request instanceof KvRequest.DeleteRange(var deletion, _) && deletion.atOnceKeys() == 0
+          ? CompletableFuture.completedFuture(request.refused(Refusal.MOVED)) // to be parted anew
+          : new TwoPhaseCommit<>(groups, context, counts, route, request).run();
     }
     long holder = route.holders().keySet().iterator().next();
-    return recall(route, call)
+    return lookupOutcome(route, request)
         .thenCompose(
             known -> {
-              R answer = KvRequests.recalled(call, known);
-              return answer == null
-                  ? ShardLocator.byId(holder, groups).write(sender, call, route.nextAttempt())
-                  : CompletableFuture.completedFuture(answer);
+              R storedReply = KvRequests.replyToRetry(request, known);
+              return storedReply == null
+                  ? ShardLocator.byId(holder, groups).write(context, request, route.nextEpoch())
+                  : CompletableFuture.completedFuture(storedReply);
             })
         .thenApply(
             reply ->
-                call.refusal(reply) == Refusal.STORE_FULL
-                    ? call.refused(groups.distant().survey().whyFull(holder))
+                request.refusal(reply) == Refusal.STORE_FULL
+                    ? request.refused(groups.shardClient().stats().whyFull(holder))
                     : reply);
   }
 
   /** Asks the former groups about the write, and about the deletion of which it is a part. */
-  private CompletableFuture<ShardResponse.StoredOutcome> recall(
-      WriteRoute route, KvRequest.Write<?> call) {
-    CompletableFuture<ShardResponse.StoredOutcome> own = route.recall(groups, sender, call.id());
-    if (!(call instanceof KvRequest.DeleteRange(var deletion, _))) {
+  private CompletableFuture<ShardResponse.StoredOutcome> lookupOutcome(
+      WriteRoute route, KvRequest.Write<?> request) {
+    CompletableFuture<ShardResponse.StoredOutcome> own =
+        route.lookupOutcome(groups, context, request.id());
+    if (!(request instanceof KvRequest.DeleteRange(var deletion, _))) {
       return own;
     }
     return route
-        .recall(groups, sender, deletion.partOf())
+        .lookupOutcome(groups, context, deletion.partOf())
         .thenCombine(
             own,
             (whole, part) -> {

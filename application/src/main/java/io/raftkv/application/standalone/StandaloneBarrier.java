@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * itself.
  */
 public final class StandaloneBarrier implements ReadBarrier, LeaderTerm {
-  private final Supplier<@Nullable Refusal> obstacle;
+  private final Supplier<@Nullable Refusal> unavailableReason;
   private volatile boolean recovered;
 
   /**
    * Creates the barrier of a log.
    *
-   * @param obstacle why the log accepts no writes; {@link Refusal#RECOVERING} until it has been
-   *     read
+   * @param unavailableReason why the log accepts no writes; {@link Refusal#RECOVERING} until it has
+   *     been read
    */
-  public StandaloneBarrier(Supplier<@Nullable Refusal> obstacle) {
-    this.obstacle = obstacle;
+  public StandaloneBarrier(Supplier<@Nullable Refusal> unavailableReason) {
+    this.unavailableReason = unavailableReason;
   }
 
   @Override
@@ -44,7 +44,7 @@ public final class StandaloneBarrier implements ReadBarrier, LeaderTerm {
   @Override
   public CompletableFuture<Reached> reach() {
     if (!recovered) {
-      Refusal refusal = obstacle.get();
+      Refusal refusal = unavailableReason.get();
       if (refusal == Refusal.RECOVERING || refusal == Refusal.SHUTTING_DOWN) {
         return CompletableFuture.completedFuture(new Reached(refusal));
       }

@@ -30,7 +30,7 @@ public final class StandaloneCluster implements Cluster {
   private final String nodeId;
   private final String version;
   private final Supplier<AppliedState> state;
-  private final Supplier<@Nullable String> obstacle;
+  private final Supplier<@Nullable String> unavailableReason;
   private final Supplier<@Nullable NodeCondition> condition;
   private final LongSupplier nanoTime;
   private final long beganNanos;
@@ -42,14 +42,14 @@ public final class StandaloneCluster implements Cluster {
    * Creates the cluster of a node.
    *
    * @param version the version of this program
-   * @param obstacle the code of the reason why the node is not ready; null if it is
+   * @param unavailableReason the code of the reason why the node is not ready; null if it is
    * @param condition the node's condition; null while unknown
    */
   public StandaloneCluster(
       String nodeId,
       String version,
       Supplier<AppliedState> state,
-      Supplier<@Nullable String> obstacle,
+      Supplier<@Nullable String> unavailableReason,
       Supplier<@Nullable NodeCondition> condition,
       LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -57,7 +57,7 @@ public final class StandaloneCluster implements Cluster {
     this.beganNanos = nanoTime.getAsLong();
     this.version = version;
     this.state = state;
-    this.obstacle = obstacle;
+    this.unavailableReason = unavailableReason;
     this.condition = condition;
   }
 
@@ -119,13 +119,13 @@ public final class StandaloneCluster implements Cluster {
                 index,
                 index,
                 0,
-                obstacle.get(),
+                unavailableReason.get(),
                 condition.get(),
                 others)));
   }
 
   @Override
-  public CompletableFuture<ChangeReply> join(JoinRequest newcomer) {
+  public CompletableFuture<ChangeReply> join(JoinRequest request) {
     return alone();
   }
 

@@ -33,7 +33,7 @@ public final class StandaloneReplication implements Replication {
   }
 
   @Override
-  public ReplicatedLog router() {
+  public ReplicatedLog log() {
     return log;
   }
 
@@ -48,7 +48,7 @@ public final class StandaloneReplication implements Replication {
   }
 
   @Override
-  public LeaseRenewer leaseTimes(LeaseRenewer own) {
+  public LeaseRenewer leaseRenewer(LeaseRenewer own) {
     return own;
   }
 

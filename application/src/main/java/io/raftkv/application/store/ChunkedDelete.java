@@ -65,9 +65,9 @@ final class ChunkedDelete {
       if (!step.isDone()) {
         var _ =
             step.whenComplete(
-                (more, fault) -> {
-                  if (fault != null) {
-                    reply.completeExceptionally(fault);
+                (more, error) -> {
+                  if (error != null) {
+                    reply.completeExceptionally(error);
                   } else if (more) {
                     run();
                   }
@@ -78,8 +78,8 @@ final class ChunkedDelete {
         if (!step.join()) {
           return;
         }
-      } catch (RuntimeException fault) {
-        reply.completeExceptionally(fault);
+      } catch (RuntimeException error) {
+        reply.completeExceptionally(error);
         return;
       }
     }
@@ -98,13 +98,13 @@ final class ChunkedDelete {
     return submit
         .apply(command)
         .thenCompose(
-            answer -> {
-              if (answer instanceof WriteReply.Applied(Outcome.RangeDeleted outcome)) {
+            stepReply -> {
+              if (stepReply instanceof WriteReply.Applied(Outcome.RangeDeleted outcome)) {
                 return deletion.previousBytes() == 0
                     ? CompletableFuture.completedFuture(isUnfinished(outcome))
                     : addPrevious(outcome).thenApply(_ -> isUnfinished(outcome));
               }
-              reply.complete(new RangeDeletionReply.Stopped(deleted, answer));
+              reply.complete(new RangeDeletionReply.Stopped(deleted, stepReply));
               return CompletableFuture.completedFuture(false);
             });
   }

@@ -60,7 +60,7 @@ final class HistoryThrottle {
 
   // Guarded by this.
   private NavigableMap<Key, Bucket> buckets = new TreeMap<>();
-  private long directoryRevision = -1; // by which the roots were listed
+  private long authRevision = -1; // by which the roots were listed
   private long revision; // the last one that the buckets know
 
   /** The recent history of one root. */
@@ -121,14 +121,13 @@ final class HistoryThrottle {
    */
   private CompletableFuture<WriteReply> after(
       Duration delay, Supplier<CompletableFuture<WriteReply>> proposal) {
-    long attempt = state.ownership().epoch();
+    long epoch = state.ownership().epoch();
     CompletableFuture<?> due = new CompletableFuture<>();
     scheduler.runAfter(delay, () -> due.complete(null));
     return due.thenCompose(_ -> readGate.whenReadable(ReadConsistency.LINEARIZABLE))
         .thenCompose(
             reached -> {
-              Refusal why =
-                  state.ownership().epoch() == attempt ? reached.refusal() : Refusal.MOVED;
+              Refusal why = state.ownership().epoch() == epoch ? reached.refusal() : Refusal.MOVED;
               return why == null ? proposal.get() : refused(why);
             });
   }
@@ -176,12 +175,12 @@ final class HistoryThrottle {
   }
 
   private void listRoots() {
-    AuthState directory = state.authState();
-    if (directoryRevision != directory.revision()) {
-      directoryRevision = directory.revision();
+    AuthState authState = state.authState();
+    if (authRevision != authState.revision()) {
+      authRevision = authState.revision();
       NavigableMap<Key, Bucket> before = buckets;
       buckets = new TreeMap<>();
-      for (User user : directory.users()) {
+      for (User user : authState.users()) {
         Key root = user.scope().root();
         if (root != null) {
           buckets.put(root, before.getOrDefault(root, new Bucket()));

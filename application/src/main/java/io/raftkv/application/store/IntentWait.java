@@ -24,32 +24,32 @@ final class IntentWait {
   private final Set<UUID> awaited;
   private final long beganNanos;
   private final Scheduler scheduler;
-  private final Duration patience;
+  private final Duration timeout;
   private final CompletableFuture<ReadBarrier.Reached> ended = new CompletableFuture<>();
 
-  IntentWait(StateMachine state, List<KeyRange> ranges, Duration patience, Scheduler scheduler) {
+  IntentWait(StateMachine state, List<KeyRange> ranges, Duration timeout, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.beganNanos = scheduler.nanoTime();
     this.state = state;
     this.ranges = ranges;
-    this.patience = patience;
+    this.timeout = timeout;
     this.awaited = Set.copyOf(state.ownership().intents().pending(ranges));
   }
 
   CompletableFuture<ReadBarrier.Reached> begin() {
-    look();
+    poll();
     return ended;
   }
 
-  private void look() {
+  private void poll() {
     long waited = scheduler.nanoTime() - beganNanos;
     if (awaited.isEmpty()
         || Collections.disjoint(awaited, state.ownership().intents().pending(ranges))) {
       ended.complete(new ReadBarrier.Reached(null));
-    } else if (waited > patience.toNanos()) {
+    } else if (waited > timeout.toNanos()) {
       ended.complete(new ReadBarrier.Reached(Refusal.MOVED));
     } else {
-      scheduler.runAfter(PAUSE.plusNanos(waited / 20), this::look);
+      scheduler.runAfter(PAUSE.plusNanos(waited / 20), this::poll);
     }
   }
 }

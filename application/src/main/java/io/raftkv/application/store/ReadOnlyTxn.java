@@ -30,7 +30,7 @@ final class ReadOnlyTxn {
   /** Runs a transaction as soon as this node can read. */
   static CompletableFuture<OrderedTxnReply> reply(
       ReplicatedStore store, StateMachine stateMachine, OrderedTransaction transaction) {
-    TxnTree conditions = OrderedTxnValidator.branches(transaction);
+    TxnTree conditions = OrderedTxnValidator.tree(transaction);
     return store
         .whenReadable(ReadConsistency.LINEARIZABLE)
         .thenCompose(
@@ -43,9 +43,9 @@ final class ReadOnlyTxn {
   }
 
   /** Returns whether the group serves all keys of the transaction, and none has an intent. */
-  private static boolean isFree(ShardOwnership territory, OrderedTransaction transaction) {
-    List<KeyRange> ranges = transaction.needs().map(KeyAccess::range).toList();
-    return territory.owns(ranges) && territory.intents().pending(ranges).isEmpty();
+  private static boolean isFree(ShardOwnership ownership, OrderedTransaction transaction) {
+    List<KeyRange> ranges = transaction.accesses().map(KeyAccess::range).toList();
+    return ownership.owns(ranges) && ownership.intents().pending(ranges).isEmpty();
   }
 
   private static @Nullable OrderedTxnReply read(

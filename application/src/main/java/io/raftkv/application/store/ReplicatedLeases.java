@@ -39,38 +39,38 @@ final class ReplicatedLeases implements Leases {
 
   private final ReplicatedStore store;
   private final StateMachine machine;
-  private final LeaseRenewalBatcher questions;
+  private final LeaseRenewalBatcher batcher;
   private final Environment environment;
-  private final @Nullable AuthContext authority;
+  private final @Nullable AuthContext authContext;
   private final KeyRanges visible;
 
   /**
    * Creates the leases for one caller.
    *
    * @param store the caller's view of the store
-   * @param authority the caller's rights; null if the caller needs none, as long as authentication
-   *     is disabled
+   * @param authContext the caller's rights; null if the caller needs none, as long as
+   *     authentication is disabled
    * @param visible the keys that the caller may see
    */
   ReplicatedLeases(
       ReplicatedStore store,
       StateMachine machine,
-      LeaseRenewalBatcher questions,
+      LeaseRenewalBatcher batcher,
       Environment environment,
-      @Nullable AuthContext authority,
+      @Nullable AuthContext authContext,
       KeyRanges visible) {
     this.store = store;
     this.machine = machine;
-    this.questions = questions;
+    this.batcher = batcher;
     this.environment = environment;
-    this.authority = authority;
+    this.authContext = authContext;
     this.visible = visible;
   }
 
   @Override
   public Leases within(KeyRanges narrower) {
     return new ReplicatedLeases(
-        store, machine, questions, environment, authority, visible.and(narrower));
+        store, machine, batcher, environment, authContext, visible.and(narrower));
   }
 
   @Override
@@ -128,7 +128,7 @@ final class ReplicatedLeases implements Leases {
   }
 
   private @Nullable Key root() {
-    return authority == null ? null : machine.authState().rootOf(authority.actor().userId());
+    return authContext == null ? null : machine.authState().rootOf(authContext.actor().userId());
   }
 
   /** Returns the nearest time to live that a lease can have, in whole milliseconds. */
@@ -157,12 +157,12 @@ final class ReplicatedLeases implements Leases {
     if (!store.isOpen()) {
       return refused(Refusal.RECOVERING);
     }
-    return authority == null ? renewIfAllowed(id) : renew(id, authority.authRevision());
+    return authContext == null ? renewIfAllowed(id) : renew(id, authContext.authRevision());
   }
 
-  private CompletableFuture<LeaseReply<Held>> renew(long id, long directoryRevision) {
-    return questions
-        .renew(id, directoryRevision)
+  private CompletableFuture<LeaseReply<Held>> renew(long id, long authRevision) {
+    return batcher
+        .renew(id, authRevision)
         .thenCompose(
             reply ->
                 reply instanceof Reply.AccessChanged
@@ -176,18 +176,19 @@ final class ReplicatedLeases implements Leases {
    * again.
    */
   private CompletableFuture<LeaseReply<Held>> renewIfAllowed(long id) {
-    AuthState directory = machine.authState();
-    long revision = directory.revision(); // read first: a concurrent change is checked again
-    Denial denial = authority == null ? anonymous(directory) : denial(directory, authority.actor());
+    AuthState authState = machine.authState();
+    long revision = authState.revision(); // read first: a concurrent change is checked again
+    Denial denial =
+        authContext == null ? anonymous(authState) : denial(authState, authContext.actor());
     return denial == null ? renew(id, revision) : failed(new WriteReply.Denied(denial));
   }
 
-  private static @Nullable Denial anonymous(AuthState directory) {
-    return directory.isAuthEnabled() ? Denial.NO_CREDENTIAL : null;
+  private static @Nullable Denial anonymous(AuthState authState) {
+    return authState.isAuthEnabled() ? Denial.NO_CREDENTIAL : null;
   }
 
-  private @Nullable Denial denial(AuthState directory, Actor asker) {
-    return switch (directory.resolve(asker, environment.clock().millis())) {
+  private @Nullable Denial denial(AuthState authState, Actor actor) {
+    return switch (authState.resolve(actor, environment.clock().millis())) {
       case Resolution.Rejected(Denial why) -> why;
       case Resolution.Known(Principal caller) ->
           AccessPolicy.decide(caller.rights(), Action.WRITE_KEYS)
@@ -228,7 +229,7 @@ final class ReplicatedLeases implements Leases {
           List<Key> keys = keysAtMost == 0 ? List.of() : keys(id, keysAtMost + 1L);
           boolean hasMore = keysAtMost > 0 && keys.size() > keysAtMost;
           List<Key> shown = hasMore ? keys.subList(0, keysAtMost) : keys;
-          return questions
+          return batcher
               .remaining(id)
               .thenCompose(reply -> held(id, reply))
               .thenApply(
@@ -272,7 +273,7 @@ final class ReplicatedLeases implements Leases {
               break;
             }
             last = lease.id();
-            page.add(questions.remaining(lease.id()).thenCompose(reply -> held(lease.id(), reply)));
+            page.add(batcher.remaining(lease.id()).thenCompose(reply -> held(lease.id(), reply)));
           }
           boolean more = hasMore;
           long end = last;

@@ -65,12 +65,12 @@ public final class ReplicatedStore implements KeyValueStore {
   private final Deadlines deadlines;
   private final Quota quota;
   private final HistoryThrottle throttle;
-  private final LeaseRenewalBatcher leaseQuestions;
+  private final LeaseRenewalBatcher leaseBatcher;
   private final RequestCounts counts;
   private final ReplicatedStore base; // this store, or the one that this store is a view of
-  private final @Nullable AuthContext authority;
+  private final @Nullable AuthContext authContext;
   private final @Nullable RequestTrace trace;
-  private final long nextAttempt; // as in Fence
+  private final long nextEpoch; // as in Fence
 
   private volatile boolean open;
 
@@ -95,7 +95,7 @@ public final class ReplicatedStore implements KeyValueStore {
    *     MemoryEstimate} counts it; writes in progress when the limit is reached are still applied.
    *     Requests may take half of it; beyond that, the store takes only writes that it need not
    *     remember
-   * @param leaseTimes asks the leader about leases
+   * @param leaseRenewer asks the leader about leases
    */
   public ReplicatedStore(
       GroupCommit groupCommit,
@@ -104,7 +104,7 @@ public final class ReplicatedStore implements KeyValueStore {
       PointReadCache cache,
       Environment environment,
       long quotaBytes,
-      LeaseRenewer leaseTimes) {
+      LeaseRenewer leaseRenewer) {
     this.groupCommit = groupCommit;
     this.readGate = readGate;
     this.stateMachine = stateMachine;
@@ -115,21 +115,21 @@ public final class ReplicatedStore implements KeyValueStore {
     this.quota = new Quota(stateMachine, quotaBytes);
     Scheduler scheduler = environment.scheduler();
     this.throttle = new HistoryThrottle(stateMachine, quota, readGate, clock, scheduler);
-    this.leaseQuestions =
+    this.leaseBatcher =
         new LeaseRenewalBatcher(
-            leaseTimes, groupCommit.deadline(), scheduler::nanoTime, scheduler::runAfter);
+            leaseRenewer, groupCommit.deadline(), scheduler::nanoTime, scheduler::runAfter);
     this.counts = new RequestCounts();
     this.base = this;
-    this.authority = null;
+    this.authContext = null;
     this.trace = null;
-    this.nextAttempt = Fence.ANY_EPOCH;
+    this.nextEpoch = Fence.ANY_EPOCH;
   }
 
   private ReplicatedStore(
       ReplicatedStore base,
-      @Nullable AuthContext authority,
+      @Nullable AuthContext authContext,
       @Nullable RequestTrace trace,
-      long nextAttempt) {
+      long nextEpoch) {
     this.groupCommit = base.groupCommit;
     this.readGate = base.readGate;
     this.stateMachine = base.stateMachine;
@@ -139,12 +139,12 @@ public final class ReplicatedStore implements KeyValueStore {
     this.deadlines = base.deadlines;
     this.quota = base.quota;
     this.throttle = base.throttle;
-    this.leaseQuestions = base.leaseQuestions;
+    this.leaseBatcher = base.leaseBatcher;
     this.counts = base.counts;
     this.base = base;
-    this.authority = authority;
+    this.authContext = authContext;
     this.trace = trace;
-    this.nextAttempt = nextAttempt;
+    this.nextEpoch = nextEpoch;
   }
 
   /** Sets the memory that keys and remembered requests may use from now on. */
@@ -180,14 +180,14 @@ public final class ReplicatedStore implements KeyValueStore {
 
   /** Works as {@link #forCaller}. */
   public ReplicatedStore forSender(RequestContext sender) {
-    return sender.authority() == null && !sender.trace().isFromClient()
+    return sender.authContext() == null && !sender.trace().isFromClient()
         ? base
-        : new ReplicatedStore(base, sender.authority(), sender.trace(), Fence.ANY_EPOCH);
+        : new ReplicatedStore(base, sender.authContext(), sender.trace(), Fence.ANY_EPOCH);
   }
 
   /** Works as {@link #forCaller}, for a sender that has chosen this group by a shard map. */
-  public ReplicatedStore forSender(RequestContext sender, long nextAttempt) {
-    return new ReplicatedStore(base, sender.authority(), sender.trace(), nextAttempt);
+  public ReplicatedStore forSender(RequestContext sender, long nextEpoch) {
+    return new ReplicatedStore(base, sender.authContext(), sender.trace(), nextEpoch);
   }
 
   /** Returns the memory that the keys may still take, in bytes. */
@@ -197,8 +197,8 @@ public final class ReplicatedStore implements KeyValueStore {
 
   CompletableFuture<WriteReply> submit(Command command, @Nullable RequestId id) {
     boolean isFenced = id != null && stateMachine.ownership().requiresFences();
-    Fence fence = isFenced ? new Fence(nextAttempt, null) : null;
-    return throttle.submit(authority, command, () -> submit(command, id, fence));
+    Fence fence = isFenced ? new Fence(nextEpoch, null) : null;
+    return throttle.submit(authContext, command, () -> submit(command, id, fence));
   }
 
   private CompletableFuture<WriteReply> submit(
@@ -206,14 +206,15 @@ public final class ReplicatedStore implements KeyValueStore {
     if (!isOpen()) {
       return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.RECOVERING));
     }
-    Command once = id == null ? command : new Command.Idempotent(id, command, fence);
-    Command sent = authority == null ? once : new Command.Authenticated(authority, once);
+    Command idempotent = id == null ? command : new Command.Idempotent(id, command, fence);
+    Command sent =
+        authContext == null ? idempotent : new Command.Authenticated(authContext, idempotent);
 
     if (!quota.hasRoomFor(command)) {
       counts.refusedForRoom.increment();
       return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.STORE_FULL));
     }
-    if (id != null && !quota.hasRoomForRequest(authority, id)) {
+    if (id != null && !quota.hasRoomForRequest(authContext, id)) {
       return CompletableFuture.completedFuture(
           new WriteReply.Applied(new Outcome.TooManyClients()));
     }
@@ -238,7 +239,7 @@ public final class ReplicatedStore implements KeyValueStore {
   }
 
   /** Works as {@link #whenReadable}, and also waits for transactions over several shards. */
-  private CompletableFuture<ReadBarrier.Reached> whenSettled(
+  private CompletableFuture<ReadBarrier.Reached> whenIntentsResolved(
       ReadConsistency consistency, List<KeyRange> ranges) {
     CompletableFuture<ReadBarrier.Reached> barrier = whenReadable(consistency);
     return consistency == ReadConsistency.STALE
@@ -289,14 +290,14 @@ public final class ReplicatedStore implements KeyValueStore {
   }
 
   private TxnWrites txnWrites(@Nullable RequestId id) {
-    return new TxnWrites(this, stateMachine, counts, authority, id);
+    return new TxnWrites(this, stateMachine, counts, authContext, id);
   }
 
   private CompletableFuture<OrderedTxnReply> runOrdered(
       OrderedTransaction transaction, @Nullable RequestId id) {
-    OrderedTxnReply.Fault fault = OrderedTxnValidator.fault(transaction);
-    if (fault != null) {
-      return CompletableFuture.completedFuture(new OrderedTxnReply.Invalid(fault));
+    OrderedTxnReply.InvalidReason invalid = OrderedTxnValidator.validate(transaction);
+    if (invalid != null) {
+      return CompletableFuture.completedFuture(new OrderedTxnReply.Invalid(invalid));
     }
     return transaction.onlyReads()
         ? ReadOnlyTxn.reply(this, stateMachine, transaction)
@@ -317,7 +318,7 @@ public final class ReplicatedStore implements KeyValueStore {
     if (partOf == null) {
       return submit(step, id);
     }
-    return submit(step, id, new Fence(nextAttempt, partOf))
+    return submit(step, id, new Fence(nextEpoch, partOf))
         .thenCompose(
             reply ->
                 reply.equals(new WriteReply.Refused(Refusal.UPGRADING))
@@ -343,7 +344,7 @@ public final class ReplicatedStore implements KeyValueStore {
   @Override
   public Leases leases() {
     return new ReplicatedLeases(
-        this, stateMachine, leaseQuestions, environment, authority, KeyRanges.ALL);
+        this, stateMachine, leaseBatcher, environment, authContext, KeyRanges.ALL);
   }
 
   /** Returns the threads for reads that are too long for the thread of a request. */
@@ -356,7 +357,7 @@ public final class ReplicatedStore implements KeyValueStore {
     boolean isNow = get.revision() == KvRequest.Get.NOW;
     CompletableFuture<ReadBarrier.Reached> barrier =
         isNow
-            ? whenSettled(get.consistency(), List.of(KeyRange.of(get.key())))
+            ? whenIntentsResolved(get.consistency(), List.of(KeyRange.of(get.key())))
             : whenReadable(get.consistency());
     return barrier.thenApply(
         reached -> {
@@ -406,7 +407,8 @@ public final class ReplicatedStore implements KeyValueStore {
   }
 
   private CompletableFuture<PageReply> readPage(PageQuery query) {
-    return whenSettled(query.consistency(), query.revision() == 0 ? query.ranges() : List.of())
+    return whenIntentsResolved(
+            query.consistency(), query.revision() == 0 ? query.ranges() : List.of())
         .thenApply(
             reached ->
                 reached.refusal() == null

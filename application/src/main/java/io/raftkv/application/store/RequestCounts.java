@@ -26,9 +26,9 @@ final class RequestCounts {
     }
   }
 
-  void add(TxnTree branches, Outcome.OrderedTxnApplied applied) {
+  void add(TxnTree tree, Outcome.OrderedTxnApplied applied) {
     Iterator<Long> effects = applied.effects().iterator();
-    for (TxnTree.Write write : branches.chosen(applied.path())) {
+    for (TxnTree.Write write : tree.chosen(applied.path())) {
       long effect = effects.next();
       if (write instanceof TxnTree.Write.Delete) {
         deletes.add(effect);

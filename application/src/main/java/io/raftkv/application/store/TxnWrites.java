@@ -26,14 +26,15 @@ record TxnWrites(
     ReplicatedStore store,
     StateMachine state,
     RequestCounts counts,
-    @Nullable AuthContext authority,
+    @Nullable AuthContext authContext,
     @Nullable RequestId id) {
 
   private ReadPreview preview() {
     return new ReadPreview(
         () -> store.whenReadable(ReadConsistency.LINEARIZABLE),
         state,
-        () -> id != null && state.recall(DedupRules.clientOf(authority, id), id.sequence()) != null,
+        () ->
+            id != null && state.recall(DedupRules.clientOf(authContext, id), id.sequence()) != null,
         store.pool());
   }
 
@@ -42,7 +43,7 @@ record TxnWrites(
       return submit(transaction, new TxnReads(state, transaction::reads));
     }
     return preview()
-        .objection(transaction)
+        .rejectionReason(transaction)
         .thenCompose(
             why -> {
               TxnReads reads = new TxnReads(state, transaction::reads);
@@ -75,7 +76,7 @@ record TxnWrites(
       return submit(transaction, new TxnReads(state, transaction::reads));
     }
     return preview()
-        .objection(transaction)
+        .rejectionReason(transaction)
         .thenCompose(
             why -> {
               TxnReads reads = new TxnReads(state, transaction::reads);
@@ -87,13 +88,13 @@ record TxnWrites(
 
   private CompletableFuture<OrderedTxnReply> submit(
       OrderedTransaction transaction, TxnReads reads) {
-    TxnTree branches = reads.namedIn(OrderedTxnValidator.branches(transaction));
+    TxnTree tree = reads.namedIn(OrderedTxnValidator.tree(transaction));
     return store
-        .submit(new Command.OrderedTxn(branches, OrderedTransaction.KEYS_MAX), id)
+        .submit(new Command.OrderedTxn(tree, OrderedTransaction.KEYS_MAX), id)
         .thenCompose(
             reply -> {
               if (reply instanceof WriteReply.Applied(Outcome.OrderedTxnApplied applied)) {
-                counts.add(branches, applied);
+                counts.add(tree, applied);
                 return OrderedResults.reply(
                     store::whenApplied, reads, transaction, applied, store.pool());
               }

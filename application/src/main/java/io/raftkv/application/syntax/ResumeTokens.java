@@ -35,23 +35,25 @@ public final class ResumeTokens {
   /** Returns the text of a token for a watch of this range. */
   public static String text(ResumeToken token, KeyRange range) {
     ByteBuffer out =
-        ByteBuffer.allocate(30 * (1 + token.marks().size() + token.departures().size()));
-    put(out, token.marks().size());
+        ByteBuffer.allocate(30 * (1 + token.positions().size() + token.pendingTransfers().size()));
+    put(out, token.positions().size());
     ShardPosition last = new ShardPosition(0, 0, 0);
-    for (ShardPosition mark :
-        token.marks().stream().sorted(Comparator.comparingLong(ShardPosition::shard)).toList()) {
-      put(out, 2 * (mark.shard() - last.shard()) + (mark.told() > 0 ? 1 : 0));
-      put(out, mark.revision() - last.revision());
-      if (mark.told() > 0) {
-        put(out, mark.told());
+    for (ShardPosition position :
+        token.positions().stream()
+            .sorted(Comparator.comparingLong(ShardPosition::shard))
+            .toList()) {
+      put(out, 2 * (position.shard() - last.shard()) + (position.delivered() > 0 ? 1 : 0));
+      put(out, position.revision() - last.revision());
+      if (position.delivered() > 0) {
+        put(out, position.delivered());
       }
-      last = mark;
+      last = position;
     }
-    put(out, token.departures().size());
-    for (PendingTransfer departure : token.departures()) {
-      put(out, departure.move().shard());
-      put(out, departure.move().back() ? 1 : 0);
-      put(out, departure.revision());
+    put(out, token.pendingTransfers().size());
+    for (PendingTransfer pending : token.pendingTransfers()) {
+      put(out, pending.transfer().shard());
+      put(out, pending.transfer().back() ? 1 : 0);
+      put(out, pending.revision());
     }
     out.putInt(checksum(out, range));
     return VERSION
@@ -68,15 +70,15 @@ public final class ResumeTokens {
     try {
       ByteBuffer in =
           ByteBuffer.wrap(Base64.getUrlDecoder().decode(text.substring(VERSION.length())));
-      ResumeToken token = new ResumeToken(marks(in), departures(in));
+      ResumeToken token = new ResumeToken(positions(in), pendingTransfers(in));
       return checksum(in, range) == in.getInt() && !in.hasRemaining() ? token : null;
     } catch (IllegalArgumentException | BufferUnderflowException malformed) {
       return null;
     }
   }
 
-  private static List<ShardPosition> marks(ByteBuffer in) {
-    List<ShardPosition> marks = new ArrayList<>();
+  private static List<ShardPosition> positions(ByteBuffer in) {
+    List<ShardPosition> positions = new ArrayList<>();
     ShardPosition last = new ShardPosition(0, 0, 0);
     for (long left = upTo(COUNT_MAX, get(in)); left > 0; left--) {
       long step = upTo(NUMBER_MAX, get(in));
@@ -85,19 +87,19 @@ public final class ResumeTokens {
               upTo(NUMBER_MAX, last.shard() + step / 2),
               upTo(NUMBER_MAX, last.revision() + get(in)),
               step % 2 == 0 ? 0 : (int) upTo(Integer.MAX_VALUE, get(in)));
-      marks.add(last);
+      positions.add(last);
     }
-    return marks;
+    return positions;
   }
 
-  private static List<PendingTransfer> departures(ByteBuffer in) {
-    List<PendingTransfer> departures = new ArrayList<>();
+  private static List<PendingTransfer> pendingTransfers(ByteBuffer in) {
+    List<PendingTransfer> pendingTransfers = new ArrayList<>();
     for (long left = upTo(COUNT_MAX, get(in)); left > 0; left--) {
-      departures.add(
+      pendingTransfers.add(
           new PendingTransfer(
               new RangeTransfer(get(in), upTo(1, get(in)) == 1), upTo(NUMBER_MAX, get(in))));
     }
-    return departures;
+    return pendingTransfers;
   }
 
   private static long upTo(long most, long number) {

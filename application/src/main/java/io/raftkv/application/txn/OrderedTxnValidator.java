@@ -2,7 +2,7 @@ package io.raftkv.application.txn;
 
 import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.OrderedTransaction.Operation;
-import io.raftkv.application.api.kv.OrderedTxnReply.Fault;
+import io.raftkv.application.api.kv.OrderedTxnReply.InvalidReason;
 import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.command.TxnTree.Step;
 import io.raftkv.domain.command.TxnTree.Write;
@@ -47,28 +47,28 @@ public final class OrderedTxnValidator {
   }
 
   /** Returns why the transaction is not valid, or null if it is. */
-  public static @Nullable Fault fault(OrderedTransaction transaction) {
-    OrderedTxnValidator plan = new OrderedTxnValidator();
-    Fault size = plan.size(transaction, 1);
-    return size == null && reach(transaction) == null ? Fault.DUPLICATE_KEY : size;
+  public static @Nullable InvalidReason validate(OrderedTransaction transaction) {
+    OrderedTxnValidator validator = new OrderedTxnValidator();
+    InvalidReason size = validator.size(transaction, 1);
+    return size == null && reach(transaction) == null ? InvalidReason.DUPLICATE_KEY : size;
   }
 
-  private @Nullable Fault size(OrderedTransaction transaction, int depth) {
+  private @Nullable InvalidReason size(OrderedTransaction transaction, int depth) {
     if (depth > TxnTree.DEPTH_MAX) {
-      return Fault.TOO_DEEP;
+      return InvalidReason.TOO_DEEP;
     }
     if (transaction.conditions().size() > OrderedTransaction.LIST_MAX) {
-      return Fault.TOO_MANY_OPERATIONS;
+      return InvalidReason.TOO_MANY_OPERATIONS;
     }
     for (boolean succeeded : List.of(true, false)) {
       List<Operation> list = transaction.chosen(succeeded);
       operations += list.size();
       if (list.size() > OrderedTransaction.LIST_MAX
           || operations > OrderedTransaction.OPERATIONS_MAX) {
-        return Fault.TOO_MANY_OPERATIONS;
+        return InvalidReason.TOO_MANY_OPERATIONS;
       }
       for (Operation operation : list) {
-        Fault nested =
+        InvalidReason nested =
             operation instanceof Operation.Nested(OrderedTransaction inner)
                 ? size(inner, depth + 1)
                 : null;
@@ -114,7 +114,7 @@ public final class OrderedTxnValidator {
   }
 
   /** Returns the tree of a valid transaction. */
-  public static TxnTree branches(OrderedTransaction transaction) {
+  public static TxnTree tree(OrderedTransaction transaction) {
     return new TxnTree(
         transaction.conditions(), steps(transaction.then()), steps(transaction.otherwise()));
   }
@@ -124,8 +124,7 @@ public final class OrderedTxnValidator {
     for (Operation operation : operations) {
       switch (operation) {
         case Operation.Write(Write write) -> steps.add(write);
-        case Operation.Nested(OrderedTransaction inner) ->
-            steps.add(new Step.Nested(branches(inner)));
+        case Operation.Nested(OrderedTransaction inner) -> steps.add(new Step.Nested(tree(inner)));
         case Operation.Read _ -> {}
       }
     }

@@ -63,8 +63,8 @@ public final class ReadPreview {
   }
 
   /** Returns why the transaction must not be proposed; empty if it may. */
-  public CompletableFuture<Optional<WriteReply>> objection(OrderedTransaction transaction) {
-    return objection(
+  public CompletableFuture<Optional<WriteReply>> rejectionReason(OrderedTransaction transaction) {
+    return rejectionReason(
         transaction.readKeysAtMost(),
         () ->
             OrderedResults.collect(most -> preview(transaction, most), pool)
@@ -72,13 +72,13 @@ public final class ReadPreview {
   }
 
   /** Returns why the transaction must not be proposed; empty if it may. */
-  public CompletableFuture<Optional<WriteReply>> objection(Transaction transaction) {
-    return objection(
+  public CompletableFuture<Optional<WriteReply>> rejectionReason(Transaction transaction) {
+    return rejectionReason(
         transaction.readKeysAtMost(),
         () -> CompletableFuture.completedFuture(readsTooMuch(transaction)));
   }
 
-  private CompletableFuture<Optional<WriteReply>> objection(
+  private CompletableFuture<Optional<WriteReply>> rejectionReason(
       long keys, Supplier<CompletableFuture<Boolean>> isTooLarge) {
     if (keys <= 1) {
       return PASSED; // a single value may have any size
@@ -111,8 +111,7 @@ public final class ReadPreview {
   private @Nullable OrderedTxnReply preview(OrderedTransaction transaction, int visitsAtMost) {
     long revision = state.view().revision();
     KeySpace keys = state.keySpace();
-    TxnPath path =
-        TxnPath.of(OrderedTxnValidator.branches(transaction), keys, revision, visitsAtMost);
+    TxnPath path = TxnPath.of(OrderedTxnValidator.tree(transaction), keys, revision, visitsAtMost);
     return path.hasTooManyKeys()
         ? null
         : OrderedResults.preview(

@@ -36,13 +36,13 @@ public final class TxnReads {
     return reads.get().map(read -> TxnTree.Condition.naming(read.range()));
   }
 
-  public TxnTree namedIn(TxnTree branches) {
+  public TxnTree namedIn(TxnTree tree) {
     return areNamed
         ? new TxnTree(
-            Stream.concat(branches.conditions().stream(), conditions()).toList(),
-            branches.then(),
-            branches.otherwise())
-        : branches;
+            Stream.concat(tree.conditions().stream(), conditions()).toList(),
+            tree.then(),
+            tree.otherwise())
+        : tree;
   }
 
   public Command.Txn namedIn(Command.Txn txn) {
@@ -90,11 +90,11 @@ public final class TxnReads {
             || (reached.refusal() != Refusal.DIVERGED
                 && created > 0
                 && state.view().revision() >= created);
-    ShardOwnership territory = state.ownership();
+    ShardOwnership ownership = state.ownership();
     boolean wereHere =
         areNamed
-            || territory.isUndivided()
-            || territory.owns(reads.get().map(KeyAccess::range).toList());
+            || ownership.isUndivided()
+            || ownership.owns(reads.get().map(KeyAccess::range).toList());
     return isApplied && wereHere ? state.keySpace() : null;
   }
 }

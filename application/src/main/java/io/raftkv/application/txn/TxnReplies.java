@@ -15,14 +15,14 @@ public final class TxnReplies {
   private TxnReplies() {}
 
   /** Returns why the transaction is not valid, or null if it is. */
-  public static OrderedTxnReply.@Nullable Fault fault(OrderedTransaction transaction) {
-    return OrderedTxnValidator.fault(transaction);
+  public static OrderedTxnReply.@Nullable InvalidReason validate(OrderedTransaction transaction) {
+    return OrderedTxnValidator.validate(transaction);
   }
 
   /** Returns the command of a valid transaction. */
   public static Command command(OrderedTransaction transaction) {
     return new Command.OrderedTxn(
-        OrderedTxnValidator.branches(transaction), OrderedTransaction.KEYS_MAX);
+        OrderedTxnValidator.tree(transaction), OrderedTransaction.KEYS_MAX);
   }
 
   /**

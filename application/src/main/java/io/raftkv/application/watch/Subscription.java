@@ -19,9 +19,9 @@ final class Subscription {
   private State state = State.OPENING;
   private long nextRevision; // the first revision that has not been reported
   private long openedAt = -1; // the store's revision when a watch from now on was opened
-  private long lastToldNanos;
+  private long lastDeliveredNanos;
   private @Nullable InitialKeys initial;
-  private boolean progressAsked;
+  private boolean progressRequested;
   private boolean inTurn;
 
   /** The phase of a watch. */
@@ -91,12 +91,12 @@ final class Subscription {
   }
 
   /** Notes whether the watcher waits for a report of its progress. */
-  void progressAsked(boolean asked) {
-    progressAsked = asked;
+  void progressRequested(boolean asked) {
+    progressRequested = asked;
   }
 
-  boolean isProgressAsked() {
-    return progressAsked;
+  boolean isProgressRequested() {
+    return progressRequested;
   }
 
   boolean isReady() {
@@ -105,11 +105,11 @@ final class Subscription {
 
   /** Returns whether the progress interval has passed since the last signal. */
   boolean isQuiet(long nanos) {
-    return nanos - lastToldNanos >= query.progressInterval().toNanos();
+    return nanos - lastDeliveredNanos >= query.progressInterval().toNanos();
   }
 
-  void tell(WatchSignal signal, long nanos) {
-    lastToldNanos = nanos;
+  void deliver(WatchSignal signal, long nanos) {
+    lastDeliveredNanos = nanos;
     watcher.next(signal);
   }
 
@@ -155,6 +155,6 @@ final class Subscription {
   boolean wants(Changes changes, KeyChange change, int position) {
     return changes.revision() >= nextRevision
         && query.wants(change.kind())
-        && (changes.revision() != query.startRevision() || position >= query.told());
+        && (changes.revision() != query.startRevision() || position >= query.delivered());
   }
 }

@@ -44,10 +44,10 @@ public final class WatchHub implements PermittedWatches {
   private final ScheduledExecutorService executor;
   private final AtomicBoolean woken = new AtomicBoolean();
   private final WatchObserver observer;
-  private final List<Subscription> askedForProgress = new ArrayList<>(); // guarded by itself
+  private final List<Subscription> progressRequests = new ArrayList<>(); // guarded by itself
   private volatile @Nullable Future<?> ticks;
   private volatile boolean stopping;
-  private long knownMoves; // apply thread only
+  private long knownTransfers; // apply thread only
 
   /**
    * Creates a hub without watches.
@@ -90,16 +90,16 @@ public final class WatchHub implements PermittedWatches {
   }
 
   /** Returns why the hub serves no watches now; null while it serves. */
-  public @Nullable Refusal obstacle() {
+  public @Nullable Refusal unavailableReason() {
     if (stopping || !open.getAsBoolean()) {
       return stopping ? Refusal.SHUTTING_DOWN : Refusal.RECOVERING;
     }
-    return gate.obstacle();
+    return gate.unavailableReason();
   }
 
   /** Reports the error of a watch that runs outside the hub. */
-  public void failed(RuntimeException fault) {
-    observer.failed(fault);
+  public void failed(RuntimeException error) {
+    observer.failed(error);
   }
 
   public int watches() {
@@ -110,9 +110,9 @@ public final class WatchHub implements PermittedWatches {
    * Notes that a new state was published. Neither blocks nor throws; cheap if there are no watches.
    */
   public void published() {
-    long moves = stateMachine.ownership().journal().position();
-    if (moves != knownMoves) {
-      knownMoves = moves;
+    long transfers = stateMachine.ownership().journal().position();
+    if (transfers != knownTransfers) {
+      knownTransfers = transfers;
       execute(() -> loop.tick(null)); // watches follow their keys
     }
     if (loop.count() > 0 && woken.compareAndSet(false, true)) {
@@ -126,8 +126,8 @@ public final class WatchHub implements PermittedWatches {
 
   private void tick() {
     if (loop.count() > 0) {
-      Refusal obstacle = gate.obstacle();
-      execute(() -> loop.tick(obstacle));
+      Refusal unavailableReason = gate.unavailableReason();
+      execute(() -> loop.tick(unavailableReason));
     }
   }
 
@@ -148,10 +148,10 @@ public final class WatchHub implements PermittedWatches {
       var _ =
           gate.whenReadable(consistency)
               .whenComplete(
-                  (reached, fault) -> {
+                  (reached, error) -> {
                     // Clients may write before the thread of the watches has time for this one.
                     subscription.openedAt(stateMachine.view().revision());
-                    begin(subscription, fault == null ? reached.refusal() : Refusal.NO_LEADER);
+                    begin(subscription, error == null ? reached.refusal() : Refusal.NO_LEADER);
                   });
     }
     return new Handle(subscription);
@@ -172,12 +172,12 @@ public final class WatchHub implements PermittedWatches {
 
   /** Responds to all waiting requests in one turn, and so at one revision. */
   private void reportProgress() {
-    List<Subscription> asked;
-    synchronized (askedForProgress) {
-      asked = List.copyOf(askedForProgress);
-      askedForProgress.clear();
+    List<Subscription> requested;
+    synchronized (progressRequests) {
+      requested = List.copyOf(progressRequests);
+      progressRequests.clear();
     }
-    loop.askProgress(asked);
+    loop.requestProgress(requested);
   }
 
   private void execute(Runnable task) {
@@ -197,8 +197,8 @@ public final class WatchHub implements PermittedWatches {
     try {
       task.run();
       loop.endTurn();
-    } catch (RuntimeException fault) {
-      loop.fail(fault);
+    } catch (RuntimeException exception) {
+      loop.fail(exception);
     } catch (Error error) {
       UncaughtErrors.report(error);
     }
@@ -218,10 +218,10 @@ public final class WatchHub implements PermittedWatches {
     }
 
     @Override
-    public void askProgress() {
-      synchronized (askedForProgress) {
-        askedForProgress.add(subscription);
-        if (askedForProgress.size() == 1) {
+    public void requestProgress() {
+      synchronized (progressRequests) {
+        progressRequests.add(subscription);
+        if (progressRequests.size() == 1) {
           execute(WatchHub.this::reportProgress);
         }
       }

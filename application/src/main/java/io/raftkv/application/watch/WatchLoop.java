@@ -36,7 +36,7 @@ final class WatchLoop {
   private final Set<Subscription> all = new HashSet<>();
   private final SyncedWatches synced = new SyncedWatches();
   private final List<Subscription> matching = new ArrayList<>();
-  private final List<Subscription> toldInTurn = new ArrayList<>();
+  private final List<Subscription> deliveredInTurn = new ArrayList<>();
   private volatile int count;
   private long dispatched; // synced watches have received everything up to this revision
 
@@ -66,8 +66,8 @@ final class WatchLoop {
   private void step(Subscription watch, Consumer<Subscription> step) {
     try {
       step.accept(watch);
-    } catch (RuntimeException fault) {
-      observer.failed(fault);
+    } catch (RuntimeException error) {
+      observer.failed(error);
       end(watch, new WatchSignal.Failed());
     }
   }
@@ -95,7 +95,7 @@ final class WatchLoop {
       endCompacted(watch);
       return;
     }
-    if (tell(watch, new WatchSignal.Opened(watch.nextRevision() - 1))) {
+    if (deliver(watch, new WatchSignal.Opened(watch.nextRevision() - 1))) {
       watch.initial(watch.query.initial() ? new InitialKeys(keySpace, view.revision()) : null);
       watch.state(Subscription.State.BEHIND);
       resume(watch);
@@ -141,13 +141,13 @@ final class WatchLoop {
     matching.clear();
     synced.visit(change.key(), matching::add);
     WatchSignal.Changed signal = new WatchSignal.Changed(changes, each); // shared by all
-    int told = 0;
+    int delivered = 0;
     for (Subscription watch : matching) {
-      if (watch.wants(changes, change, 0) && tellIfReady(watch, signal)) {
-        told++;
+      if (watch.wants(changes, change, 0) && deliverIfReady(watch, signal)) {
+        delivered++;
       }
     }
-    observer.told(told, 1);
+    observer.delivered(delivered, 1);
   }
 
   private void dispatchParts(Changes changes) {
@@ -155,25 +155,25 @@ final class WatchLoop {
         .shown(changes)
         .forEach(
             (watch, seen) -> {
-              if (tellIfReady(watch, new WatchSignal.Changed(changes, List.copyOf(seen)))) {
-                observer.told(1, seen.size());
+              if (deliverIfReady(watch, new WatchSignal.Changed(changes, List.copyOf(seen)))) {
+                observer.delivered(1, seen.size());
               }
             });
   }
 
   /** Returns whether the signal was delivered. If not, it is behind from here on, or has ended. */
-  private boolean tellIfReady(Subscription watch, WatchSignal.Changed signal) {
-    step(watch, one -> tellOrLeaveBehind(one, signal));
+  private boolean deliverIfReady(Subscription watch, WatchSignal.Changed signal) {
+    step(watch, one -> deliverOrLeaveBehind(one, signal));
     return watch.state() == Subscription.State.SYNCED;
   }
 
-  private void tellOrLeaveBehind(Subscription watch, WatchSignal.Changed signal) {
+  private void deliverOrLeaveBehind(Subscription watch, WatchSignal.Changed signal) {
     if (watch.state()
         != Subscription.State.SYNCED) { // ended or fell behind during the delivery to others
       return;
     }
     boolean current = watch.permit.isCurrent();
-    if (current && watch.isReady() && tell(watch, signal)) {
+    if (current && watch.isReady() && deliver(watch, signal)) {
       watch.nextRevision(signal.of().revision() + 1);
       return;
     }
@@ -192,16 +192,16 @@ final class WatchLoop {
   }
 
   /** Reports the progress of each watch, as soon as its watcher has received everything before. */
-  void askProgress(List<Subscription> watches) {
-    watches.forEach(watch -> watch.progressAsked(true));
+  void requestProgress(List<Subscription> watches) {
+    watches.forEach(watch -> watch.progressRequested(true));
     dispatch();
-    watches.forEach(watch -> step(watch, this::reportAskedProgress));
+    watches.forEach(watch -> step(watch, this::reportRequestedProgress));
   }
 
-  private void reportAskedProgress(Subscription watch) {
-    if (watch.isProgressAsked() && isUpToDate(watch)) {
-      watch.progressAsked(false);
-      var _ = tell(watch, new WatchSignal.Progress(dispatched));
+  private void reportRequestedProgress(Subscription watch) {
+    if (watch.isProgressRequested() && isUpToDate(watch)) {
+      watch.progressRequested(false);
+      var _ = deliver(watch, new WatchSignal.Progress(dispatched));
     }
   }
 
@@ -217,7 +217,7 @@ final class WatchLoop {
   /** Resumes a watch whose watcher has become ready, and waits for the end of the turn. */
   void ready(Subscription watch) {
     if (watch.state() != Subscription.State.ENDED && watch.joinTurn()) {
-      toldInTurn.add(watch);
+      deliveredInTurn.add(watch);
     }
     resume(watch);
   }
@@ -242,7 +242,7 @@ final class WatchLoop {
       if (watch.nextRevision() > dispatched) {
         synced.add(watch);
         watch.state(Subscription.State.SYNCED);
-        reportAskedProgress(watch);
+        reportRequestedProgress(watch);
         return;
       }
       watch.nextRevision(history.afterBump(watch.nextRevision()));
@@ -259,10 +259,10 @@ final class WatchLoop {
         if (!watch.isReady()) {
           return; // the watcher says when it is ready
         }
-        if (!tell(watch, new WatchSignal.Changed(changes, shown))) {
+        if (!deliver(watch, new WatchSignal.Changed(changes, shown))) {
           return;
         }
-        observer.told(1, shown.size());
+        observer.delivered(1, shown.size());
       }
       watch.nextRevision(changes.revision() + 1);
     }
@@ -276,7 +276,7 @@ final class WatchLoop {
     WatchSignal.Initial part = initial.read(watch.ranges());
     if (part == null) {
       end(watch, new WatchSignal.Compacted(0, stateMachine.history().floor() + 1));
-    } else if (tell(watch, part)) {
+    } else if (deliver(watch, part)) {
       if (part.last()) {
         watch.initial(null);
       }
@@ -287,11 +287,11 @@ final class WatchLoop {
   /**
    * Checks all watches: reports progress, and ends the watches that cannot continue.
    *
-   * @param obstacle why this node serves nobody now; null while it serves
+   * @param unavailableReason why this node serves nobody now; null while it serves
    */
-  void tick(@Nullable Refusal obstacle) {
-    if (obstacle != null) {
-      endAll(new WatchSignal.Refused(obstacle));
+  void tick(@Nullable Refusal unavailableReason) {
+    if (unavailableReason != null) {
+      endAll(new WatchSignal.Refused(unavailableReason));
       return;
     }
     dispatch();
@@ -305,10 +305,10 @@ final class WatchLoop {
     if (watch.state() == Subscription.State.ENDED || !isAllowed(watch)) {
       return;
     }
-    reportAskedProgress(watch);
+    reportRequestedProgress(watch);
     if (watch.state() == Subscription.State.SYNCED) {
       if (watch.isQuiet(now) && watch.isReady() && isUpToDate(watch)) {
-        var _ = tell(watch, new WatchSignal.Progress(dispatched));
+        var _ = deliver(watch, new WatchSignal.Progress(dispatched));
       }
     } else if (watch.initial() == null && watch.nextRevision() <= stateMachine.history().floor()) {
       endCompacted(watch); // even if the watcher never becomes ready again
@@ -320,7 +320,7 @@ final class WatchLoop {
    * continue.
    */
   private boolean isAllowed(Subscription watch) {
-    switch (watch.permit.judge(watch.query.range())) {
+    switch (watch.permit.authorize(watch.query.range())) {
       case WatchPermit.Verdict.Denied(var why) -> end(watch, new WatchSignal.Denied(why));
       case WatchPermit.Verdict.Expired _ -> end(watch, new WatchSignal.TokenExpired());
       case WatchPermit.Verdict.Visible(List<KeyRange> ranges) -> {
@@ -340,9 +340,9 @@ final class WatchLoop {
     if (remove(watch)) {
       observer.ended(why);
       try {
-        watch.tell(why, nanoTime.getAsLong());
-      } catch (RuntimeException fault) {
-        observer.failed(fault);
+        watch.deliver(why, nanoTime.getAsLong());
+      } catch (RuntimeException error) {
+        observer.failed(error);
       }
     }
   }
@@ -353,15 +353,15 @@ final class WatchLoop {
 
   /** Ends a turn: the watchers may send what they have collected. */
   void endTurn() {
-    for (Subscription watch : toldInTurn) {
+    for (Subscription watch : deliveredInTurn) {
       step(watch, Subscription::endTurn);
     }
-    toldInTurn.clear();
+    deliveredInTurn.clear();
   }
 
   /** Ends all watches after an error in the loop itself, because each may have missed changes. */
-  void fail(RuntimeException fault) {
-    observer.failed(fault);
+  void fail(RuntimeException error) {
+    observer.failed(error);
     endAll(new WatchSignal.Failed());
   }
 
@@ -387,11 +387,11 @@ final class WatchLoop {
   }
 
   /** Delivers a signal, and returns whether its watch goes on. */
-  private boolean tell(Subscription watch, WatchSignal signal) {
+  private boolean deliver(Subscription watch, WatchSignal signal) {
     if (watch.joinTurn()) {
-      toldInTurn.add(watch);
+      deliveredInTurn.add(watch);
     }
-    watch.tell(signal, nanoTime.getAsLong());
+    watch.deliver(signal, nanoTime.getAsLong());
     return watch.state() != Subscription.State.ENDED;
   }
 }

@@ -11,13 +11,13 @@ public interface WatchObserver {
   WatchObserver NONE =
       new WatchObserver() {
         @Override
-        public void told(int watchers, int changes) {}
+        public void delivered(int watchers, int changes) {}
 
         @Override
         public void ended(String why) {}
 
         @Override
-        public void failed(RuntimeException fault) {}
+        public void failed(RuntimeException error) {}
       };
 
   /**
@@ -26,7 +26,7 @@ public interface WatchObserver {
    * @param watchers the number of watchers
    * @param changes the number of changes that each watcher received
    */
-  void told(int watchers, int changes);
+  void delivered(int watchers, int changes);
 
   /** Notes that the loop has ended a watch. */
   default void ended(WatchSignal.Ended why) {
@@ -48,5 +48,5 @@ public interface WatchObserver {
   void ended(String why);
 
   /** Notes the error because of which a watch failed and ended. */
-  void failed(RuntimeException fault);
+  void failed(RuntimeException error);
 }

@@ -18,8 +18,8 @@ public interface WatchPermit {
         }
 
         @Override
-        public Verdict judge(KeyRange asked) {
-          return new Verdict.Visible(List.of(asked));
+        public Verdict authorize(KeyRange requested) {
+          return new Verdict.Visible(List.of(requested));
         }
       };
 
@@ -27,7 +27,7 @@ public interface WatchPermit {
   boolean isCurrent();
 
   /** Returns which part of the range the caller may see now. */
-  Verdict judge(KeyRange asked);
+  Verdict authorize(KeyRange requested);
 
   /** Returns a permit for the same caller, for a watch that goes on elsewhere. */
   default WatchPermit another() {

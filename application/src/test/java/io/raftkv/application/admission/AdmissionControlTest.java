@@ -43,7 +43,7 @@ final class AdmissionControlTest {
 
   private final ScriptedAccess access = new ScriptedAccess();
   private long waitNanos;
-  private final AdmissionControl entrance =
+  private final AdmissionControl admissionControl =
       new AdmissionControl(
           access,
           client -> {
@@ -52,7 +52,7 @@ final class AdmissionControlTest {
           },
           RealTime.SCHEDULER);
 
-  private static AuthReply known(long directoryRevision) {
+  private static AuthReply known(long authRevision) {
     Principal ann =
         new Principal(
             new Actor(USER, new Credential.Certificate()),
@@ -60,7 +60,7 @@ final class AdmissionControlTest {
             Scope.ALL,
             Rights.of(Role.READ, Scope.ALL),
             false);
-    return new AuthReply.Admitted(new Caller.Known(ann, directoryRevision, Long.MAX_VALUE, ORIGIN));
+    return new AuthReply.Admitted(new Caller.Known(ann, authRevision, Long.MAX_VALUE, ORIGIN));
   }
 
   private final class ScriptedAccess implements AccessControl {
@@ -118,7 +118,7 @@ final class AdmissionControlTest {
   }
 
   private Admission admit(Action action) {
-    return entrance.admit(Credentials.NONE, ORIGIN, action, "GET /");
+    return admissionControl.admit(Credentials.NONE, ORIGIN, action, "GET /");
   }
 
   private void assertSteps(String... expected) {
@@ -143,7 +143,8 @@ final class AdmissionControlTest {
     Admission.Granted identified =
         assertInstanceOf(
             Admission.Granted.class,
-            entrance.identify(Credentials.NONE, ORIGIN, Action.MANAGE_CLUSTER, "/Cluster/Join"));
+            admissionControl.identify(
+                Credentials.NONE, ORIGIN, Action.MANAGE_CLUSTER, "/Cluster/Join"));
     assertSteps("identify", "count user:" + USER);
     assertSame(identified, identified.confirm());
     assertSteps("confirm", "judge /Cluster/Join");
@@ -179,7 +180,7 @@ final class AdmissionControlTest {
 
   @Test
   void countsClientsWithoutAUserByTheirAddress() {
-    assertNull(entrance.count(ORIGIN));
+    assertNull(admissionControl.count(ORIGIN));
     access.reply = new AuthReply.Rejected("no credential was sent");
     assertEquals("unauthenticated", refusal(admit(ACTION)));
     assertSteps("count ip:10.0.0.7", "identify", "count ip:10.0.0.7");
@@ -188,23 +189,24 @@ final class AdmissionControlTest {
   @Test
   void refusesClientsThatSendTooMuch() {
     waitNanos = 1_000_000_001;
-    Problem excess = entrance.count(ORIGIN);
+    Problem excess = admissionControl.count(ORIGIN);
     assertNotNull(excess);
     assertEquals("2", excess.details().get("retry_after_seconds"));
     assertEquals("rate_limited", refusal(admit(ACTION)));
     access.reply = new AuthReply.Rejected("no credential was sent");
     assertEquals("rate_limited", refusal(admit(ACTION)));
-    assertEquals("rate_limited", refusal(entrance.refuse(excess, ORIGIN, ACTION, "GET /")));
+    assertEquals("rate_limited", refusal(admissionControl.refuse(excess, ORIGIN, ACTION, "GET /")));
     access.reply = known(1);
     assertInstanceOf(
         Admission.Granted.class,
-        entrance.unlimited().admit(Credentials.NONE, ORIGIN, ACTION, "GET /metrics"));
+        admissionControl.unlimited().admit(Credentials.NONE, ORIGIN, ACTION, "GET /metrics"));
   }
 
   @Test
   void recordsWhatAnApiRefuses() {
     Problem why = new Problem(Problem.Kind.UNAUTHENTICATED, "wrong_token", "it is the wrong token");
-    assertEquals("wrong_token", refusal(entrance.refuse(why, ORIGIN, ACTION, "POST /join")));
+    assertEquals(
+        "wrong_token", refusal(admissionControl.refuse(why, ORIGIN, ACTION, "POST /join")));
     assertSteps("count ip:10.0.0.7", "judge POST /join");
     AdmissionControl unlimited = new AdmissionControl(access, RateLimiter.NONE, RealTime.SCHEDULER);
     assertNull(unlimited.count(ORIGIN));

@@ -23,16 +23,16 @@ final class ConnectionLimitTest {
   }
 
   private ConnectionLimit.Slot admitBusy(ConnectionLimit limit, String name) {
-    ConnectionLimit.Slot place = present(admit(limit, name));
-    place.speaks();
-    return place;
+    ConnectionLimit.Slot slot = present(admit(limit, name));
+    slot.markActive();
+    return slot;
   }
 
-  private static ConnectionLimit.Slot present(ConnectionLimit.@Nullable Slot place) {
-    if (place == null) {
+  private static ConnectionLimit.Slot present(ConnectionLimit.@Nullable Slot slot) {
+    if (slot == null) {
       throw new AssertionError("there was no place");
     }
-    return place;
+    return slot;
   }
 
   @Test
@@ -57,7 +57,7 @@ final class ConnectionLimitTest {
     admit(limit, "idle 1");
     admit(limit, "idle 2");
     assertNull(admit(limit, "too soon"));
-    nanos += ConnectionLimit.PATIENCE_NANOS;
+    nanos += ConnectionLimit.FIRST_BYTE_TIMEOUT_NANOS;
     assertFalse(present(admit(limit, "new 1")).isSpare());
     assertFalse(present(admit(limit, "new 2")).isSpare());
     assertEquals(List.of("idle 1", "idle 2"), closed);

@@ -19,21 +19,21 @@ final class RetentionPolicyTest {
    * Returns four backups a day for ten days, in random order. The last one of each day is from
    * 18:00.
    */
-  private static List<BackupName> archives() {
-    List<BackupName> archives = new ArrayList<>();
+  private static List<BackupName> backups() {
+    List<BackupName> backups = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
-      archives.add(
+      backups.add(
           new BackupName(
               "0a1b2c3d", END.minus(Duration.ofHours(6L * i)), 1_000 - i, "", Encryption.NONE));
     }
-    Collections.shuffle(archives, new Random(1));
-    return archives;
+    Collections.shuffle(backups, new Random(1));
+    return backups;
   }
 
   private static List<String> kept(RetentionPolicy rule) {
-    List<BackupName> archives = archives();
-    archives.removeAll(rule.obsolete(archives));
-    return archives.stream().map(name -> name.text().substring(16, 27)).sorted().toList();
+    List<BackupName> backups = backups();
+    backups.removeAll(rule.obsolete(backups));
+    return backups.stream().map(name -> name.text().substring(16, 27)).sorted().toList();
   }
 
   @Test
@@ -53,22 +53,22 @@ final class RetentionPolicyTest {
   /** A backup that a wrong clock has dated far ahead counts as one day, not as many. */
   @Test
   void countsOnlyDaysWithBackups() {
-    List<BackupName> archives = archives();
-    archives.add(
+    List<BackupName> backups = backups();
+    backups.add(
         new BackupName("0a1b2c3d", END.plus(Duration.ofDays(400)), 1_001, "", Encryption.NONE));
-    archives.removeAll(new RetentionPolicy(1, 4).obsolete(archives));
+    backups.removeAll(new RetentionPolicy(1, 4).obsolete(backups));
     assertEquals(
         List.of(
             END.minus(Duration.ofDays(2)),
             END.minus(Duration.ofDays(1)),
             END,
             END.plus(Duration.ofDays(400))),
-        archives.stream().map(BackupName::takenAt).sorted().toList());
+        backups.stream().map(BackupName::takenAt).sorted().toList());
   }
 
   @Test
   void removesTheOldestFirstAndKeepsOne() {
-    List<BackupName> obsolete = new RetentionPolicy(1, 0).obsolete(archives());
+    List<BackupName> obsolete = new RetentionPolicy(1, 0).obsolete(backups());
     assertEquals(39, obsolete.size());
     assertEquals(961, obsolete.getFirst().revision());
     assertEquals(List.of(), new RetentionPolicy(1, 0).obsolete(List.of()));

@@ -31,7 +31,7 @@ final class WatchBufferTest {
 
   /** A stream with one watch, whose transport is full after each signal until the client reads. */
   private final class Client implements Watcher, Watch {
-    final List<WatchSignal> told = new ArrayList<>();
+    final List<WatchSignal> delivered = new ArrayList<>();
     boolean hasRead = true;
     boolean isDisconnected;
     Watcher source = this; // the watcher to which the store reports
@@ -49,7 +49,7 @@ final class WatchBufferTest {
                   this);
     }
 
-    Client tell(WatchSignal signal) {
+    Client deliver(WatchSignal signal) {
       source.next(signal);
       source.pause();
       return this;
@@ -62,7 +62,7 @@ final class WatchBufferTest {
 
     @Override
     public void next(WatchSignal signal) {
-      told.add(signal);
+      delivered.add(signal);
       hasRead = signal instanceof WatchSignal.Changed ? false : hasRead;
     }
 
@@ -72,7 +72,7 @@ final class WatchBufferTest {
     }
 
     @Override
-    public void askProgress() {}
+    public void requestProgress() {}
 
     @Override
     public void cancel() {}
@@ -93,38 +93,38 @@ final class WatchBufferTest {
   }
 
   private List<Client> clients(int count, WatchSignal signal) {
-    return Stream.generate(() -> new Client().tell(signal)).limit(count).toList();
+    return Stream.generate(() -> new Client().deliver(signal)).limit(count).toList();
   }
 
   @Test
   void largeEventsWaitForMemoryAndSmallOnesDoNot() {
     WatchSignal large = change(1, LARGE);
     List<Client> first = clients(2, large);
-    Client third = new Client().tell(large).tell(new WatchSignal.Progress(1));
+    Client third = new Client().deliver(large).deliver(new WatchSignal.Progress(1));
     run();
-    assertEquals(List.of(), third.told);
+    assertEquals(List.of(), third.delivered);
     assertFalse(third.source.isReady());
-    assertEquals(1, new Client().tell(change(1, 10)).told.size());
+    assertEquals(1, new Client().deliver(change(1, 10)).delivered.size());
 
     first.getFirst().hasRead = true;
     run();
-    assertEquals(List.of(large), third.told);
+    assertEquals(List.of(large), third.delivered);
     third.hasRead = true;
     third.source.pause();
-    assertEquals(List.of(large, new WatchSignal.Progress(1)), third.told);
+    assertEquals(List.of(large, new WatchSignal.Progress(1)), third.delivered);
     assertFalse(first.getLast().isDisconnected);
   }
 
   @Test
   void aClientThatDoesNotReadIsDisconnectedOnlyWhileTheMemoryIsTaken() {
-    Client stalled = new Client().tell(change(1, LARGE));
+    Client stalled = new Client().deliver(change(1, LARGE));
     nanos += Duration.ofMinutes(1).toNanos();
     run();
     assertFalse(stalled.isDisconnected);
     List<Client> later = clients(2, change(2, LARGE));
     run();
     assertTrue(stalled.isDisconnected);
-    assertTrue(later.stream().allMatch(one -> one.told.size() == 1 && !one.isDisconnected));
+    assertTrue(later.stream().allMatch(one -> one.delivered.size() == 1 && !one.isDisconnected));
   }
 
   @Test
@@ -139,8 +139,8 @@ final class WatchBufferTest {
   @Test
   void aCompactedWatchNamesTheFirstRevisionThatWasHeldBack() {
     var _ = clients(2, change(1, LARGE));
-    Client waiting = new Client().tell(change(5, LARGE));
+    Client waiting = new Client().deliver(change(5, LARGE));
     waiting.source.next(new WatchSignal.Compacted(6, 9));
-    assertEquals(List.of(new WatchSignal.Compacted(5, 9)), waiting.told);
+    assertEquals(List.of(new WatchSignal.Compacted(5, 9)), waiting.delivered);
   }
 }

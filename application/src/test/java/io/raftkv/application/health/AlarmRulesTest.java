@@ -22,28 +22,28 @@ final class AlarmRulesTest {
   private final List<String> lines = new ArrayList<>();
   private final Alarms alarms =
       new Alarms(() -> now, (level, _, text, _) -> lines.add(level + " " + text));
-  private final AlarmRules judge = new AlarmRules(alarms, Duration.ofSeconds(1));
+  private final AlarmRules rules = new AlarmRules(alarms, Duration.ofSeconds(1));
 
   private static StoreStatistics store(long megabytes) {
     return new StoreStatistics(
         0, 0, 0, 0, megabytes << 20, 100 << 20, 0, 0, "", new StoreStatistics.Cache(0, 0, 0, 0));
   }
 
-  private static Member member(String id, boolean answers, String... secretMarks) {
+  private static Member member(String id, boolean responds, String... secretFingerprints) {
     NodeCondition condition =
-        new NodeCondition(1, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(secretMarks));
+        new NodeCondition(1, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(secretFingerprints));
     return new Member(
         id,
         id + ":7000",
         true,
-        answers ? "follower" : Member.UNREACHABLE,
+        responds ? "follower" : Member.UNREACHABLE,
         null,
         null,
         0,
         0,
         0,
         null,
-        answers ? condition : null);
+        responds ? condition : null);
   }
 
   private String codes() {
@@ -55,108 +55,109 @@ final class AlarmRulesTest {
   }
 
   /** Evaluates the members as often as a server does in this time. */
-  private void watch(boolean hasLeader, List<Member> members, Duration time) {
+  private void evaluateFor(boolean hasLeader, List<Member> members, Duration time) {
     for (long i = 0; i <= time.dividedBy(HealthEvaluator.PERIOD); i++) {
       now = now.plus(HealthEvaluator.PERIOD);
-      judge.members(hasLeader, members, Duration.between(BEGIN, now).toNanos());
+      rules.members(hasLeader, members, Duration.between(BEGIN, now).toNanos());
     }
   }
 
   @Test
   void storeIsReportedBeforeItIsFullAndUntilItHasRoom() {
-    judge.store(store(74), 0);
+    rules.store(store(74), 0);
     assertEquals("", codes());
-    judge.store(store(75), 0);
+    rules.store(store(75), 0);
     assertEquals("store_almost_full", codes());
     assertTrue(message().startsWith("keys and values take 75 % of the 100 MiB"), message());
     now = now.plusSeconds(60);
-    judge.store(store(101), 0);
+    rules.store(store(101), 0);
     assertEquals("store_almost_full store_full", codes());
-    judge.store(store(98), 0);
+    rules.store(store(98), 0);
     assertEquals("store_almost_full store_full", codes(), "a little less is not worth a line");
     assertEquals(BEGIN.toEpochMilli(), alarms.all().getFirst().sinceMillis());
-    judge.store(store(90), 0);
+    rules.store(store(90), 0);
     assertEquals("store_almost_full", codes());
-    judge.store(store(10), 0);
+    rules.store(store(10), 0);
     assertEquals("", codes());
-    judge.store(store(100), 0);
+    rules.store(store(100), 0);
     assertEquals("store_full", codes(), "one event, one line");
   }
 
   @Test
   void storeIsFullAsSoonAsItRefusesWrites() {
-    judge.store(store(80), 1);
+    rules.store(store(80), 1);
     assertEquals("store_almost_full", codes(), "one large value is no full store");
     now = now.plusSeconds(60);
-    judge.store(store(95), 2);
+    rules.store(store(95), 2);
     assertEquals("store_almost_full store_full", codes());
-    judge.store(store(94), 2);
+    rules.store(store(94), 2);
     assertEquals("store_almost_full store_full", codes());
-    judge.store(store(89), 2);
+    rules.store(store(89), 2);
     assertEquals("store_almost_full", codes());
-    judge.store(store(96), 2);
+    rules.store(store(96), 2);
     assertEquals("store_almost_full", codes(), "no write was refused since");
   }
 
   @Test
   void lostQuorumNamesTheMembersThatAnswerAndThoseThatDoNot() {
     List<Member> members = List.of(member("n1", true), member("n2", false), member("n3", false));
-    watch(false, members, AlarmRules.LEADERLESS.minusSeconds(1));
+    evaluateFor(false, members, AlarmRules.LEADERLESS.minusSeconds(1));
     assertEquals("", codes(), "an election takes a while");
-    watch(false, members, Duration.ofSeconds(2));
+    evaluateFor(false, members, Duration.ofSeconds(2));
     assertEquals("no_leader", codes());
     assertEquals(
         "the cluster has no leader and takes no writes: n2 and n3 do not answer; 2 of 3 members are"
             + " needed, and only n1 answers; start the others, or repair the network to them",
         message());
-    watch(true, List.of(member("n1", true), member("n2", true), member("n3", true)), Duration.ZERO);
+    evaluateFor(
+        true, List.of(member("n1", true), member("n2", true), member("n3", true)), Duration.ZERO);
     assertEquals("", codes());
   }
 
   @Test
   void deadFollowerIsReportedAndRestartIsNot() {
     List<Member> members = List.of(member("n1", true), member("n2", true), member("n3", false));
-    watch(true, members, AlarmRules.SILENT.minusSeconds(1));
+    evaluateFor(true, members, AlarmRules.SILENT.minusSeconds(1));
     assertEquals("", codes());
-    watch(true, members, Duration.ofSeconds(2));
+    evaluateFor(true, members, Duration.ofSeconds(2));
     assertEquals("member_silent", codes());
     assertTrue(message().startsWith("n3 does not answer; start it"), message());
-    watch(true, members.subList(0, 2), Duration.ZERO);
+    evaluateFor(true, members.subList(0, 2), Duration.ZERO);
     assertEquals("", codes(), "the member was removed");
   }
 
   @Test
   void otherSecretIsReportedUnlessItIsBeingReplaced() {
-    judge.secrets(List.of("aa"), List.of(member("n2", true, "aa"), member("n3", true, "bb", "aa")));
+    rules.secrets(List.of("aa"), List.of(member("n2", true, "aa"), member("n3", true, "bb", "aa")));
     assertEquals("jwt_secret_differs", codes());
     assertTrue(message().startsWith("this node has another auth.jwt_secret than n3"), message());
-    judge.secrets(List.of("aa"), List.of(member("n2", true, "aa"), member("n3", false)));
+    rules.secrets(List.of("aa"), List.of(member("n2", true, "aa"), member("n3", false)));
     assertEquals("jwt_secret_differs", codes(), "n3 still has it when it is back");
-    judge.secrets(List.of("aa", "bb"), List.of(member("n3", true, "bb", "aa")));
+    rules.secrets(List.of("aa", "bb"), List.of(member("n3", true, "bb", "aa")));
     assertEquals("", codes(), "each accepts the other's tokens");
-    judge.secrets(List.of("aa"), List.of(member("n2", false), member("n3", true)));
+    rules.secrets(List.of("aa"), List.of(member("n2", false), member("n3", true)));
     assertEquals("", codes(), "an older version has no marks");
   }
 
   @Test
   void certificateDiskAndConnectionsAreEvaluated() {
     Instant ends = BEGIN.plus(Duration.ofDays(29));
-    judge.certificate(ends, BEGIN);
+    rules.certificate(ends, BEGIN);
     assertEquals("certificate_expiring", codes());
-    judge.certificate(ends, ends);
+    rules.certificate(ends, ends);
     assertEquals("certificate_expired", codes());
-    judge.certificate(ends.plus(Duration.ofDays(90)), ends);
-    judge.disk(-1, -1);
+    rules.certificate(ends.plus(Duration.ofDays(90)), ends);
+    rules.disk(-1, -1);
     assertEquals("", codes());
-    judge.disk(10, 100);
+    rules.disk(10, 100);
     assertEquals("disk_almost_full", codes());
-    judge.disk(50, 100);
-    judge.connections("all 4 connections to the http port are taken");
+    rules.disk(50, 100);
+    rules.connections("all 4 connections to the http port are taken");
     assertEquals("connections_full", codes());
-    judge.connections(null);
-    judge.comparison(1, -400_000);
+    rules.connections(null);
+    rules.comparison(1, -400_000);
     assertEquals("state_differs clock_wrong", codes());
-    judge.comparison(0, 1_000);
+    rules.comparison(0, 1_000);
     assertEquals("", codes());
   }
 

@@ -28,8 +28,8 @@ final class ReadWarmupTest {
   /** Makes a read that ends after this time, and returns whether reads are prompt. */
   private boolean read(Duration took, @Nullable Refusal refusal) {
     int before = asked.size();
-    reads.look();
-    reads.look();
+    reads.tick();
+    reads.tick();
     assertEquals(before + 1, asked.size(), "one read at a time");
     now += took.toNanos();
     asked.getLast().complete(new ReadBarrier.Reached(refusal));
@@ -43,7 +43,7 @@ final class ReadWarmupTest {
     assertTrue(gate.hasCaughtUp());
     assertFalse(read(Duration.ofSeconds(4), null));
     assertTrue(read(Duration.ofMillis(900), null));
-    reads.look();
+    reads.tick();
     assertEquals(4, asked.size(), "no read is made for nothing");
   }
 

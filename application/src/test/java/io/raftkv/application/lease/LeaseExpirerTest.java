@@ -20,172 +20,172 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 final class LeaseExpirerTest {
-  private final LeaseFixture world = new LeaseFixture();
+  private final LeaseFixture fixture = new LeaseFixture();
 
   @Test
   void aLeaseEndsWhenItsTimeIsOver() {
-    world.pass(300);
-    world.grant(7, 1_000);
-    world.pass(900);
-    assertEquals(100, world.remaining(7));
-    assertTrue(world.exists(7));
-    world.pass(200);
-    assertFalse(world.exists(7));
-    assertEquals(LeaseRenewer.GONE, world.remaining(7));
-    assertEquals(1, world.clock.expired());
+    fixture.pass(300);
+    fixture.grant(7, 1_000);
+    fixture.pass(900);
+    assertEquals(100, fixture.remaining(7));
+    assertTrue(fixture.exists(7));
+    fixture.pass(200);
+    assertFalse(fixture.exists(7));
+    assertEquals(LeaseRenewer.GONE, fixture.remaining(7));
+    assertEquals(1, fixture.expirer.expired());
   }
 
   @Test
   void aRenewalGivesTheFullTimeFromTheMomentOfTheRequest() {
-    world.grant(7, 1_000);
-    world.grant(8, 1_000);
+    fixture.grant(7, 1_000);
+    fixture.grant(8, 1_000);
     for (int i = 0; i < 10; i++) {
-      world.pass(800);
-      world.millis += 90; // the next tick is still to come
-      assertEquals(LeaseFixture.remain(1_000), world.renew(7L));
+      fixture.pass(800);
+      fixture.millis += 90; // the next tick is still to come
+      assertEquals(LeaseFixture.remain(1_000), fixture.renew(7L));
     }
-    world.pass(950);
-    assertTrue(world.exists(7));
-    assertFalse(world.exists(8));
-    world.pass(200);
-    assertFalse(world.exists(7));
-    assertEquals(LeaseFixture.remain(LeaseRenewer.GONE), world.renew(7L));
+    fixture.pass(950);
+    assertTrue(fixture.exists(7));
+    assertFalse(fixture.exists(8));
+    fixture.pass(200);
+    assertFalse(fixture.exists(7));
+    assertEquals(LeaseFixture.remain(LeaseRenewer.GONE), fixture.renew(7L));
   }
 
   @Test
   void aSuspendedProcessLosesNoTime() {
-    world.grant(7, 1_000);
-    world.pass(500);
-    world.millis += 3_600_000;
-    world.clock.tick();
-    assertTrue(world.exists(7));
-    assertEquals(300, world.remaining(7));
-    assertEquals(LeaseFixture.remain(1_000), world.renew(7L));
+    fixture.grant(7, 1_000);
+    fixture.pass(500);
+    fixture.millis += 3_600_000;
+    fixture.expirer.tick();
+    assertTrue(fixture.exists(7));
+    assertEquals(300, fixture.remaining(7));
+    assertEquals(LeaseFixture.remain(1_000), fixture.renew(7L));
   }
 
   @Test
   void timeWithoutAQuorumDoesNotCount() {
-    world.grant(7, 1_000);
-    world.pass(500);
-    world.hasQuorum = false;
-    world.pass(5_000);
-    assertEquals(LeaseFixture.noLeader(), world.renew(7L));
-    world.hasQuorum = true;
-    world.pass(100);
-    assertTrue(world.exists(7));
-    world.pass(1_200);
-    assertFalse(world.exists(7));
+    fixture.grant(7, 1_000);
+    fixture.pass(500);
+    fixture.hasQuorum = false;
+    fixture.pass(5_000);
+    assertEquals(LeaseFixture.noLeader(), fixture.renew(7L));
+    fixture.hasQuorum = true;
+    fixture.pass(100);
+    assertTrue(fixture.exists(7));
+    fixture.pass(1_200);
+    assertFalse(fixture.exists(7));
   }
 
   @Test
   void aNewLeaderGivesEachLeaseItsFullTime() {
-    world.grant(7, 1_000);
-    world.pass(900);
-    world.term = LeaderTerm.NONE;
-    world.pass(60_000);
-    assertEquals(LeaseFixture.noLeader(), world.renew(7L));
-    world.term = 3;
-    world.pass(900);
-    assertTrue(world.exists(7));
-    world.pass(400);
-    assertFalse(world.exists(7));
+    fixture.grant(7, 1_000);
+    fixture.pass(900);
+    fixture.term = LeaderTerm.NONE;
+    fixture.pass(60_000);
+    assertEquals(LeaseFixture.noLeader(), fixture.renew(7L));
+    fixture.term = 3;
+    fixture.pass(900);
+    assertTrue(fixture.exists(7));
+    fixture.pass(400);
+    assertFalse(fixture.exists(7));
   }
 
   /** The last leader's decision reaches the log late, by way of the next leader. */
   @Test
   void theEndThatAnEarlierLeaderDecidedIsVoid() {
-    world.holdsLog = true;
-    world.grant(7, 1_000);
-    world.pass(1_200);
-    assertEquals(1, world.held.size());
-    world.term = 2;
-    assertEquals(LeaseFixture.remain(1_000), world.renew(7L));
-    world.release();
-    assertTrue(world.exists(7));
-    world.pass(800);
-    assertTrue(world.held.isEmpty());
-    world.pass(400);
-    world.release();
-    assertFalse(world.exists(7));
+    fixture.holdsLog = true;
+    fixture.grant(7, 1_000);
+    fixture.pass(1_200);
+    assertEquals(1, fixture.held.size());
+    fixture.term = 2;
+    assertEquals(LeaseFixture.remain(1_000), fixture.renew(7L));
+    fixture.release();
+    assertTrue(fixture.exists(7));
+    fixture.pass(800);
+    assertTrue(fixture.held.isEmpty());
+    fixture.pass(400);
+    fixture.release();
+    assertFalse(fixture.exists(7));
   }
 
   @Test
   void aRenewalThatComesTooLateWaitsForTheEnd() {
-    world.holdsLog = true;
-    world.grant(7, 1_000);
-    world.pass(1_200);
-    assertEquals(LeaseFixture.remain(LeaseRenewer.ENDING), world.renew(7L));
-    assertEquals(0, world.remaining(7));
-    world.release();
-    assertEquals(LeaseFixture.remain(LeaseRenewer.GONE), world.renew(7L));
+    fixture.holdsLog = true;
+    fixture.grant(7, 1_000);
+    fixture.pass(1_200);
+    assertEquals(LeaseFixture.remain(LeaseRenewer.ENDING), fixture.renew(7L));
+    assertEquals(0, fixture.remaining(7));
+    fixture.release();
+    assertEquals(LeaseFixture.remain(LeaseRenewer.GONE), fixture.renew(7L));
   }
 
   @Test
   void aRenewalCountsIfTheLogHasRefusedTheEnd() {
-    world.holdsLog = true;
-    world.grant(7, 1_000);
-    world.pass(1_200);
-    world.held.remove().reply().complete(new WriteReply.Refused(Refusal.OVERLOADED));
-    assertEquals(LeaseFixture.remain(1_000), world.renew(7L));
-    world.pass(900);
-    assertTrue(world.held.isEmpty());
-    world.pass(300);
-    assertEquals(1, world.held.size());
+    fixture.holdsLog = true;
+    fixture.grant(7, 1_000);
+    fixture.pass(1_200);
+    fixture.held.remove().reply().complete(new WriteReply.Refused(Refusal.OVERLOADED));
+    assertEquals(LeaseFixture.remain(1_000), fixture.renew(7L));
+    fixture.pass(900);
+    assertTrue(fixture.held.isEmpty());
+    fixture.pass(300);
+    assertEquals(1, fixture.held.size());
   }
 
   @Test
   void anEndOfUnknownOutcomeIsProposedAgain() {
-    world.holdsLog = true;
-    world.grant(7, 1_000);
-    world.pass(1_200);
-    world.held.remove().reply().complete(new WriteReply.Unknown("late"));
-    assertEquals(LeaseFixture.remain(LeaseRenewer.ENDING), world.renew(7L));
-    world.pass(100);
-    world.release();
-    assertFalse(world.exists(7));
+    fixture.holdsLog = true;
+    fixture.grant(7, 1_000);
+    fixture.pass(1_200);
+    fixture.held.remove().reply().complete(new WriteReply.Unknown("late"));
+    assertEquals(LeaseFixture.remain(LeaseRenewer.ENDING), fixture.renew(7L));
+    fixture.pass(100);
+    fixture.release();
+    assertFalse(fixture.exists(7));
   }
 
   @Test
   void aRevokedLeaseCanBeGrantedAgain() {
-    world.grant(7, 1_000);
-    world.pass(900);
-    world.apply(new Command.RevokeLease(7));
-    world.grant(7, 2_000);
-    world.pass(1_800);
-    assertTrue(world.exists(7));
-    world.pass(400);
-    assertFalse(world.exists(7));
+    fixture.grant(7, 1_000);
+    fixture.pass(900);
+    fixture.apply(new Command.RevokeLease(7));
+    fixture.grant(7, 2_000);
+    fixture.pass(1_800);
+    assertTrue(fixture.exists(7));
+    fixture.pass(400);
+    assertFalse(fixture.exists(7));
   }
 
   @Test
   void manyLeasesEndInCommandsOfBoundedSize() {
-    world.holdsLog = true;
+    fixture.holdsLog = true;
     for (long id = 1; id <= 1_200; id++) {
-      world.grant(id, 1_000);
+      fixture.grant(id, 1_000);
     }
-    world.pass(1_200);
+    fixture.pass(1_200);
     for (int left = 1_200; left > 0; left -= 500) {
-      assertEquals(1, world.held.size(), "one at a time");
-      Command.EndLeases end = (Command.EndLeases) world.held.element().command();
+      assertEquals(1, fixture.held.size(), "one at a time");
+      Command.EndLeases end = (Command.EndLeases) fixture.held.element().command();
       assertEquals(Math.min(left, 500), end.leases().size());
-      world.release();
+      fixture.release();
     }
-    assertTrue(world.machine.leases().isEmpty());
-    assertTrue(world.held.isEmpty());
+    assertTrue(fixture.machine.leases().isEmpty());
+    assertTrue(fixture.held.isEmpty());
   }
 
   @Test
   void nobodyIsServedByAnOldAuthState() {
-    world.grant(7, 1_000);
+    fixture.grant(7, 1_000);
     User admin =
         new User(new UUID(1, 1), "admin", "hash", Role.ADMIN, Scope.ALL, false, false, 0, 1, 1);
-    world.apply(new Command.ChangeAccess(new AccessChange.CreateFirstAdmin(admin, null)));
-    world.pass(900);
+    fixture.apply(new Command.ChangeAccess(new AccessChange.CreateFirstAdmin(admin, null)));
+    fixture.pass(900);
     Request before = new Request(0, List.of(7L), List.of());
-    assertEquals(new Response.AccessChanged(), world.clock.ask(before).join());
-    assertEquals(100, world.remaining(7));
-    long now = world.machine.authState().revision();
+    assertEquals(new Response.AccessChanged(), fixture.expirer.send(before).join());
+    assertEquals(100, fixture.remaining(7));
+    long now = fixture.machine.authState().revision();
     Request after = new Request(now, List.of(7L), List.of());
-    assertEquals(LeaseFixture.remain(1_000), world.clock.ask(after).join());
+    assertEquals(LeaseFixture.remain(1_000), fixture.expirer.send(after).join());
   }
 }

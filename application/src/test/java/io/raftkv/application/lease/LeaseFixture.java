@@ -24,7 +24,7 @@ final class LeaseFixture implements LeaderTerm {
   static final long TICK_MILLIS = LeaseExpirer.PERIOD.toMillis();
 
   final StateMachine machine;
-  final LeaseExpirer clock;
+  final LeaseExpirer expirer;
 
   /** The commands that the clock has proposed, if the log holds them back. */
   final Queue<Held> held = new ArrayDeque<>();
@@ -38,11 +38,11 @@ final class LeaseFixture implements LeaderTerm {
   record Held(Command command, CompletableFuture<WriteReply> reply) {}
 
   LeaseFixture() {
-    ChangePublisher publication = new ChangePublisher(ChangeListener.NONE);
-    machine = new StateMachine(new Retention(100, 1 << 20), publication);
-    clock = new LeaseExpirer(machine, this, this::propose, () -> millis * 1_000_000);
-    publication.onLeases(clock);
-    clock.tick();
+    ChangePublisher publisher = new ChangePublisher(ChangeListener.NONE);
+    machine = new StateMachine(new Retention(100, 1 << 20), publisher);
+    expirer = new LeaseExpirer(machine, this, this::propose, () -> millis * 1_000_000);
+    publisher.onLeases(expirer);
+    expirer.tick();
   }
 
   @Override
@@ -94,18 +94,18 @@ final class LeaseFixture implements LeaderTerm {
   void pass(long duration) {
     for (long left = duration; left > 0; left -= TICK_MILLIS) {
       millis += Math.min(left, TICK_MILLIS);
-      clock.tick();
+      expirer.tick();
     }
   }
 
   Response renew(Long... leases) {
-    return clock.ask(new Request(Long.MAX_VALUE, List.of(leases), List.of())).join();
+    return expirer.send(new Request(Long.MAX_VALUE, List.of(leases), List.of())).join();
   }
 
   /** Returns the remaining time of the lease in milliseconds, without a renewal. */
   long remaining(long lease) {
-    Response answer = clock.ask(new Request(Long.MAX_VALUE, List.of(), List.of(lease))).join();
-    return answer instanceof Response.Remaining(List<Long> times) ? times.getFirst() : -9;
+    Response response = expirer.send(new Request(Long.MAX_VALUE, List.of(), List.of(lease))).join();
+    return response instanceof Response.Remaining(List<Long> times) ? times.getFirst() : -9;
   }
 
   static Response remain(long... times) {

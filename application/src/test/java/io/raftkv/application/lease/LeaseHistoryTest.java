@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LeaseHistoryTest {
   private static final int LEASES = 20;
 
-  private final LeaseFixture world = new LeaseFixture();
+  private final LeaseFixture fixture = new LeaseFixture();
 
   /** The real time until which each client may rely on its lease. */
   private final long[] promised = new long[LEASES + 1];
@@ -30,49 +30,49 @@ final class LeaseHistoryTest {
       grant(random, id);
     }
     for (int step = 0; step < 20_000; step++) {
-      world.millis += random.nextInt(1, 60);
+      fixture.millis += random.nextInt(1, 60);
       switch (random.nextInt(400)) {
-        case 0 -> world.millis += random.nextInt(20_000); // a suspended process
-        case 1 -> world.hasQuorum = !world.hasQuorum;
-        case 2 -> world.term = LeaderTerm.NONE;
-        case 3 -> world.holdsLog = !world.holdsLog;
+        case 0 -> fixture.millis += random.nextInt(20_000); // a suspended process
+        case 1 -> fixture.hasQuorum = !fixture.hasQuorum;
+        case 2 -> fixture.term = LeaderTerm.NONE;
+        case 3 -> fixture.holdsLog = !fixture.holdsLog;
         default -> {}
       }
-      if (world.term == LeaderTerm.NONE && random.nextInt(20) == 0) {
-        world.term = step + 2L; // later than all terms before
-        world.hasQuorum = true;
+      if (fixture.term == LeaderTerm.NONE && random.nextInt(20) == 0) {
+        fixture.term = step + 2L; // later than all terms before
+        fixture.hasQuorum = true;
       }
-      while (world.term != LeaderTerm.NONE
-          && !world.held.isEmpty()
-          && (!world.holdsLog || random.nextInt(5) == 0)) {
-        world.release();
+      while (fixture.term != LeaderTerm.NONE
+          && !fixture.held.isEmpty()
+          && (!fixture.holdsLog || random.nextInt(5) == 0)) {
+        fixture.release();
       }
-      world.clock.tick();
+      fixture.expirer.tick();
       assertKept(seed);
       int id = random.nextInt(1, LEASES + 1);
-      if (world.exists(id)) {
+      if (fixture.exists(id)) {
         renew(random, id);
-      } else if (world.term != LeaderTerm.NONE) {
+      } else if (fixture.term != LeaderTerm.NONE) {
         grant(random, id);
       }
     }
-    world.term = 1_000_000;
-    world.hasQuorum = true;
-    world.holdsLog = false;
-    world.pass(10_000);
-    assertTrue(world.machine.leases().isEmpty(), "nobody renews any more");
+    fixture.term = 1_000_000;
+    fixture.hasQuorum = true;
+    fixture.holdsLog = false;
+    fixture.pass(10_000);
+    assertTrue(fixture.machine.leases().isEmpty(), "nobody renews any more");
   }
 
   private void grant(SplittableRandom random, int id) {
     long timeToLive = random.nextInt(1_000, 5_000);
-    promised[id] = world.millis + timeToLive;
-    world.grant(id, timeToLive);
+    promised[id] = fixture.millis + timeToLive;
+    fixture.grant(id, timeToLive);
   }
 
   private void renew(SplittableRandom random, int id) {
-    long sent = world.millis;
-    world.millis += random.nextInt(30);
-    if (world.renew((long) id) instanceof Response.Remaining(List<Long> times)
+    long sent = fixture.millis;
+    fixture.millis += random.nextInt(30);
+    if (fixture.renew((long) id) instanceof Response.Remaining(List<Long> times)
         && times.getFirst() > 0) {
       promised[id] = sent + times.getFirst();
     }
@@ -81,7 +81,7 @@ final class LeaseHistoryTest {
   private void assertKept(long seed) {
     for (int id = 1; id <= LEASES; id++) {
       assertTrue(
-          world.exists(id) || world.millis >= promised[id],
+          fixture.exists(id) || fixture.millis >= promised[id],
           "lease " + id + " ended early with seed " + seed);
     }
   }

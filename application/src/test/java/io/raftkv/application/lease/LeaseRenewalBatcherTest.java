@@ -19,26 +19,29 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class LeaseRenewalBatcherTest {
-  private final List<Request> asked = new ArrayList<>();
-  private final Queue<CompletableFuture<Response>> answers = new ArrayDeque<>();
+  private final List<Request> requests = new ArrayList<>();
+  private final Queue<CompletableFuture<Response>> responses = new ArrayDeque<>();
   private final Queue<Runnable> later = new ArrayDeque<>();
   private long millis;
-  private final LeaseRenewalBatcher questions =
+  private final LeaseRenewalBatcher batcher =
       new LeaseRenewalBatcher(
-          this::ask, Duration.ofSeconds(4), () -> millis * 1_000_000, (_, task) -> later.add(task));
+          this::send,
+          Duration.ofSeconds(4),
+          () -> millis * 1_000_000,
+          (_, task) -> later.add(task));
 
-  private CompletableFuture<Response> ask(Request question) {
-    asked.add(question);
-    CompletableFuture<Response> answer = new CompletableFuture<>();
-    answers.add(answer);
-    return answer;
+  private CompletableFuture<Response> send(Request request) {
+    requests.add(request);
+    CompletableFuture<Response> respond = new CompletableFuture<>();
+    responses.add(respond);
+    return respond;
   }
 
   /** Responds, and lets time pass until the next request is sent or nothing is left to do. */
-  private void answer(Response answer) {
-    int before = asked.size();
-    answers.remove().complete(answer);
-    while (!later.isEmpty() && asked.size() == before) {
+  private void respond(Response response) {
+    int before = requests.size();
+    responses.remove().complete(response);
+    while (!later.isEmpty() && requests.size() == before) {
       later.remove().run();
     }
   }
@@ -49,74 +52,74 @@ final class LeaseRenewalBatcherTest {
 
   @Test
   void requestsThatComeMeanwhileShareTheNextBatch() {
-    CompletableFuture<Reply> first = questions.renew(1, 9);
-    CompletableFuture<Reply> second = questions.remaining(2);
-    CompletableFuture<Reply> third = questions.renew(3, 8);
+    CompletableFuture<Reply> first = batcher.renew(1, 9);
+    CompletableFuture<Reply> second = batcher.remaining(2);
+    CompletableFuture<Reply> third = batcher.renew(3, 8);
     millis = 30;
-    answer(LeaseFixture.remain(1_000));
+    respond(LeaseFixture.remain(1_000));
     assertEquals(left(970), first.join(), "the time on the way is over already");
     assertFalse(second.isDone());
-    answer(LeaseFixture.remain(500, LeaseRenewer.GONE));
+    respond(LeaseFixture.remain(500, LeaseRenewer.GONE));
     assertEquals(new Reply.Gone(), second.join());
     assertEquals(left(500), third.join());
     assertEquals(
         List.of(new Request(9, List.of(1L), List.of()), new Request(8, List.of(3L), List.of(2L))),
-        asked);
+        requests);
     assertTrue(later.isEmpty(), "an idle queue needs no timer");
   }
 
   /** Each batch costs the leader a request to the other nodes, however many renewals it has. */
   @Test
   void aBatchWaitsForMoreUnlessTheSameCallersAreBack() {
-    var _ = questions.renew(0, 9);
+    var _ = batcher.renew(0, 9);
     renewMany(40);
-    answer(LeaseFixture.remain(1_000));
-    assertEquals(40, asked.getLast().renewed().size());
+    respond(LeaseFixture.remain(1_000));
+    assertEquals(40, requests.getLast().renewed().size());
     renewMany(30); // three quarters of the callers are back
-    answerAll(40);
-    assertEquals(30, asked.getLast().renewed().size());
+    respondToAll(40);
+    assertEquals(30, requests.getLast().renewed().size());
     renewMany(10); // clients that renew now and then
-    answers.remove().complete(new Response.Remaining(Collections.nCopies(30, 1_000L)));
+    responses.remove().complete(new Response.Remaining(Collections.nCopies(30, 1_000L)));
     later.remove().run();
-    assertEquals(30, asked.getLast().renewed().size(), "it waits");
+    assertEquals(30, requests.getLast().renewed().size(), "it waits");
     renewMany(25);
     later.remove().run();
-    assertEquals(35, asked.getLast().renewed().size());
+    assertEquals(35, requests.getLast().renewed().size());
   }
 
   private void renewMany(int leases) {
     for (int i = 0; i < leases; i++) {
-      var _ = questions.renew(i, 9);
+      var _ = batcher.renew(i, 9);
     }
   }
 
-  private void answerAll(int leases) {
-    answer(new Response.Remaining(Collections.nCopies(leases, 1_000L)));
+  private void respondToAll(int leases) {
+    respond(new Response.Remaining(Collections.nCopies(leases, 1_000L)));
   }
 
   @Test
   void aRequestIsRepeatedUntilThereIsALeader() {
-    CompletableFuture<Reply> renewed = questions.renew(1, 9);
-    answer(LeaseFixture.noLeader());
-    answer(LeaseFixture.remain(LeaseRenewer.ENDING));
-    answer(LeaseFixture.remain(LeaseRenewer.GONE));
+    CompletableFuture<Reply> renewed = batcher.renew(1, 9);
+    respond(LeaseFixture.noLeader());
+    respond(LeaseFixture.remain(LeaseRenewer.ENDING));
+    respond(LeaseFixture.remain(LeaseRenewer.GONE));
     assertEquals(new Reply.Gone(), renewed.join());
-    CompletableFuture<Reply> late = questions.renew(1, 9);
+    CompletableFuture<Reply> late = batcher.renew(1, 9);
     millis = 4_000;
-    answer(LeaseFixture.noLeader());
+    respond(LeaseFixture.noLeader());
     assertEquals(new Reply.Refused(Refusal.NO_LEADER), late.join());
   }
 
   @Test
   void onlyAuthorizedCallersAreAuthorizedAgain() {
-    CompletableFuture<Reply> first = questions.remaining(1);
-    CompletableFuture<Reply> open = questions.remaining(2);
-    CompletableFuture<Reply> judged = questions.renew(3, 9);
-    answer(LeaseFixture.remain(100));
-    answer(new Response.AccessChanged());
+    CompletableFuture<Reply> first = batcher.remaining(1);
+    CompletableFuture<Reply> open = batcher.remaining(2);
+    CompletableFuture<Reply> authorized = batcher.renew(3, 9);
+    respond(LeaseFixture.remain(100));
+    respond(new Response.AccessChanged());
     assertEquals(left(100), first.join());
-    assertEquals(new Reply.AccessChanged(), judged.join());
-    answer(LeaseFixture.remain(200));
+    assertEquals(new Reply.AccessChanged(), authorized.join());
+    respond(LeaseFixture.remain(200));
     assertEquals(left(200), open.join());
   }
 }

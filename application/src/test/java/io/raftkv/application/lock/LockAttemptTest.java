@@ -22,7 +22,7 @@ final class LockAttemptTest {
   void aLeaseOfTheAttemptThatEndsAtOnceIsALostLock() {
     Set<LockReply<?>> replies = new HashSet<>();
     for (long seed = 0; seed < 50; seed++) {
-      LockFixture world = new LockFixture(seed, 100);
+      LockFixture fixture = new LockFixture(seed, 100);
       var request =
           new Locks.Request(
               Key.of("job"),
@@ -31,12 +31,12 @@ final class LockAttemptTest {
               Value.EMPTY,
               Locks.UNLIMITED,
               false);
-      var reply = world.locks.acquire(request).reply();
-      while (world.machine.leases().all().isEmpty()) {
-        world.step();
+      var reply = fixture.locks.acquire(request).reply();
+      while (fixture.machine.leases().all().isEmpty()) {
+        fixture.step();
       }
-      var _ = world.store.leases().revoke(world.machine.leases().all().getFirst().id());
-      world.settle();
+      var _ = fixture.store.leases().revoke(fixture.machine.leases().all().getFirst().id());
+      fixture.settle();
       replies.add(reply.join());
     }
     // Other attempts got as far as the renewal, which nobody serves in this fixture.
@@ -47,35 +47,35 @@ final class LockAttemptTest {
   /** The abandoned request may be an earlier one, whose write was held up. */
   @Test
   void anAbandonedRequestLeavesTheLockThatItsLeaseHolds() {
-    LockFixture world = new LockFixture(1, 100);
-    var holder = acquire(world, 1);
+    LockFixture fixture = new LockFixture(1, 100);
+    var holder = acquire(fixture, 1);
     assertInstanceOf(LockReply.Done.class, holder.reply().join());
 
-    world.locks.acquire(request(1)).cancel();
-    world.settle();
-    assertEquals(List.of("job/1"), world.keys());
+    fixture.locks.acquire(request(1)).cancel();
+    fixture.settle();
+    assertEquals(List.of("job/1"), fixture.keys());
   }
 
   @Test
   void aRepeatedRequestThatIsAbandonedLeavesTheQueue() {
-    LockFixture world = new LockFixture(1, 100);
-    var _ = acquire(world, 1);
-    var first = acquire(world, 2);
-    var repeated = acquire(world, 2);
+    LockFixture fixture = new LockFixture(1, 100);
+    var _ = acquire(fixture, 1);
+    var first = acquire(fixture, 2);
+    var repeated = acquire(fixture, 2);
 
     first.cancel();
-    world.settle();
-    assertEquals(List.of("job/1", "job/2"), world.keys());
+    fixture.settle();
+    assertEquals(List.of("job/1", "job/2"), fixture.keys());
     repeated.cancel();
-    world.settle();
-    assertEquals(List.of("job/1"), world.keys());
+    fixture.settle();
+    assertEquals(List.of("job/1"), fixture.keys());
   }
 
-  private static Locks.Pending<Locks.Acquired> acquire(LockFixture world, long lease) {
-    var _ = world.store.leases().grant(Duration.ofSeconds(5), lease);
-    world.settle();
-    var request = world.locks.acquire(request(lease));
-    world.settle();
+  private static Locks.Pending<Locks.Acquired> acquire(LockFixture fixture, long lease) {
+    var _ = fixture.store.leases().grant(Duration.ofSeconds(5), lease);
+    fixture.settle();
+    var request = fixture.locks.acquire(request(lease));
+    fixture.settle();
     return request;
   }
 

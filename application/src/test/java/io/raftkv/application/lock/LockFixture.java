@@ -63,8 +63,8 @@ final class LockFixture {
 
   LockFixture(long seed, int historyRevisions) {
     random = new SplittableRandom(seed);
-    ChangePublisher publication = new ChangePublisher(new Uncached());
-    machine = new StateMachine(new Retention(historyRevisions, 1 << 20), publication);
+    ChangePublisher publisher = new ChangePublisher(new Uncached());
+    machine = new StateMachine(new Retention(historyRevisions, 1 << 20), publisher);
     ReplicatedLog log = mock(ReplicatedLog.class, withSettings().stubOnly());
     doAnswer(call -> append(call.getArgument(0))).when(log).append(any(), any());
     doAnswer(_ -> 1_000).when(log).pipelineDepth();
@@ -86,7 +86,7 @@ final class LockFixture {
     doAnswer(call -> watching.add(call.getArgument(0))).when(executor).execute(any());
     watches =
         new WatchHub(machine, gate, store::isOpen, executor, WatchObserver.NONE, System::nanoTime);
-    publication.onPublished(watches::published);
+    publisher.onPublished(watches::published);
     locks = new KeyLocks(store, watches, new Pauses());
   }
 

@@ -38,13 +38,13 @@ final class LockHistoryTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
   void neverTwoHolders(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    LockFixture world = new LockFixture(seed, random.nextInt(2, 100));
+    LockFixture fixture = new LockFixture(seed, random.nextInt(2, 100));
     for (int i = 0; i < CONTENDERS; i++) {
-      contenders.add(new Contender(world));
+      contenders.add(new Contender(fixture));
     }
     for (int step = 0; step < 30_000; step++) {
-      world.faults = step / 1_000 % 3 == 0 ? 20 : 0;
-      world.step();
+      fixture.faults = step / 1_000 % 3 == 0 ? 20 : 0;
+      fixture.step();
       if (random.nextInt(30) == 0) {
         contenders.get(random.nextInt(CONTENDERS)).act(random);
       }
@@ -52,13 +52,13 @@ final class LockHistoryTest {
     assertEquals(List.of(), wrong);
     assertTrue(won > 30, "won " + won);
 
-    world.faults = 0;
+    fixture.faults = 0;
     contenders.forEach(Contender::giveUp);
-    world.settle();
+    fixture.settle();
     contenders.forEach(Contender::endLease);
-    world.settle();
-    assertEquals(List.of(), world.keys());
-    assertEquals(0, world.watches.watches());
+    fixture.settle();
+    assertEquals(List.of(), fixture.keys());
+    assertEquals(0, fixture.watches.watches());
   }
 
   /** Remembers what is wrong, because a future would swallow the exception. */
@@ -70,21 +70,21 @@ final class LockHistoryTest {
 
   /** A client with one lease at a time, which sends its request again now and then. */
   private final class Contender {
-    private final LockFixture world;
+    private final LockFixture fixture;
     private final List<Locks.Pending<Acquired>> requests = new ArrayList<>();
     private long lease;
     private boolean leaseEnds;
     private long releasing; // the lease whose release has no reply yet
 
-    Contender(LockFixture world) {
-      this.world = world;
+    Contender(LockFixture fixture) {
+      this.fixture = fixture;
     }
 
     void act(SplittableRandom random) {
       if (lease == 0) {
         lease = random.nextLong(1, Long.MAX_VALUE);
         leaseEnds = false;
-        var _ = world.store.leases().grant(Duration.ofSeconds(5), lease);
+        var _ = fixture.store.leases().grant(Duration.ofSeconds(5), lease);
         return;
       }
       if (holder == this && random.nextBoolean()) {
@@ -104,10 +104,10 @@ final class LockHistoryTest {
       }
     }
 
-    private void request(Duration patience) {
+    private void request(Duration timeout) {
       Locks.Pending<Acquired> request =
-          world.locks.acquire(
-              new Locks.Request(NAME, lease, Duration.ZERO, Value.EMPTY, patience, false));
+          fixture.locks.acquire(
+              new Locks.Request(NAME, lease, Duration.ZERO, Value.EMPTY, timeout, false));
       requests.add(request);
       long of = lease;
       var _ = request.reply().thenAccept(reply -> answered(request, of, reply));
@@ -163,7 +163,7 @@ final class LockHistoryTest {
     /** Repeats a release until it succeeds. An earlier request would get the lock that it ends. */
     private void release(long id) {
       var _ =
-          world
+          fixture
               .locks
               .release(NAME, id, Locks.ANY_TOKEN)
               .thenAccept(
@@ -189,7 +189,7 @@ final class LockHistoryTest {
     /** Ends the lease for certain, as its time to live does. */
     private void revoke(long id) {
       var _ =
-          world
+          fixture
               .store
               .leases()
               .revoke(id)

@@ -209,11 +209,11 @@ final class GroupCommitTest {
 
   @ParameterizedTest
   @CsvSource({"NO_LEADER,NO_LEADER", "DISK_FULL,TIMED_OUT", "RECOVERING,TIMED_OUT"})
-  void overdueCallersLearnThatThereIsNoLeader(Refusal obstacle, Refusal expected) {
+  void overdueCallersLearnThatThereIsNoLeader(Refusal unavailableReason, Refusal expected) {
     HeldLog log = new HeldLog(1, false);
     GroupCommit commit = commit(log, OPTIONS);
     List<CompletableFuture<WriteReply>> replies = submit(commit, 3);
-    log.obstacle = obstacle;
+    log.unavailableReason = unavailableReason;
     nanos.addAndGet(Duration.ofSeconds(5).toNanos());
     CompletableFuture<WriteReply> young = commit.submit(put(9));
     commit.abandonOverdue();

@@ -24,7 +24,7 @@ public final class HeldLog implements ReplicatedLog {
   final ArrayDeque<SnapshotReply> snapshots = new ArrayDeque<>();
 
   /** The refusal that the log reports. Appends are held all the same. */
-  @Nullable Refusal obstacle;
+  @Nullable Refusal unavailableReason;
 
   private final ArrayDeque<Held> held = new ArrayDeque<>();
   private final int depth;
@@ -92,7 +92,7 @@ public final class HeldLog implements ReplicatedLog {
 
   @Override
   public @Nullable Refusal unavailableReason() {
-    return obstacle;
+    return unavailableReason;
   }
 
   @Override

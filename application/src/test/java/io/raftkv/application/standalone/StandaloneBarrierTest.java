@@ -11,9 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class StandaloneBarrierTest {
-  private final AtomicReference<@Nullable Refusal> obstacle =
+  private final AtomicReference<@Nullable Refusal> unavailableReason =
       new AtomicReference<>(Refusal.RECOVERING);
-  private final StandaloneBarrier barrier = new StandaloneBarrier(obstacle::get);
+  private final StandaloneBarrier barrier = new StandaloneBarrier(unavailableReason::get);
 
   private @Nullable Refusal refusal() {
     return barrier.reach().join().refusal();
@@ -23,21 +23,21 @@ final class StandaloneBarrierTest {
   @EnumSource(names = {"DISK_FULL", "LOG_STALLED", "LOG_FAILED"})
   void readsContinueWhileTheLogRefusesWrites(Refusal later) {
     assertEquals(Refusal.RECOVERING, refusal());
-    obstacle.set(later);
+    unavailableReason.set(later);
     assertNull(refusal());
   }
 
   @Test
   void readsAreRefusedIfTheServerStopsDuringRecovery() {
-    obstacle.set(Refusal.SHUTTING_DOWN);
+    unavailableReason.set(Refusal.SHUTTING_DOWN);
     assertEquals(Refusal.SHUTTING_DOWN, refusal());
   }
 
   @Test
   void readsContinueDuringAStopAfterRecovery() {
-    obstacle.set(null);
+    unavailableReason.set(null);
     assertNull(refusal());
-    obstacle.set(Refusal.SHUTTING_DOWN);
+    unavailableReason.set(Refusal.SHUTTING_DOWN);
     assertNull(refusal());
   }
 }

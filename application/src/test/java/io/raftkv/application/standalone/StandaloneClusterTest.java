@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Test;
 final class StandaloneClusterTest {
   private final StateMachine machine =
       new StateMachine(new Retention(10, 1 << 20), ChangeListener.NONE);
-  private @Nullable String obstacle;
+  private @Nullable String unavailableReason;
   private final StandaloneCluster cluster =
       new StandaloneCluster(
-          "n1", "1.2.3", machine::view, () -> obstacle, () -> null, System::nanoTime);
+          "n1", "1.2.3", machine::view, () -> unavailableReason, () -> null, System::nanoTime);
 
   private void apply(long index) {
     Command put = new Command.Put(Key.of("k"), Value.EMPTY, 0, Precondition.NONE);
@@ -70,9 +70,9 @@ final class StandaloneClusterTest {
 
   @Test
   void theUnavailableReasonIsReported() {
-    obstacle = "disk_full";
+    unavailableReason = "disk_full";
     Member self = cluster.members().join().getFirst();
-    assertEquals("disk_full", self.obstacle());
+    assertEquals("disk_full", self.unavailableReason());
     assertNull(self.httpAddress());
     assertNull(cluster.leadership().leaderHttpAddress());
   }

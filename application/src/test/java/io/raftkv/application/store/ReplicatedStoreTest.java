@@ -54,7 +54,7 @@ final class ReplicatedStoreTest {
       new StateMachine(new Retention(5, 1 << 20), (key, newest) -> {});
   private final HeldLog log = new HeldLog(1, true);
   private final GroupCommit groupCommit = groupCommit();
-  private final TtlSweeper expiry = new TtlSweeper(machine, groupCommit, clock, () -> true);
+  private final TtlSweeper sweeper = new TtlSweeper(machine, groupCommit, clock, () -> true);
   private final ReplicatedStore store = store(ReadBarrier.ALONE);
 
   private GroupCommit groupCommit() {
@@ -217,10 +217,10 @@ final class ReplicatedStoreTest {
     put("a", Duration.ofMillis(100));
     put("b", null);
     millis.set(1_099);
-    var _ = expiry.sweep();
+    var _ = sweeper.sweep();
     assertInstanceOf(ReadReply.Found.class, store.get(A, FRESH).join());
     millis.set(1_100);
-    var _ = expiry.sweep();
+    var _ = sweeper.sweep();
     assertInstanceOf(ReadReply.NotFound.class, store.get(A, FRESH).join());
     assertEquals(1, store.statistics().keyCount());
   }
@@ -237,10 +237,10 @@ final class ReplicatedStoreTest {
     assertFalse(store.isOpen());
     assertEquals(new ReadFailure.Refused(Refusal.RECOVERING), store.get(A, FRESH).join());
     assertEquals(new WriteReply.Refused(Refusal.RECOVERING), put("a", null));
-    var _ = expiry.sweep();
+    var _ = sweeper.sweep();
     assertTrue(store.isOpen());
     int proposed = log.appended.size();
-    var _ = expiry.sweep();
+    var _ = sweeper.sweep();
     assertEquals(proposed, log.appended.size(), "once is enough");
     Outcome.Written written =
         assertInstanceOf(
@@ -275,10 +275,10 @@ final class ReplicatedStoreTest {
   @Test
   void leasesThatHaveEndedLeaveNoEmptyPage() {
     LeaseRenewer times =
-        question ->
+        request ->
             CompletableFuture.completedFuture(
                 new LeaseRenewer.Response.Remaining(
-                    question.asked().stream()
+                    request.queried().stream()
                         .map(id -> id < 3 ? LeaseRenewer.GONE : 1_000)
                         .toList()));
     ReplicatedStore leased =

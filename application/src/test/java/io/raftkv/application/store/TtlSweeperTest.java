@@ -34,7 +34,7 @@ final class TtlSweeperTest {
 
   private boolean leads = true;
 
-  private TtlSweeper expiry() {
+  private TtlSweeper sweeper() {
     var _ = log.start(ReplicatedState.of(machine));
     GroupCommit commit =
         new GroupCommit(
@@ -59,9 +59,9 @@ final class TtlSweeperTest {
 
   @Test
   void oneSweepRemovesAllExpiredKeys() {
-    TtlSweeper expiry = expiry();
+    TtlSweeper sweeper = sweeper();
     put(2_500, 2_300);
-    CompletableFuture<?> swept = expiry.sweep();
+    CompletableFuture<?> swept = sweeper.sweep();
     int released = 1;
     while (released < log.appended.size()) {
       log.release();
@@ -74,7 +74,7 @@ final class TtlSweeperTest {
 
   @Test
   void copiesOfMovingKeysKeepNoOtherKeyFromExpiring() {
-    TtlSweeper expiry = expiry();
+    TtlSweeper sweeper = sweeper();
     put(2_500, 2_500);
     KeyRange moving = KeyRange.prefix("k".getBytes(StandardCharsets.UTF_8));
     var _ =
@@ -86,21 +86,21 @@ final class TtlSweeperTest {
                     new Command.ShardOp(
                         new ShardCommand.Release(1, new RangeTransfer(1, false), moving)))));
     log.release();
-    var _ = expiry.sweep();
+    var _ = sweeper.sweep();
     log.release();
     assertEquals(2_500, machine.view().keys());
   }
 
   @Test
   void longKeysExpireInCommandsThatEveryLogTakes() {
-    TtlSweeper expiry = expiry();
+    TtlSweeper sweeper = sweeper();
     for (int i = 0; i < 500; i++) {
       Command put =
           new Command.Put(Key.of(i + "k".repeat(4_000)), Value.EMPTY, 1, Precondition.NONE);
       var _ = log.append(new CommandBatch(0, List.of(put)));
       log.release();
     }
-    for (CompletableFuture<?> swept = expiry.sweep(); !swept.isDone(); log.release()) {
+    for (CompletableFuture<?> swept = sweeper.sweep(); !swept.isDone(); log.release()) {
       assertTrue(Command.approximateBytes(log.appended.getLast().commands().getFirst()) < 1 << 20);
     }
     assertEquals(0, machine.view().keys());
@@ -108,13 +108,13 @@ final class TtlSweeperTest {
 
   @Test
   void onlyALeaderProposes() {
-    TtlSweeper expiry = expiry();
+    TtlSweeper sweeper = sweeper();
     put(3, 2);
     leads = false;
-    assertTrue(expiry.sweep().isDone());
+    assertTrue(sweeper.sweep().isDone());
     assertEquals(1, log.appended.size(), "the puts alone");
     leads = true;
-    CompletableFuture<?> swept = expiry.sweep();
+    CompletableFuture<?> swept = sweeper.sweep();
     assertEquals(2, log.appended.size());
     log.release();
     assertTrue(swept.isDone());
@@ -123,9 +123,9 @@ final class TtlSweeperTest {
 
   @Test
   void aSweepStopsWhenTheLeadershipIsLost() {
-    TtlSweeper expiry = expiry();
+    TtlSweeper sweeper = sweeper();
     put(2_500, 2_300);
-    CompletableFuture<?> swept = expiry.sweep();
+    CompletableFuture<?> swept = sweeper.sweep();
     leads = false;
     assertFalse(swept.isDone());
     log.release();

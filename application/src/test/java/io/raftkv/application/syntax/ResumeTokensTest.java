@@ -49,11 +49,11 @@ final class ResumeTokensTest {
   @Test
   void aShardTakesFewerThanSevenCharacters() {
     Random random = new Random(1);
-    List<ShardPosition> marks =
+    List<ShardPosition> positions =
         LongStream.range(0, 200)
             .mapToObj(id -> new ShardPosition(id, (1L << 45) + random.nextInt(100_000_000), 0))
             .toList();
-    int length = ResumeTokens.text(new ResumeToken(marks, List.of()), RANGE).length();
+    int length = ResumeTokens.text(new ResumeToken(positions, List.of()), RANGE).length();
     assertTrue(length < 1_400, length + " characters");
   }
 }

@@ -58,7 +58,7 @@ final class WatchErrorsTest extends WatchLoopTestCase {
     }
 
     @Override
-    public Verdict judge(KeyRange asked) {
+    public Verdict authorize(KeyRange asked) {
       call("judge");
       return new Verdict.Visible(List.of(asked));
     }
@@ -83,9 +83,9 @@ final class WatchErrorsTest extends WatchLoopTestCase {
     assertEquals(all, after.changes());
     assertEquals(new WatchSignal.Failed(), fragile.last());
     assertEquals(2, loop.count());
-    ArgumentCaptor<RuntimeException> fault = ArgumentCaptor.captor();
-    verify(observer).failed(fault.capture());
-    assertEquals(broken + " is broken", fault.getValue().getMessage());
+    ArgumentCaptor<RuntimeException> error = ArgumentCaptor.captor();
+    verify(observer).failed(error.capture());
+    assertEquals(broken + " is broken", error.getValue().getMessage());
   }
 
   @ParameterizedTest
@@ -103,7 +103,7 @@ final class WatchErrorsTest extends WatchLoopTestCase {
   /** The clock stands for anything in the loop that can fail outside of a single watch. */
   @Test
   void anErrorOfTheLoopEndsAllWatchesButNotTheLoop() throws InterruptedException {
-    BlockingQueue<WatchSignal> told = new LinkedBlockingQueue<>();
+    BlockingQueue<WatchSignal> delivered = new LinkedBlockingQueue<>();
     try (ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor()) {
       int[] calls = {0};
       WatchHub hub =
@@ -120,11 +120,11 @@ final class WatchErrorsTest extends WatchLoopTestCase {
                 return 0;
               });
       hub.start();
-      var _ = hub.open(query("", 0, false), watcher(told));
-      assertEquals(new WatchSignal.Opened(0), told.poll(10, TimeUnit.SECONDS));
-      assertEquals(new WatchSignal.Failed(), told.poll(10, TimeUnit.SECONDS));
-      var _ = hub.open(query("", 0, false), watcher(told));
-      assertEquals(new WatchSignal.Opened(0), told.poll(10, TimeUnit.SECONDS));
+      var _ = hub.open(query("", 0, false), watcher(delivered));
+      assertEquals(new WatchSignal.Opened(0), delivered.poll(10, TimeUnit.SECONDS));
+      assertEquals(new WatchSignal.Failed(), delivered.poll(10, TimeUnit.SECONDS));
+      var _ = hub.open(query("", 0, false), watcher(delivered));
+      assertEquals(new WatchSignal.Opened(0), delivered.poll(10, TimeUnit.SECONDS));
       hub.stop();
     }
     verify(observer).failed(any());

@@ -28,7 +28,7 @@ final class WatchHubTest extends WatchLoopTestCase {
       apply(put("meanwhile", ""));
       free.countDown();
     }
-    assertEquals(new WatchSignal.Opened(1), watcher.told.getFirst());
+    assertEquals(new WatchSignal.Opened(1), watcher.delivered.getFirst());
     assertEquals(List.of("2 PUT meanwhile"), watcher.changes());
   }
 

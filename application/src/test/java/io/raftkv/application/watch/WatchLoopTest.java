@@ -37,11 +37,11 @@ final class WatchLoopTest extends WatchLoopTestCase {
     apply(new Command.SetDeadline(Key.of("a/2"), 99));
     apply(new Command.Expire(List.of(new Command.ExpiredKey(Key.of("a/2"), 5))));
     run();
-    assertEquals(new WatchSignal.Opened(1), watcher.told.getFirst());
+    assertEquals(new WatchSignal.Opened(1), watcher.delivered.getFirst());
     assertEquals(
         List.of("2 PUT a/1", "4 PUT a/2", "4 DELETE a/1", "5 TTL a/2", "6 EXPIRE a/2"),
         watcher.changes());
-    assertEquals(5, watcher.told.size(), "each revision is one signal");
+    assertEquals(5, watcher.delivered.size(), "each revision is one signal");
   }
 
   @Test
@@ -84,7 +84,7 @@ final class WatchLoopTest extends WatchLoopTestCase {
     assertEquals("51 PUT k51", kept.changes().getFirst());
     Recorder gone = new Recorder();
     begin(query("", 50, false), gone);
-    assertEquals(List.of(new WatchSignal.Compacted(50, 51)), gone.told);
+    assertEquals(List.of(new WatchSignal.Compacted(50, 51)), gone.delivered);
     Recorder future = new Recorder();
     begin(query("", 103, false), future);
     apply(put("a", ""), put("b", ""), put("c", ""), put("d", ""));
@@ -97,11 +97,11 @@ final class WatchLoopTest extends WatchLoopTestCase {
     apply(put("a", ""));
     Recorder future = new Recorder();
     Subscription watch = begin(query("", 4, false), future);
-    loop.askProgress(List.of(watch));
+    loop.requestProgress(List.of(watch));
     apply(put("a", ""));
     run();
     loop.tick(null);
-    assertEquals(List.of(new WatchSignal.Opened(3)), future.told);
+    assertEquals(List.of(new WatchSignal.Opened(3)), future.delivered);
     apply(put("a", ""));
     run();
     loop.tick(null);
@@ -125,7 +125,7 @@ final class WatchLoopTest extends WatchLoopTestCase {
     assertEquals(new WatchSignal.Compacted(500, next), waiting.last());
     Recorder resumed = new Recorder();
     begin(query("", 500, false), resumed);
-    assertEquals(List.of(new WatchSignal.Compacted(500, next)), resumed.told);
+    assertEquals(List.of(new WatchSignal.Compacted(500, next)), resumed.delivered);
     Recorder anew = new Recorder();
     begin(query("", next, false), anew);
     assertEquals(List.of(next + " PUT b"), anew.changes());
@@ -205,7 +205,7 @@ final class WatchLoopTest extends WatchLoopTestCase {
     run();
     List<KeyEntry> initial = new ArrayList<>();
     int parts = 0;
-    for (WatchSignal signal : watcher.told) {
+    for (WatchSignal signal : watcher.delivered) {
       if (signal instanceof WatchSignal.Initial(long revision, List<KeyEntry> part, boolean last)) {
         assertEquals(600, revision);
         initial.addAll(part);
@@ -244,12 +244,12 @@ final class WatchLoopTest extends WatchLoopTestCase {
     run();
     nanos = Duration.ofSeconds(9).toNanos();
     loop.tick(null);
-    assertEquals(1, watcher.told.size());
+    assertEquals(1, watcher.delivered.size());
     nanos = Duration.ofSeconds(11).toNanos();
     loop.tick(null);
     assertEquals(new WatchSignal.Progress(2), watcher.last());
     loop.tick(null);
-    assertEquals(2, watcher.told.size());
+    assertEquals(2, watcher.delivered.size());
   }
 
   @Test
@@ -264,7 +264,7 @@ final class WatchLoopTest extends WatchLoopTestCase {
           }
 
           @Override
-          public Verdict judge(KeyRange asked) {
+          public Verdict authorize(KeyRange asked) {
             changed[0] = false;
             return seen.isEmpty()
                 ? new Verdict.Denied(Denial.USER_DISABLED)

@@ -35,7 +35,7 @@ abstract class WatchLoopTestCase {
 
   /** Records the signals that it gets. */
   static class Recorder implements Watcher {
-    final List<WatchSignal> told = new ArrayList<>();
+    final List<WatchSignal> delivered = new ArrayList<>();
     boolean ready = true;
     int pauses;
 
@@ -46,7 +46,7 @@ abstract class WatchLoopTestCase {
 
     @Override
     public void next(WatchSignal signal) {
-      told.add(signal);
+      delivered.add(signal);
     }
 
     @Override
@@ -56,7 +56,7 @@ abstract class WatchLoopTestCase {
 
     List<String> changes() {
       List<String> changes = new ArrayList<>();
-      for (WatchSignal signal : told) {
+      for (WatchSignal signal : delivered) {
         if (signal instanceof WatchSignal.Changed(Changes of, List<KeyChange> shown)) {
           for (KeyChange change : shown) {
             changes.add(of.revision() + " " + change.kind() + " " + change.key().utf8());
@@ -67,7 +67,7 @@ abstract class WatchLoopTestCase {
     }
 
     WatchSignal last() {
-      return told.getLast();
+      return delivered.getLast();
     }
   }
 

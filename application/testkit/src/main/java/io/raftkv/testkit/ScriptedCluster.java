@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /** A cluster that gives the replies of the test, and records the requests. */
 public final class ScriptedCluster implements Cluster {
   /** The requests, each as a word with its arguments. */
-  public final Queue<String> asked = new ConcurrentLinkedQueue<>();
+  public final Queue<String> requests = new ConcurrentLinkedQueue<>();
 
   public volatile Leadership leadership =
       new Leadership(
@@ -36,7 +36,7 @@ public final class ScriptedCluster implements Cluster {
   public volatile List<Election> elections = List.of();
 
   /** The reply to each change. */
-  public volatile CompletableFuture<ChangeReply> answer =
+  public volatile CompletableFuture<ChangeReply> reply =
       CompletableFuture.completedFuture(new ChangeReply.Done("n2"));
 
   /** Creates a cluster of one node that accepts every change. */
@@ -63,26 +63,26 @@ public final class ScriptedCluster implements Cluster {
   }
 
   @Override
-  public CompletableFuture<ChangeReply> join(JoinRequest newcomer) {
-    asked.add("join " + newcomer.nodeId() + " " + newcomer.address());
-    return answer;
+  public CompletableFuture<ChangeReply> join(JoinRequest request) {
+    requests.add("join " + request.nodeId() + " " + request.address());
+    return reply;
   }
 
   @Override
   public CompletableFuture<ChangeReply> remove(String nodeId) {
-    asked.add("remove " + nodeId);
-    return answer;
+    requests.add("remove " + nodeId);
+    return reply;
   }
 
   @Override
   public CompletableFuture<ChangeReply> stepDown() {
-    asked.add("stepdown");
-    return answer;
+    requests.add("stepdown");
+    return reply;
   }
 
   @Override
   public CompletableFuture<ChangeReply> transfer(String nodeId) {
-    asked.add("transfer " + nodeId);
-    return answer;
+    requests.add("transfer " + nodeId);
+    return reply;
   }
 }

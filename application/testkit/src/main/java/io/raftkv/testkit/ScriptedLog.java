@@ -19,13 +19,13 @@ public final class ScriptedLog implements ReplicatedLog {
   private long index;
 
   /** The reply to appends; null applies the batch. */
-  public volatile @Nullable AppendReply answer;
+  public volatile @Nullable AppendReply appendReply;
 
   /** Whether the log breaks its contract and throws. */
   public volatile boolean broken;
 
   /** The reply to requests for a snapshot. */
-  public volatile SnapshotReply snapshotAnswer = new SnapshotReply.Refused(Refusal.RECOVERING);
+  public volatile SnapshotReply snapshotReply = new SnapshotReply.Refused(Refusal.RECOVERING);
 
   /** A future for which replies wait; null while they do not wait. */
   public volatile @Nullable CompletableFuture<Void> held;
@@ -50,7 +50,7 @@ public final class ScriptedLog implements ReplicatedLog {
     if (broken) {
       throw new IllegalStateException("the test broke the log");
     }
-    AppendReply reply = answer;
+    AppendReply reply = appendReply;
     if (reply == null) {
       index++;
       reply = new AppendReply.Applied(index, state.apply(new LogEntry(index, batch)));
@@ -75,7 +75,7 @@ public final class ScriptedLog implements ReplicatedLog {
 
   @Override
   public CompletableFuture<SnapshotReply> snapshot() {
-    return CompletableFuture.completedFuture(snapshotAnswer);
+    return CompletableFuture.completedFuture(snapshotReply);
   }
 
   @Override

@@ -9,16 +9,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /** Shards that give the replies of the test, and record the requests. */
 public final class ScriptedShards implements Shards {
   /** The requests, oldest first. */
-  public final Queue<Request> asked = new ConcurrentLinkedQueue<>();
+  public final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
   public volatile List<View> views = List.of();
 
   public volatile List<Host> hosts = List.of();
 
-  public volatile List<NoSplitRange> kept = List.of();
+  public volatile List<NoSplitRange> noSplitRanges = List.of();
 
   /** The reply to each change. */
-  public volatile Reply answer = new Reply.Begun(3);
+  public volatile Reply reply = new Reply.Begun(3);
 
   public ScriptedShards() {}
 
@@ -33,13 +33,13 @@ public final class ScriptedShards implements Shards {
   }
 
   @Override
-  public List<NoSplitRange> kept() {
-    return kept;
+  public List<NoSplitRange> noSplitRanges() {
+    return noSplitRanges;
   }
 
   @Override
   public CompletableFuture<Reply> change(Request request) {
-    asked.add(request);
-    return CompletableFuture.completedFuture(answer);
+    requests.add(request);
+    return CompletableFuture.completedFuture(reply);
   }
 }

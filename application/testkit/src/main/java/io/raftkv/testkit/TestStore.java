@@ -65,8 +65,8 @@ public final class TestStore implements AutoCloseable {
       ReadBarrier barrier,
       Retention retention,
       InstantSource clock) {
-    ChangePublisher publication = new ChangePublisher(new Uncached());
-    machine = new StateMachine(retention, publication);
+    ChangePublisher publisher = new ChangePublisher(new Uncached());
+    machine = new StateMachine(retention, publisher);
     groupCommit =
         new GroupCommit(
             log.apply(ReplicatedState.of(machine)),
@@ -75,11 +75,11 @@ public final class TestStore implements AutoCloseable {
             clock,
             System::nanoTime);
     ReadGate gate = new ReadGate(barrier);
-    LeaseExpirer leaseClock =
+    LeaseExpirer leaseExpirer =
         new LeaseExpirer(machine, LeaderTerm.ALONE, groupCommit::submit, System::nanoTime);
-    publication.onLeases(leaseClock);
+    publisher.onLeases(leaseExpirer);
     long period = LeaseExpirer.PERIOD.toMillis();
-    var _ = thread.scheduleAtFixedRate(leaseClock::tick, period, period, TimeUnit.MILLISECONDS);
+    var _ = thread.scheduleAtFixedRate(leaseExpirer::tick, period, period, TimeUnit.MILLISECONDS);
     store =
         new ReplicatedStore(
             groupCommit,
@@ -88,10 +88,10 @@ public final class TestStore implements AutoCloseable {
             new Uncached(),
             RealTime.environment(clock),
             Long.MAX_VALUE,
-            leaseClock);
+            leaseExpirer);
     watches =
         new WatchHub(machine, gate, store::isOpen, thread, WatchObserver.NONE, System::nanoTime);
-    publication.onPublished(watches::published);
+    publisher.onPublished(watches::published);
     watches.start();
     store.open();
     access = new AccessUseCases(true, machine, groupCommit, store, gate, watches, clock);

@@ -13,7 +13,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /** An observer that logs the results of backups, and passes them on to the next observer. */
-public record BackupLogger(String place, BackupObserver next) implements BackupObserver {
+public record BackupLogger(String location, BackupObserver next) implements BackupObserver {
   private static final Logger LOG = LogManager.getLogger(BackupLogger.class);
 
   @Override
@@ -32,7 +32,7 @@ public record BackupLogger(String place, BackupObserver next) implements BackupO
         "backup {} of {} bytes was stored in {} and read back, within {}",
         name,
         bytes,
-        place,
+        location,
         GoDuration.format(took.truncatedTo(ChronoUnit.MILLIS)));
     if (!BackupName.parse(name).map(BackupName::hasQuorum).orElse(true)) {
       LOG.warn("this node has no quorum, so {} may lack the newest writes", name);
@@ -45,7 +45,7 @@ public record BackupLogger(String place, BackupObserver next) implements BackupO
     if (count > 0) {
       LOG.info(
           "backups removed from {}, by the rule of backup.keep and backup.keep_days: {}",
-          place,
+          location,
           count);
     }
     next.removed(count);
@@ -57,7 +57,7 @@ public record BackupLogger(String place, BackupObserver next) implements BackupO
         "older backups in {} with a higher revision than the newest: {}; either this store's disks"
             + " went back to an earlier state, or another server runs on a copy of them. These"
             + " backups are never removed: move them away",
-        place,
+        location,
         count);
     next.spared(count);
   }
@@ -69,12 +69,12 @@ public record BackupLogger(String place, BackupObserver next) implements BackupO
   }
 
   @Override
-  public void failed(IOException fault) {
+  public void failed(IOException error) {
     LOG.error(
         "taking or removing backups in {} failed: {}; the server tries again, and no backup is"
             + " lost",
-        place,
-        IoReason.of(fault));
-    next.failed(fault);
+        location,
+        IoReason.of(error));
+    next.failed(error);
   }
 }

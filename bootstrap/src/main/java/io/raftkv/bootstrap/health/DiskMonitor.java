@@ -14,12 +14,12 @@ import org.apache.logging.log4j.Logger;
  * longer is. For one thread.
  */
 public final class DiskMonitor {
-  /** The time between two calls of {@link #look}, and so the period that each call evaluates. */
+  /** The time between two calls of {@link #tick}, and so the period that each call evaluates. */
   public static final Duration PERIOD = Duration.ofMinutes(1);
 
   private static final Logger LOG = LogManager.getLogger(DiskMonitor.class);
 
-  private final DiskLatency pace;
+  private final DiskLatency latency;
   private final Path folder;
   private final Duration threshold;
   private final SlowDiskLog disk;
@@ -31,8 +31,8 @@ public final class DiskMonitor {
    * @param folder the folder of the log
    * @param threshold the time within which 99 of 100 syncs should end
    */
-  public DiskMonitor(DiskLatency pace, Path folder, Duration threshold) {
-    this.pace = pace;
+  public DiskMonitor(DiskLatency latency, Path folder, Duration threshold) {
+    this.latency = latency;
     this.folder = folder;
     this.threshold = threshold;
     this.disk = new SlowDiskLog(threshold);
@@ -42,12 +42,12 @@ public final class DiskMonitor {
    * Evaluates the disk, every {@link #PERIOD}. May block while the disk does. Collections of
    * garbage delay syncs as well, so while they take much time, the log names them and not the disk.
    */
-  public void look() {
-    DiskLatency.Recent recent = pace.recent(threshold);
-    if (heap.look(System.nanoTime())) {
+  public void tick() {
+    DiskLatency.Recent recent = latency.recent(threshold);
+    if (heap.check(System.nanoTime())) {
       return;
     }
-    switch (disk.judge(recent, System.nanoTime())) {
+    switch (disk.evaluate(recent, System.nanoTime())) {
       case SLOW ->
           LOG.warn(
               "the disk of the log is slow: one in a hundred of the last {} syncs took {} or more;"

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GcMonitor {
   private static final Logger LOG = LogManager.getLogger(GcMonitor.class);
-  private static final Duration SAID_AGAIN = Duration.ofMinutes(10);
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
 
   /** The percentage of the time from which on collections make the server slow. */
   private static final long PERCENT_MAX = 10;
@@ -31,8 +31,8 @@ final class GcMonitor {
   private final LongSupplier contentBytes;
   private final long heapBytes;
   private long before;
-  private long lookedNanos;
-  private @Nullable Long saidNanos;
+  private long checkedNanos;
+  private @Nullable Long loggedNanos;
   private boolean isShort;
 
   /**
@@ -47,7 +47,7 @@ final class GcMonitor {
     this.contentBytes = contentBytes;
     this.heapBytes = heapBytes;
     this.before = stoppedMillis.getAsLong();
-    this.lookedNanos = nanoTime;
+    this.checkedNanos = nanoTime;
   }
 
   static GcMonitor ofThisProcess() {
@@ -75,16 +75,16 @@ final class GcMonitor {
   }
 
   /** Evaluates the time since the last call. Returns whether collections took much of it. */
-  boolean look(long nanoTime) {
+  boolean check(long nanoTime) {
     long stopped = stoppedMillis.getAsLong();
-    long period = Math.max(1, Duration.ofNanos(nanoTime - lookedNanos).toMillis());
+    long period = Math.max(1, Duration.ofNanos(nanoTime - checkedNanos).toMillis());
     long percent = 100 * (stopped - before) / period;
     before = stopped;
-    lookedNanos = nanoTime;
+    checkedNanos = nanoTime;
     boolean was = isShort;
     isShort = percent >= PERCENT_MAX;
-    if (isShort && (saidNanos == null || nanoTime - saidNanos >= SAID_AGAIN.toNanos())) {
-      saidNanos = nanoTime;
+    if (isShort && (loggedNanos == null || nanoTime - loggedNanos >= LOG_INTERVAL.toNanos())) {
+      loggedNanos = nanoTime;
       LOG.warn(
           "garbage collections stopped the server for {} % of the last {} s, and everything is"
               + " slow; {}",

@@ -32,7 +32,7 @@ public final class HeapTrimmer {
   private static final long GARBAGE_BUSY = 96 * MIB;
 
   /** The number of ticks without a change after which the server counts as idle. */
-  private static final int IDLE_LOOKS = 10;
+  private static final int IDLE_TICKS = 10;
 
   private final Heap heap;
   private long before;
@@ -99,12 +99,12 @@ public final class HeapTrimmer {
   }
 
   /** Collects the garbage if there is too much of it. */
-  public void look() {
+  public void tick() {
     long used = heap.used();
     long content = heap.content();
     unchanged = used == before ? unchanged + 1 : 0;
     before = used;
-    long allowed = unchanged >= IDLE_LOOKS ? GARBAGE_MIN : Math.max(GARBAGE_BUSY, 2 * content);
+    long allowed = unchanged >= IDLE_TICKS ? GARBAGE_MIN : Math.max(GARBAGE_BUSY, 2 * content);
     long known = content == 0 ? used : content; // before the first collection, all may be content
     if (known <= CONTENT_MAX && used - content > allowed) {
       heap.collect();

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  * period.
  */
 final class SlowDiskLog {
-  private static final Duration SAID_AGAIN = Duration.ofMinutes(10);
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
 
   /** The number of slow syncs that are reported; fewer may be chance. */
   private static final int SLOW_MIN = 3;
 
   private final Duration threshold;
-  private @Nullable Long saidNanos;
+  private @Nullable Long loggedNanos;
   private boolean open;
 
   /** The message to log after a period. */
@@ -33,12 +33,12 @@ final class SlowDiskLog {
   }
 
   /** Returns what to log about the syncs of the last period. */
-  Event judge(DiskLatency.Recent recent, long nanoTime) {
+  Event evaluate(DiskLatency.Recent recent, long nanoTime) {
     if (recent.slow() >= SLOW_MIN && recent.p99().compareTo(threshold) > 0) {
-      if (saidNanos != null && nanoTime - saidNanos < SAID_AGAIN.toNanos()) {
+      if (loggedNanos != null && nanoTime - loggedNanos < LOG_INTERVAL.toNanos()) {
         return Event.NONE;
       }
-      saidNanos = nanoTime;
+      loggedNanos = nanoTime;
       open = true;
       return Event.SLOW;
     }

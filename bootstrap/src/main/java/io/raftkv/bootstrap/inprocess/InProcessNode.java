@@ -29,8 +29,8 @@ public final class InProcessNode implements AutoCloseable {
     this.configuration = configuration;
     try {
       node = NodeComponent.createNodeInSharedJvm(configuration);
-    } catch (TlsException fault) {
-      throw new IllegalArgumentException(fault.getMessage(), fault);
+    } catch (TlsException error) {
+      throw new IllegalArgumentException(error.getMessage(), error);
     }
   }
 

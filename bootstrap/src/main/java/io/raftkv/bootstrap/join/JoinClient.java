@@ -36,7 +36,7 @@ public final class JoinClient {
 
   private final BooleanSupplier waiting;
   private final Optional<NodeTls> tls;
-  private final JoinTargets places;
+  private final JoinTargets targets;
   private final String body;
   private final String token;
   private final Map<URI, String> lastFailures = new ConcurrentHashMap<>();
@@ -52,10 +52,10 @@ public final class JoinClient {
       BooleanSupplier waiting,
       Configuration configuration,
       Optional<NodeTls> tls,
-      JoinTargets places) {
+      JoinTargets targets) {
     this.waiting = waiting;
     this.tls = tls;
-    this.places = places;
+    this.targets = targets;
     this.body =
         "{\"node_id\":\""
             + configuration.value(Settings.NODE_ID) // has no character to escape
@@ -78,15 +78,15 @@ public final class JoinClient {
    * Sends the request, unless the node has joined or an earlier request is under way. Returns a
    * future that completes when the request has ended.
    */
-  public CompletableFuture<?> ask() {
+  public CompletableFuture<?> send() {
     if (pending.isDone() && waiting.getAsBoolean()) {
-      pending = CompletableFuture.supplyAsync(places::next).thenCompose(this::askAt);
+      pending = CompletableFuture.supplyAsync(targets::next).thenCompose(this::sendTo);
     }
     return pending;
   }
 
-  private CompletableFuture<Void> askAt(Target place) {
-    URI uri = place.uri().resolve("/cluster/join");
+  private CompletableFuture<Void> sendTo(Target target) {
+    URI uri = target.uri().resolve("/cluster/join");
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri)
             .timeout(DEADLINE)
@@ -95,19 +95,19 @@ public final class JoinClient {
     if (!token.isEmpty()) {
       request.header("X-Cluster-Token", token);
     }
-    HttpClient client = client(place); // a new one, since the files of TLS may have changed
-    CompletableFuture<Void> asked =
+    HttpClient client = client(target); // a new one, since the files of TLS may have changed
+    CompletableFuture<Void> sent =
         client
             .sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-            .handle((response, fault) -> handle(uri, response, fault));
+            .handle((response, error) -> handle(uri, response, error));
     client.shutdown(); // once the request has ended
-    return asked;
+    return sent;
   }
 
   private @Nullable Void handle(
-      URI uri, @Nullable HttpResponse<String> response, @Nullable Throwable fault) {
+      URI uri, @Nullable HttpResponse<String> response, @Nullable Throwable error) {
     if (response == null) {
-      failed(uri, "no answer: " + fault);
+      failed(uri, "no answer: " + error);
     } else if (response.statusCode() == 200) {
       LOG.info("joined the cluster through {}", uri);
     } else {
@@ -116,11 +116,11 @@ public final class JoinClient {
     return null;
   }
 
-  private HttpClient client(Target place) {
+  private HttpClient client(Target target) {
     HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT);
     SSLContext context = tls.map(NodeTls::context).orElse(null);
-    if (place.host() != null && "https".equals(place.uri().getScheme())) {
-      context = new HostContext(context == null ? ownContext() : context, place.host());
+    if (target.host() != null && "https".equals(target.uri().getScheme())) {
+      context = new HostContext(context == null ? ownContext() : context, target.host());
     }
     return (context == null ? builder : builder.sslContext(context)).build();
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Monitors the connections of each listener. It exports their number as metrics, and warns when a
- * listener has reached its limit. Thread-safe, but only one thread may call {@link #look}.
+ * listener has reached its limit. Thread-safe, but only one thread may call {@link #tick}.
  */
 public final class ConnectionMonitor {
   /** The time without a refused connection after which a listener no longer counts as full. */
@@ -88,7 +88,7 @@ public final class ConnectionMonitor {
   }
 
   /** Checks each listener, and logs when it has become full and when it no longer is. */
-  public void look() {
+  public void tick() {
     long now = nanoTime.getAsLong();
     for (Listener one : listeners) {
       long crowded = one.limit.crowded();

@@ -21,12 +21,12 @@ final class RatisLogFilter extends AbstractFilter {
     if (thrown == null) {
       return Result.NEUTRAL;
     }
-    Throwable fault = thrown;
-    for (int depth = 0; fault != null && depth < 20; depth++) {
-      if (fault.getClass().getName().equals(NOT_READY)) {
+    Throwable error = thrown;
+    for (int depth = 0; error != null && depth < 20; depth++) {
+      if (error.getClass().getName().equals(NOT_READY)) {
         return Result.DENY;
       }
-      fault = fault.getCause();
+      error = error.getCause();
     }
     LogManager.getLogger(event.getLoggerName())
         .log(

@@ -97,10 +97,10 @@ public final class BackupMeters implements BackupObserver {
   }
 
   @Override
-  public synchronized void found(Optional<Instant> takenAt, int archives) {
+  public synchronized void found(Optional<Instant> takenAt, int backupCount) {
     newest = takenAt.orElse(started);
     newestMillis = takenAt.map(Instant::toEpochMilli).orElse(0L);
-    count = archives;
+    count = backupCount;
   }
 
   @Override
@@ -116,12 +116,12 @@ public final class BackupMeters implements BackupObserver {
   }
 
   @Override
-  public void removed(int archives) {
+  public void removed(int backupCount) {
     // The number that is left follows in found().
   }
 
   @Override
-  public void spared(int archives) {
+  public void spared(int backupCount) {
     // They are part of the number in found().
   }
 
@@ -131,7 +131,7 @@ public final class BackupMeters implements BackupObserver {
   }
 
   @Override
-  public void failed(IOException fault) {
+  public void failed(IOException error) {
     failed.increment();
   }
 }

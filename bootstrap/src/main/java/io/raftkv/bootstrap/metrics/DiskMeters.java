@@ -28,7 +28,7 @@ public final class DiskMeters {
   }
 
   /**
-   * Registers the metrics, which have no value before the first {@link #look}.
+   * Registers the metrics, which have no value before the first {@link #tick}.
    *
    * @param folders the data folders; if they are on different disks, the fullest one counts
    */
@@ -43,7 +43,7 @@ public final class DiskMeters {
   }
 
   /** Reads the free space. Call this every few seconds; it blocks while the disk hangs. */
-  public void look() {
+  public void tick() {
     Room fullest = null;
     for (Path folder : folders) {
       try {

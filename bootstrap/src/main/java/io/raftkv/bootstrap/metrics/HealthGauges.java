@@ -11,14 +11,15 @@ public final class HealthGauges {
   private HealthGauges() {}
 
   public static void bind(MeterRegistry registry, NodeStatusProvider node) {
-    Gauge.builder("raftkv_ready", node, asked -> asked.status().notReady() == null ? 1 : 0)
+    Gauge.builder("raftkv_ready", node, source -> source.status().notReady() == null ? 1 : 0)
         .description("1 while the node takes traffic, as /ready says")
         .register(registry);
-    Gauge.builder("raftkv_healthy", node, asked -> asked.status().ailment() == null ? 1 : 0)
+    Gauge.builder(
+            "raftkv_healthy", node, source -> source.status().fatalCondition() == null ? 1 : 0)
         .description("1 while no restart is needed, as /health says")
         .register(registry);
     for (AlarmCode alarm : AlarmCode.values()) {
-      Gauge.builder("raftkv_alarm", node, asked -> isRaised(asked, alarm) ? 1 : 0)
+      Gauge.builder("raftkv_alarm", node, source -> isRaised(source, alarm) ? 1 : 0)
           .description("1 while the node has this alarm")
           .tag("code", alarm.code())
           .register(registry);

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 public final class HttpMeters implements HttpObserver {
   private final MeterRegistry registry;
   private final ConcurrentHashMap<Route, RouteMeters> routes = new ConcurrentHashMap<>();
-  private final ConcurrentHashMap<Response, StatusMeters> answers = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Response, StatusMeters> responses = new ConcurrentHashMap<>();
 
   /** Creates the metrics; a series is registered with its first request. */
   public HttpMeters(MeterRegistry registry) {
@@ -37,27 +37,27 @@ public final class HttpMeters implements HttpObserver {
       long requestBytes,
       long responseBytes) {
     Response key = new Response(method, endpointTemplate, status);
-    StatusMeters answer = answers.get(key); // without a lock, for nearly all requests
-    if (answer == null) {
-      answer = answers.computeIfAbsent(key, this::answerMeters);
+    StatusMeters statusMeters = responses.get(key); // without a lock, for nearly all requests
+    if (statusMeters == null) {
+      statusMeters = responses.computeIfAbsent(key, this::createStatusMeters);
     }
-    answer.count().increment();
-    RouteMeters meters = answer.route();
+    statusMeters.count().increment();
+    RouteMeters meters = statusMeters.route();
     meters.duration().record(nanos, TimeUnit.NANOSECONDS);
     meters.requestSize().record((double) requestBytes);
     meters.responseSize().record((double) responseBytes);
   }
 
-  private StatusMeters answerMeters(Response answer) {
-    Route route = new Route(answer.method(), answer.endpoint());
-    return new StatusMeters(counter(answer), routes.computeIfAbsent(route, this::routeMeters));
+  private StatusMeters createStatusMeters(Response response) {
+    Route route = new Route(response.method(), response.endpoint());
+    return new StatusMeters(counter(response), routes.computeIfAbsent(route, this::routeMeters));
   }
 
-  private Counter counter(Response answer) {
+  private Counter counter(Response response) {
     return Counter.builder("kvstore_http_requests")
         .description("HTTP requests by method, route and status")
-        .tags("method", answer.method(), "endpoint", answer.endpoint())
-        .tag("status", Integer.toString(answer.status()))
+        .tags("method", response.method(), "endpoint", response.endpoint())
+        .tag("status", Integer.toString(response.status()))
         .register(registry);
   }
 

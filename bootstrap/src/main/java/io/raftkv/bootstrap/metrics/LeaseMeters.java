@@ -10,13 +10,13 @@ import io.raftkv.domain.state.StateMachine;
 public final class LeaseMeters {
   private LeaseMeters() {}
 
-  public static void bind(MeterRegistry registry, StateMachine machine, LeaseExpirer clock) {
+  public static void bind(MeterRegistry registry, StateMachine machine, LeaseExpirer expirer) {
     Gauge.builder("raftkv_leases", machine, state -> state.leases().size())
         .description("leases that exist")
         .strongReference(true)
         .register(registry);
     var _ =
-        FunctionCounter.builder("raftkv_leases_expired", clock, LeaseExpirer::expired)
+        FunctionCounter.builder("raftkv_leases_expired", expirer, LeaseExpirer::expired)
             .description("leases that this node ended as the leader because nobody renewed them")
             .register(registry);
   }

@@ -110,8 +110,8 @@ public final class MeteredStore implements KeyValueStore {
       return reply;
     }
     return reply.whenComplete(
-        (result, fault) ->
-            count(found, fault == null ? status.apply(result) : Status.ERROR, start));
+        (result, error) ->
+            count(found, error == null ? status.apply(result) : Status.ERROR, start));
   }
 
   private static void count(Meters meters, Status status, long start) {

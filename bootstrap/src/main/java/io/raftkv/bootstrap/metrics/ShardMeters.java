@@ -36,7 +36,7 @@ public final class ShardMeters {
   private final Map<Long, Long> movingNanos = new ConcurrentHashMap<>(); // since when, by shard
   private volatile List<View> shards = List.of();
   private volatile Map<Long, View> led = Map.of();
-  private volatile long claims;
+  private volatile long intents;
 
   private record PerShard(MultiGauge gauge, ToLongFunction<View> value) {}
 
@@ -61,7 +61,7 @@ public final class ShardMeters {
         "raftkv_shards_missing_replicas",
         "working replicas that all shards together lack",
         shard -> shard.detail().missing());
-    Gauge.builder("raftkv_shards_open_claims", this, meters -> meters.claims)
+    Gauge.builder("raftkv_shards_open_claims", this, meters -> meters.intents)
         .description("claims of transactions over shards in this node's groups")
         .register(registry);
     Gauge.builder("raftkv_shards_longest_move_seconds", this, ShardMeters::longestMove)
@@ -88,9 +88,9 @@ public final class ShardMeters {
   }
 
   /** Registers the counts of requests that involve other groups. */
-  public void bind(ShardClient distant, TransactionCounts transactions) {
+  public void bind(ShardClient client, TransactionCounts transactions) {
     var _ =
-        FunctionCounter.builder("raftkv_shards_forwarded_requests", distant, ShardClient::forwarded)
+        FunctionCounter.builder("raftkv_shards_forwarded_requests", client, ShardClient::forwarded)
             .description("requests sent on to a node that has the shard")
             .register(registry);
     transactions(transactions, "committed", TransactionCounts::committed);
@@ -112,8 +112,8 @@ public final class ShardMeters {
   }
 
   /** Takes the current state of the groups. For one thread. */
-  public void show(List<View> groups, long openClaims) {
-    claims = openClaims;
+  public void show(List<View> groups, long openIntents) {
+    intents = openIntents;
     shards = groups.stream().filter(group -> group.id() != 0).toList();
     led = shards.stream().filter(this::leads).collect(Collectors.toMap(View::id, shard -> shard));
     List<Long> moving = shards.stream().filter(ShardMeters::isMoving).map(View::id).toList();

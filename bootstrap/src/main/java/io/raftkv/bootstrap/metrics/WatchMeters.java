@@ -14,12 +14,12 @@ public final class WatchMeters implements WatchObserver {
   private static final Logger LOG = LogManager.getLogger(WatchMeters.class);
 
   private final MeterRegistry registry;
-  private final Counter told;
+  private final Counter delivered;
   private final ConcurrentHashMap<String, Counter> ended = new ConcurrentHashMap<>();
 
   public WatchMeters(MeterRegistry registry) {
     this.registry = registry;
-    this.told =
+    this.delivered =
         Counter.builder("kvstore_watch_events")
             .description("changes told, once for each watcher")
             .register(registry);
@@ -34,8 +34,8 @@ public final class WatchMeters implements WatchObserver {
   }
 
   @Override
-  public void told(int watchers, int changes) {
-    told.increment((double) watchers * changes);
+  public void delivered(int watchers, int changes) {
+    delivered.increment((double) watchers * changes);
   }
 
   @Override
@@ -52,7 +52,7 @@ public final class WatchMeters implements WatchObserver {
   }
 
   @Override
-  public void failed(RuntimeException fault) {
-    LOG.error("a watch failed and was ended; its client gets an error", fault);
+  public void failed(RuntimeException error) {
+    LOG.error("a watch failed and was ended; its client gets an error", error);
   }
 }

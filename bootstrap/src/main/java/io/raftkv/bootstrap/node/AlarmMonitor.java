@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates the node's alarms at intervals. It keeps the node's condition up to date. One thread
- * calls {@link #look}, which does not block.
+ * calls {@link #tick}, which does not block.
  */
 @Singleton
 final class AlarmMonitor {
@@ -47,10 +47,10 @@ final class AlarmMonitor {
   private final Optional<BackupMeters> backups;
   private final InstantSource clock;
   private final Alarms alarms;
-  private final AlarmRules judge;
-  private volatile List<String> secretMarks = List.of();
+  private final AlarmRules rules;
+  private volatile List<String> secretFingerprints = List.of();
   private volatile @Nullable DiskMeters room;
-  private boolean marked;
+  private boolean fingerprinted;
 
   @Inject
   AlarmMonitor(
@@ -77,26 +77,26 @@ final class AlarmMonitor {
     this.backups = backups;
     this.clock = clock;
     this.alarms = new Alarms(clock, new Log4jServerLog());
-    this.judge = new AlarmRules(alarms, configuration.electionTimeout());
+    this.rules = new AlarmRules(alarms, configuration.electionTimeout());
   }
 
   /** Sets the source of the free disk space, which is unknown until then. */
-  void knowsRoom(DiskMeters disks) {
+  void setDiskMeters(DiskMeters disks) {
     room = disks;
   }
 
   /** Evaluates all alarms, and publishes the node's condition. */
-  void look() {
+  void tick() {
     DiskMeters disk = room;
     StoreStatistics statistics = ShardedStatistics.of(groups);
     long freeBytes = disk == null ? -1 : disk.freeBytes();
     if (groups.first().store().isOpen()) { // while the log is replayed, the size is one of the past
-      judge.store(statistics, ShardedStatistics.refusedForRoom(groups));
+      rules.store(statistics, ShardedStatistics.refusedForRoom(groups));
     }
-    judge.disk(freeBytes, disk == null ? -1 : disk.sizeBytes());
-    judge.connections(connections.warning());
-    tls.ifPresent(own -> judge.certificate(own.expiresAt(), clock.instant()));
-    judge.masterKey(encryption.problem());
+    rules.disk(freeBytes, disk == null ? -1 : disk.sizeBytes());
+    rules.connections(connections.warning());
+    tls.ifPresent(own -> rules.certificate(own.expiresAt(), clock.instant()));
+    rules.masterKey(encryption.problem());
     compare();
     condition.set(
         new NodeCondition(
@@ -109,24 +109,24 @@ final class AlarmMonitor {
             statistics.appliedIndex(),
             statistics.stateHash(),
             alarms.all(),
-            secretMarks));
+            secretFingerprints));
   }
 
   private void compare() {
-    Refusal obstacle = replication.router().unavailableReason();
+    Refusal unavailableReason = replication.log().unavailableReason();
     // A node that was removed, or is out of service, knows nothing about the others.
-    boolean takesPart = obstacle == null || obstacle == Refusal.NO_LEADER;
+    boolean takesPart = unavailableReason == null || unavailableReason == Refusal.NO_LEADER;
     List<Member> members = takesPart ? cluster.lastReported() : List.of();
-    judge.members(obstacle == null, members, System.nanoTime());
-    judge.secrets(secretMarks, members);
+    rules.members(unavailableReason == null, members, System.nanoTime());
+    rules.secrets(secretFingerprints, members);
     Replication.Participation part = replication.participation();
-    judge.comparison(part.mismatches(), part.clockAheadMillis());
+    rules.comparison(part.mismatches(), part.clockAheadMillis());
     UUID clusterId = cluster.id();
-    if (!marked && clusterId != null && !secrets.isEmpty() && access.hasAccounts()) {
-      marked = true;
+    if (!fingerprinted && clusterId != null && !secrets.isEmpty() && access.hasAccounts()) {
+      fingerprinted = true;
       var _ =
           CompletableFuture.supplyAsync(() -> SecretFingerprints.of(secrets, clusterId))
-              .thenAccept(marks -> secretMarks = marks);
+              .thenAccept(fingerprints -> secretFingerprints = fingerprints);
     }
   }
 }

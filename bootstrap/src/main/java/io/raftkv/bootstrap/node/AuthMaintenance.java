@@ -21,7 +21,7 @@ final class AuthMaintenance {
   private static final int SECRET_BYTES_MIN = 32;
 
   private final Optional<AdminBootstrap> firstAdmin;
-  private final ApiKeyUsage keyUse;
+  private final ApiKeyUsage keyUsage;
   private final LazyPasswordHasher passwords;
   private final List<String> secrets;
   private final boolean resets;
@@ -30,11 +30,11 @@ final class AuthMaintenance {
   @Inject
   AuthMaintenance(
       Optional<AdminBootstrap> firstAdmin,
-      ApiKeyUsage keyUse,
+      ApiKeyUsage keyUsage,
       LazyPasswordHasher passwords,
       Configuration configuration) {
     this.firstAdmin = firstAdmin;
-    this.keyUse = keyUse;
+    this.keyUsage = keyUsage;
     this.resets = configuration.value(Settings.RESET_ADMIN);
     this.passwords = passwords;
     this.secrets = configuration.value(Settings.JWT_SECRET);
@@ -46,11 +46,11 @@ final class AuthMaintenance {
   }
 
   /** Creates the first user if it is missing. Called regularly by one thread. */
-  void lookAfter() {
-    firstAdmin.ifPresent(this::lookAfter);
+  void tick() {
+    firstAdmin.ifPresent(this::tick);
   }
 
-  private void lookAfter(AdminBootstrap first) {
+  private void tick(AdminBootstrap first) {
     if (first.isDone()) {
       logWarnings(first);
       return;
@@ -59,9 +59,9 @@ final class AuthMaintenance {
         first
             .attempt()
             .whenComplete(
-                (reply, fault) -> {
-                  if (fault != null) {
-                    LOG.error("the first user could not be created; retrying", fault);
+                (reply, error) -> {
+                  if (error != null) {
+                    LOG.error("the first user could not be created; retrying", error);
                   }
                 });
   }
@@ -101,7 +101,7 @@ final class AuthMaintenance {
 
   /** Records in the auth state which API keys were used. */
   void noteUse() {
-    keyUse.report();
+    keyUsage.report();
   }
 
   /** Stops the threads that hash passwords. */

@@ -42,7 +42,7 @@ final class Endpoints {
   private final UseCases useCases;
   private final PrometheusMeterRegistry prometheus;
   private final NodeState status;
-  private final ConnectionBudget shares;
+  private final ConnectionBudget connectionBudget;
   private final ConnectionMonitor connections;
   private final ExecutorService scans =
       Executors.newFixedThreadPool(
@@ -59,7 +59,7 @@ final class Endpoints {
       UseCases useCases,
       NodeState status,
       PrometheusMeterRegistry prometheus,
-      ConnectionBudget shares,
+      ConnectionBudget connectionBudget,
       ConnectionMonitor connections) {
     this.httpOptions = httpOptions;
     this.grpcOptions = grpcOptions;
@@ -67,7 +67,7 @@ final class Endpoints {
     this.useCases = useCases;
     this.prometheus = prometheus;
     this.status = status;
-    this.shares = shares;
+    this.connectionBudget = connectionBudget;
     this.connections = connections;
   }
 
@@ -104,14 +104,14 @@ final class Endpoints {
     } catch (IOException e) {
       return StartupErrors.listening(e, "choose another --etcd.addr, or leave it out");
     }
-    if (shares.shortage() != null) {
-      LOG.warn("{}; raise the limit of open files (ulimit -n)", shares.shortage());
+    if (connectionBudget.shortage() != null) {
+      LOG.warn("{}; raise the limit of open files (ulimit -n)", connectionBudget.shortage());
     }
     return null;
   }
 
   /** Returns the addresses on which the endpoints listen, for the log. */
-  String places() {
+  String addresses() {
     return "http="
         + (http == null ? "none" : HostPort.of(http.address()))
         + " grpc="
@@ -120,8 +120,8 @@ final class Endpoints {
   }
 
   /** Checks the number of connections, and updates the status of gRPC's health service. */
-  void look() {
-    connections.look();
+  void tick() {
+    connections.tick();
     if (grpc != null) {
       grpc.tick();
     }

@@ -130,7 +130,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
    * Returns why the data folder does not fit the settings; null if it does. A server without peers
    * must not use the data of a cluster's node, since the other nodes rely on them.
    */
-  @Nullable String objection() {
+  @Nullable String rejectionReason() {
     Path data = configuration.value(Settings.DATA_DIR);
     return !inCluster && Files.exists(MemberSnapshots.memberFile(data))
         ? StartupErrors.ofMember(data)
@@ -150,7 +150,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             meters);
     group.observe(guard);
     meters.count(group.watches()::watches);
-    LeaseMeters.bind(registry, group.stateMachine(), group.leaseClock());
+    LeaseMeters.bind(registry, group.stateMachine(), group.leaseExpirer());
     return group;
   }
 
@@ -173,7 +173,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             environment.scheduler()::nanoTime,
             new Log4jServerLog());
     if (peers != null) {
-      peers.receive(new ShardServer(host, new RangeFeedServer(host, watching))::answer);
+      peers.receive(new ShardServer(host, new RangeFeedServer(host, watching))::respond);
     }
     return host;
   }
@@ -205,12 +205,12 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     return group;
   }
 
-  private Replication raft(long shard, Map<String, String> founders) {
+  private Replication raft(long shard, Map<String, String> initialMembers) {
     Path data = folders().data(shard);
-    String own = founders.get(configuration.value(Settings.NODE_ID));
+    String own = initialMembers.get(configuration.value(Settings.NODE_ID));
     StartMode startMode =
         configuration.value(Settings.RAFT_ADDR).toString().equals(own)
-            ? new StartMode.CreateTogether(founders)
+            ? new StartMode.CreateTogether(initialMembers)
             : new StartMode.Join();
     Map<String, String> restored = InitialMembersFile.of(data);
     if (!restored.isEmpty()) {
@@ -303,14 +303,14 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             configuration.value(Settings.NODE_ID),
             NodeVersion.current(),
             state,
-            this::obstacle,
+            this::unavailableReason,
             condition::latest,
             environment.scheduler()::nanoTime),
         environment.clock());
   }
 
   /** Returns the code of the reason why the node is not ready; null if it is. */
-  private @Nullable String obstacle() {
+  private @Nullable String unavailableReason() {
     NodeStatus.NotReady notReady = status.get().status().notReady();
     return notReady == null ? null : notReady.code();
   }
@@ -334,7 +334,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
       String group, Path raftFolder, Path data, StartMode startMode, int entryBytesMax) {
     // The wait for a leader ends before the write's own deadline, so that the write is refused and
     // its outcome is known.
-    Duration patience = configuration.value(Settings.WRITE_TIMEOUT).multipliedBy(4).dividedBy(5);
+    Duration leaderTimeout =
+        configuration.value(Settings.WRITE_TIMEOUT).multipliedBy(4).dividedBy(5);
     return new RaftOptions(
         group,
         raftFolder,
@@ -343,7 +344,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
         startMode,
         configuration.heartbeatTimeout(),
         configuration.electionTimeout(),
-        patience,
+        leaderTimeout,
         entryBytesMax);
   }
 

@@ -34,7 +34,7 @@ public final class Node implements LocalServer {
   private final Configuration configuration;
   private final AuditTrail audit;
   private final Endpoints endpoints;
-  private final AuthMaintenance upkeep;
+  private final AuthMaintenance authMaintenance;
   private final NodeEncryption encryption;
   private final Group group;
   private final GroupFactory groups;
@@ -42,8 +42,8 @@ public final class Node implements LocalServer {
   private final NodeState status;
   private final Readiness readiness;
   private final NodeMeters meters;
-  private final PeriodicTasks ticks;
-  private final StartupLog readyLine;
+  private final PeriodicTasks tasks;
+  private final StartupLog startupLog;
   private final boolean ownsJvm;
   private final Object gate = new Object();
   private boolean listening; // guarded by gate
@@ -60,7 +60,7 @@ public final class Node implements LocalServer {
       Configuration configuration,
       AuditTrail audit,
       Endpoints endpoints,
-      AuthMaintenance upkeep,
+      AuthMaintenance authMaintenance,
       NodeEncryption encryption,
       Group group,
       GroupFactory groups,
@@ -68,13 +68,13 @@ public final class Node implements LocalServer {
       NodeState status,
       Readiness readiness,
       NodeMeters meters,
-      PeriodicTasks ticks,
-      StartupLog readyLine,
+      PeriodicTasks tasks,
+      StartupLog startupLog,
       Jvm jvm) {
     this.configuration = configuration;
     this.audit = audit;
     this.endpoints = endpoints;
-    this.upkeep = upkeep;
+    this.authMaintenance = authMaintenance;
     this.encryption = encryption;
     this.group = group;
     this.groups = groups;
@@ -82,8 +82,8 @@ public final class Node implements LocalServer {
     this.status = status;
     this.readiness = readiness;
     this.meters = meters;
-    this.ticks = ticks;
-    this.readyLine = readyLine;
+    this.tasks = tasks;
+    this.startupLog = startupLog;
     this.ownsJvm = jvm == Jvm.OWN;
   }
 
@@ -106,13 +106,13 @@ public final class Node implements LocalServer {
     } catch (IOException e) {
       return StartupErrors.auditing(e, audit);
     }
-    String fault = listen();
-    if (fault != null) {
-      return fault;
+    String failure = listen();
+    if (failure != null) {
+      return failure;
     }
-    String objection = groups.objection();
-    if (objection != null) {
-      return objection;
+    String rejectionReason = groups.rejectionReason();
+    if (rejectionReason != null) {
+      return rejectionReason;
     }
     try {
       String unreadable = encryption.prepare(ownsJvm);
@@ -124,7 +124,7 @@ public final class Node implements LocalServer {
         case LogStart.Ready ready -> {
           encryption.started();
           if (group.readGate().hasCaughtUp()) {
-            upkeep.createFirstAdmin();
+            authMaintenance.createFirstAdmin();
           }
           serve(ready, began);
           yield null;
@@ -144,12 +144,12 @@ public final class Node implements LocalServer {
         return null;
       }
       meters.bind();
-      String fault = endpoints.open();
-      listening = fault == null;
+      String failure = endpoints.open();
+      listening = failure == null;
       if (listening) {
-        ticks.watch(ownsJvm, groups.heapGuard());
+        tasks.startMonitors(ownsJvm, groups.heapGuard());
       }
-      return fault;
+      return failure;
     }
   }
 
@@ -159,9 +159,9 @@ public final class Node implements LocalServer {
       if (!stopping && listening) {
         group.store().open();
         group.watches().start();
-        ticks.serve();
+        tasks.serve();
         readiness.enter(Phase.SERVING);
-        readyLine.log(ready, (System.nanoTime() - began) / 1_000_000);
+        startupLog.log(ready, (System.nanoTime() - began) / 1_000_000);
       }
     }
   }
@@ -248,8 +248,8 @@ public final class Node implements LocalServer {
 
   private void close() {
     group.commit().close();
-    ticks.stop();
-    upkeep.close();
+    tasks.stop();
+    authMaintenance.close();
     shards.stop();
     groups.close();
     meters.close();

@@ -110,13 +110,13 @@ public final class NodeEncryption {
     gauge.show(folder.status());
   }
 
-  /** Returns how often to call {@link #look}; empty if the node does not encrypt. */
+  /** Returns how often to call {@link #tick}; empty if the node does not encrypt. */
   Optional<Duration> period() {
     return enabled ? Optional.of(period) : Optional.empty();
   }
 
   /** Proves that the master key decrypts, and follows its rotation. Blocks. */
-  void look() {
+  void tick() {
     try {
       folder.followMasterKey();
       problem = null;

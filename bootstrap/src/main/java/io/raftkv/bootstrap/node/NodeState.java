@@ -98,7 +98,7 @@ public final class NodeState implements NodeStatusProvider {
         leadership.leaderHttpAddress(),
         grpcAddress,
         readiness.notReady(leadership),
-        readiness.ailment());
+        readiness.fatalCondition());
   }
 
   @Override

@@ -48,7 +48,7 @@ final class PeriodicTasks {
   private static final Duration CATCH_UP = Duration.ofMillis(50);
   private static final Duration JOIN = Duration.ofMillis(500);
   private static final Duration KEY_USE = Duration.ofMinutes(1);
-  private static final Duration UPKEEP = Duration.ofMillis(200);
+  private static final Duration MAINTENANCE = Duration.ofMillis(200);
   private static final Duration OVERDUE = Duration.ofMillis(250);
   private static final Duration FILES = Duration.ofSeconds(2);
   private static final Duration BACKUPS = Duration.ofMillis(500);
@@ -59,10 +59,10 @@ final class PeriodicTasks {
   private final MeterRegistry registry;
   private final Group group;
   private final ReplicaHost shards;
-  private final RangeTransferWorker mover;
-  private final Lazy<ShardMaintenance> shardUpkeep;
+  private final RangeTransferWorker transferWorker;
+  private final Lazy<ShardMaintenance> shardMaintenance;
   private final NodeState status;
-  private final AuthMaintenance upkeep;
+  private final AuthMaintenance authMaintenance;
   private final HealthMonitor health;
   private final AlarmMonitor alarms;
   private final ReadWarmup reads;
@@ -78,7 +78,7 @@ final class PeriodicTasks {
   private final ScheduledExecutorService keys = thread("raftkv-keys");
   private final ScheduledExecutorService opening = thread("raftkv-shards");
   private final ScheduledExecutorService moving = thread("raftkv-moves");
-  private final ExecutorService moves =
+  private final ExecutorService transfers =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("raftkv-move").daemon().factory());
   private final ScheduledExecutorService planning = thread("raftkv-planning");
   private final ScheduledExecutorService halving = thread("raftkv-halving");
@@ -89,10 +89,10 @@ final class PeriodicTasks {
       MeterRegistry registry,
       Group group,
       ReplicaHost shards,
-      RangeTransferWorker mover,
-      Lazy<ShardMaintenance> shardUpkeep,
+      RangeTransferWorker transferWorker,
+      Lazy<ShardMaintenance> shardMaintenance,
       NodeState status,
-      AuthMaintenance upkeep,
+      AuthMaintenance authMaintenance,
       HealthMonitor health,
       AlarmMonitor alarms,
       ReadWarmup reads,
@@ -105,10 +105,10 @@ final class PeriodicTasks {
     this.registry = registry;
     this.group = group;
     this.shards = shards;
-    this.mover = mover;
-    this.shardUpkeep = shardUpkeep;
+    this.transferWorker = transferWorker;
+    this.shardMaintenance = shardMaintenance;
     this.status = status;
-    this.upkeep = upkeep;
+    this.authMaintenance = authMaintenance;
     this.health = health;
     this.alarms = alarms;
     this.reads = reads;
@@ -125,65 +125,65 @@ final class PeriodicTasks {
   }
 
   /** Starts the tasks of a node that listens, even before it serves. */
-  void watch(boolean ownsJvm, HeapGuard guard) {
+  void startMonitors(boolean ownsJvm, HeapGuard guard) {
     tls.ifPresent(own -> every(FILES, files, own::reload));
     every(HealthEvaluator.PERIOD, this::checkHealth);
-    every(HealthEvaluator.PERIOD, endpoints::look);
+    every(HealthEvaluator.PERIOD, endpoints::tick);
     if (ownsJvm) {
-      every(UPKEEP, () -> guard.look(() -> status.status().notReady() == null));
-      every(HeapTrimmer.PERIOD, HeapTrimmer.ofThisProcess()::look);
+      every(MAINTENANCE, () -> guard.tick(() -> status.status().notReady() == null));
+      every(HeapTrimmer.PERIOD, HeapTrimmer.ofThisProcess()::tick);
     }
-    every(DiskMonitor.PERIOD, dataDisk, disk::look);
+    every(DiskMonitor.PERIOD, dataDisk, disk::tick);
     Set<Path> folders =
         new LinkedHashSet<>(
             List.of(configuration.value(Settings.DATA_DIR), configuration.logFolder()));
     DiskMeters room = new DiskMeters(registry, List.copyOf(folders));
-    alarms.knowsRoom(room);
-    every(FILES, dataDisk, room::look);
+    alarms.setDiskMeters(room);
+    every(FILES, dataDisk, room::tick);
   }
 
   /** Starts the tasks of a node that serves. */
   void serve() {
-    reads.look(); // completes at once if there are no peers
-    every(CATCH_UP, reads::look); // even if no client reads
+    reads.tick(); // completes at once if there are no peers
+    every(CATCH_UP, reads::tick); // even if no client reads
     every(EXPIRY, this::sweepAll);
-    every(LeaseExpirer.PERIOD, group.leaseClock()::tick);
+    every(LeaseExpirer.PERIOD, group.leaseExpirer()::tick);
     every(OVERDUE, this::abandonOverdue);
     if (configuration.value(Settings.RAFT_ENABLED)) {
-      lookAfterShards();
+      startShardTasks();
     }
-    every(UPKEEP, upkeep::lookAfter);
-    every(KEY_USE, upkeep::noteUse);
-    encryption.period().ifPresent(period -> every(period, keys, encryption::look));
+    every(MAINTENANCE, authMaintenance::tick);
+    every(KEY_USE, authMaintenance::noteUse);
+    encryption.period().ifPresent(period -> every(period, keys, encryption::tick));
     schedule.ifPresent(due -> every(BACKUPS, backups, () -> due.tick(status.status().notReady())));
     if (!configuration.value(Settings.JOIN_ADDR).isEmpty()) {
       JoinClient request = JoinClient.of(group.replication(), configuration, tls);
       every(
           JOIN,
           () -> {
-            var _ = request.ask();
+            var _ = request.send();
           });
     }
   }
 
   private void checkHealth() {
-    health.look();
-    alarms.look();
+    health.tick();
+    alarms.tick();
   }
 
-  private void lookAfterShards() {
-    shards.distant().survey().searchOn(halving);
-    every(SHARDS, opening, shards::look);
-    every(SHARDS, moving, this::moveKeys);
+  private void startShardTasks() {
+    shards.shardClient().stats().searchOn(halving);
+    every(SHARDS, opening, shards::reconcile);
+    every(SHARDS, moving, this::transferKeys);
     every(SHARDS, new LeaseCopies(shards)::endOrphans);
-    every(SHARDS, new AuthStatePropagator(shards)::lookAfterOwn);
-    shardUpkeep.get().tasks().forEach(task -> every(MEMBERS, planning, task));
-    every(SHARDS, planning, shards.distant().survey()::limitWrites);
-    every(SHARDS, new IntentResolver(shards, System::nanoTime)::look);
+    every(SHARDS, new AuthStatePropagator(shards)::reconcileLedGroups);
+    shardMaintenance.get().tasks().forEach(task -> every(MEMBERS, planning, task));
+    every(SHARDS, planning, shards.shardClient().stats()::limitWrites);
+    every(SHARDS, new IntentResolver(shards, System::nanoTime)::tick);
   }
 
-  private void moveKeys() {
-    mover.start(move -> moves.execute(() -> run(move)));
+  private void transferKeys() {
+    transferWorker.start(transfer -> transfers.execute(() -> run(transfer)));
   }
 
   private void abandonOverdue() {
@@ -199,12 +199,12 @@ final class PeriodicTasks {
   private static void sweep(Group group) {
     var _ =
         group
-            .expiry()
+            .ttlSweeper()
             .sweep()
             .whenComplete(
-                (outcome, fault) -> {
-                  if (fault != null) {
-                    LOG.error("expired keys could not be removed; retrying", fault);
+                (outcome, error) -> {
+                  if (error != null) {
+                    LOG.error("expired keys could not be removed; retrying", error);
                   }
                 });
   }
@@ -223,11 +223,11 @@ final class PeriodicTasks {
   static void run(Runnable task) {
     try {
       task.run();
-    } catch (RuntimeException fault) {
-      LOG.error("a periodic task failed; it runs again", fault);
-    } catch (Error fault) {
+    } catch (RuntimeException error) {
+      LOG.error("a periodic task failed; it runs again", error);
+    } catch (Error error) {
       Thread thread = Thread.currentThread();
-      thread.getUncaughtExceptionHandler().uncaughtException(thread, fault);
+      thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
     }
   }
 
@@ -239,7 +239,7 @@ final class PeriodicTasks {
     keys.shutdownNow();
     opening.shutdownNow();
     moving.shutdownNow();
-    moves.shutdownNow();
+    transfers.shutdownNow();
     planning.shutdownNow();
     halving.shutdownNow();
   }

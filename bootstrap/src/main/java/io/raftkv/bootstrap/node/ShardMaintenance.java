@@ -32,7 +32,7 @@ final class ShardMaintenance {
   private final ReplicaHost groups;
   private final Shards shards;
   private final Supplier<ShardMeters> register;
-  private final ShardBalancer planner;
+  private final ShardBalancer balancer;
   private final ReplicaReconciler members;
   private volatile @Nullable ShardMeters meters; // a cluster without shards has no series of them
 
@@ -50,10 +50,10 @@ final class ShardMaintenance {
     this.register =
         () -> {
           ShardMeters created = new ShardMeters(registry, configuration.value(Settings.NODE_ID));
-          created.bind(groups.distant(), stores.transactions());
+          created.bind(groups.shardClient(), stores.transactions());
           return created;
         };
-    this.planner = new ShardBalancer(groups, rules, System::nanoTime, this::changed);
+    this.balancer = new ShardBalancer(groups, rules, System::nanoTime, this::changed);
     this.members =
         new ReplicaReconciler(
             groups,
@@ -61,14 +61,15 @@ final class ShardMaintenance {
             System::nanoTime,
             this::changed);
     groups
-        .distant()
-        .survey()
+        .shardClient()
+        .stats()
         .configure(configuration.value(ShardSettings.ZONE), factory.shardsMax());
   }
 
   /** Returns the tasks to run every second. None blocks. */
   List<Runnable> tasks() {
-    return List.of(groups.distant().survey()::look, members::look, planner::look, this::measure);
+    return List.of(
+        groups.shardClient().stats()::tick, members::reconcile, balancer::tick, this::measure);
   }
 
   private void changed(BalancerAction.Kind kind, String text) {
@@ -89,14 +90,14 @@ final class ShardMaintenance {
 
   private void measure() {
     if (meters != null || !groups.map().all().isEmpty()) {
-      long claims =
-          claims(groups.first())
-              + groups.shards().stream().mapToLong(ShardMaintenance::claims).sum();
-      meters().show(shards.list(), claims);
+      long intents =
+          intents(groups.first())
+              + groups.shards().stream().mapToLong(ShardMaintenance::intents).sum();
+      meters().show(shards.list(), intents);
     }
   }
 
-  private static long claims(Group group) {
+  private static long intents(Group group) {
     return group.stateMachine().ownership().intents().open().size();
   }
 }

@@ -49,7 +49,7 @@ final class StartupLog {
         group.readGate().hasCaughtUp() ? "ready" : "listening to peers",
         millis,
         mode(),
-        endpoints.places(),
+        endpoints.addresses(),
         StartupErrors.absolute(configuration.value(Settings.DATA_DIR)),
         view.keys(),
         view.revision(),

@@ -36,8 +36,8 @@ public final class HeapGuard implements GrowthObserver {
     logFolder = configuration.logFolder();
   }
 
-  public void arm(StartListener told) {
-    listener = told;
+  public void arm(StartListener current) {
+    listener = current;
   }
 
   @Override
@@ -59,14 +59,14 @@ public final class HeapGuard implements GrowthObserver {
   }
 
   /** Ends the guard if the node is ready. Else it uses the reserve, so that the JVM keeps it. */
-  public void look(BooleanSupplier isReady) {
-    StartListener told = listener;
-    if (told != null && isReady.getAsBoolean()) {
+  public void tick(BooleanSupplier isReady) {
+    StartListener current = listener;
+    if (current != null && isReady.getAsBoolean()) {
       synchronized (this) {
         listener = null;
         reserve = null;
       }
-      told.ready();
+      current.ready();
     } else {
       applying();
     }
@@ -78,8 +78,8 @@ public final class HeapGuard implements GrowthObserver {
   }
 
   private synchronized void check() {
-    StartListener told = listener;
-    if (told == null || !isReliable || (reserve != null && reserve.get() != null)) {
+    StartListener current = listener;
+    if (current == null || !isReliable || (reserve != null && reserve.get() != null)) {
       return;
     }
     long heap = runtime.maxMemory();
@@ -94,7 +94,7 @@ public final class HeapGuard implements GrowthObserver {
       }
     } else {
       long needed = HeapEstimate.bytes(dataFolder, logFolder, keys, keyBytes, heap);
-      told.refused(StartupErrors.heapTooSmall("Java heap space", dataFolder, needed));
+      current.refused(StartupErrors.heapTooSmall("Java heap space", dataFolder, needed));
     }
   }
 }

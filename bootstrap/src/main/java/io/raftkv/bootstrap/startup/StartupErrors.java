@@ -25,8 +25,8 @@ public final class StartupErrors {
   private StartupErrors() {}
 
   /** Returns the message for an address that cannot be used, with advice that always works. */
-  public static String listening(IOException fault, String otherwise) {
-    String message = IoReason.of(fault);
+  public static String listening(IOException error, String otherwise) {
+    String message = IoReason.of(error);
     String lower = message.toLowerCase(Locale.ROOT);
     String advice = otherwise;
     if (lower.contains("address already in use")) {
@@ -40,45 +40,45 @@ public final class StartupErrors {
   }
 
   /** Returns the message for a data folder that cannot be used. */
-  static String storing(IOException fault, Path dataFolder) {
-    String reason = IoReason.of(fault);
+  static String storing(IOException error, Path dataFolder) {
+    String reason = IoReason.of(error);
     // Another folder would be no cure for damage: the server would start without its data.
     String advice =
         DAMAGE.matcher(reason).find()
             ? "put the file back from a copy, or restore a backup (raftkv restore); a node of a cluster can also be removed and join again with empty folders"
-            : IoReason.advice(fault, "choose another --storage.data-dir");
+            : IoReason.advice(error, "choose another --storage.data-dir");
     return "the data folder " + absolute(dataFolder) + " cannot be used: " + reason + "; " + advice;
   }
 
   /** Returns the message for the folder that has failed, of the two that a node may have. */
-  public static String storing(IOException fault, Path dataFolder, Path logFolder) {
+  public static String storing(IOException error, Path dataFolder, Path logFolder) {
     Path log = absolute(logFolder);
     Path file =
-        fault instanceof FileSystemException named && named.getFile() != null
+        error instanceof FileSystemException named && named.getFile() != null
             ? absolute(Path.of(named.getFile()))
             : absolute(dataFolder);
     if (absolute(dataFolder).startsWith(file)
         || log.startsWith(absolute(dataFolder))
         || !(file.startsWith(log) || log.startsWith(file))) {
-      return storing(fault, dataFolder);
+      return storing(error, dataFolder);
     }
     return "the folder of the Raft log "
         + log
         + " cannot be used: "
-        + IoReason.of(fault)
+        + IoReason.of(error)
         + "; "
-        + IoReason.advice(fault, "choose another --raft.raft-dir");
+        + IoReason.advice(error, "choose another --raft.raft-dir");
   }
 
   /** Returns the message for a file of the audit log that cannot be written. */
-  public static String auditing(IOException fault, AuditTrail trail) {
+  public static String auditing(IOException error, AuditTrail trail) {
     return "the audit log "
         + trail.file().map(file -> absolute(file).toString()).orElse("")
         + " cannot be written: "
-        + IoReason.alone(fault)
+        + IoReason.alone(error)
         + "; "
         + IoReason.advice(
-            fault, "choose another --observability.audit-file, in a folder that exists");
+            error, "choose another --observability.audit-file, in a folder that exists");
   }
 
   /**
@@ -93,8 +93,8 @@ public final class StartupErrors {
   }
 
   /** Returns the message for an exception or Error at the start. */
-  public static String of(Throwable fault, Path dataFolder) {
-    return switch (fault) {
+  public static String of(Throwable error, Path dataFolder) {
+    return switch (error) {
       case TlsException tls -> String.valueOf(tls.getMessage());
       case OutOfMemoryError memory -> outOfMemory(memory, dataFolder);
       case UncheckedIOException files ->
@@ -108,16 +108,16 @@ public final class StartupErrors {
               + linkage
               + "); rebuild, or unpack the distribution anew";
       default -> {
-        LOG.fatal("the start failed", fault);
+        LOG.fatal("the start failed", error);
         yield "an internal error, which the log shows: "
-            + fault
+            + error
             + "; check the data by raftkv verify, and report the error with that log";
       }
     };
   }
 
-  private static String outOfMemory(OutOfMemoryError fault, Path dataFolder) {
-    String kind = String.valueOf(fault.getMessage());
+  private static String outOfMemory(OutOfMemoryError error, Path dataFolder) {
+    String kind = String.valueOf(error.getMessage());
     if (kind.contains("native thread")) {
       return "the system allows no more threads; raise the limit (ulimit -u, or the container's)";
     }

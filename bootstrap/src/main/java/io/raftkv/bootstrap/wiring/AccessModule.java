@@ -63,7 +63,7 @@ final class AccessModule {
 
   @Provides
   @Singleton
-  static ApiKeyUsage keyUse(StateMachine stateMachine, GroupCommit groupCommit) {
+  static ApiKeyUsage keyUsage(StateMachine stateMachine, GroupCommit groupCommit) {
     return new ApiKeyUsage(stateMachine::authState, groupCommit);
   }
 
@@ -89,7 +89,7 @@ final class AccessModule {
       StoreProvider groups,
       ReplicaHost shards,
       MeteredStore metered,
-      ApiKeyUsage keyUse,
+      ApiKeyUsage keyUsage,
       ReadGate readGate,
       PermittedWatches watches,
       AuditLog audit,
@@ -100,13 +100,13 @@ final class AccessModule {
       return new SingleKeyAuth(
           soleKey.get(), new NoAuth(stores, watches, audit, environment.scheduler()));
     }
-    Function<Boolean, AccessControl> demanding =
+    Function<Boolean, AccessControl> userAuth =
         always ->
             new UserAuth(
                 always,
                 stateMachine::authState,
                 tokens,
-                keyUse,
+                keyUsage,
                 stores.in(() -> stateMachine.ownership().map()),
                 shards.tenants(),
                 readGate,
@@ -116,13 +116,13 @@ final class AccessModule {
                 environment);
     return TransitionSettings.allowsAnonymous(configuration)
         ? new OptionalAuth(
-            demanding.apply(true), demanding.apply(false), stateMachine::authState, observer)
-        : demanding.apply(configuration.value(Settings.AUTH_ENABLED));
+            userAuth.apply(true), userAuth.apply(false), stateMachine::authState, observer)
+        : userAuth.apply(configuration.value(Settings.AUTH_ENABLED));
   }
 
   @Provides
   @Singleton
-  static AuthStore directory(
+  static AuthStore authStore(
       Configuration configuration,
       StateMachine stateMachine,
       GroupCommit groupCommit,
@@ -135,7 +135,7 @@ final class AccessModule {
         stateMachine::authState,
         groupCommit,
         readGate,
-        new AuthStatePropagator(shards)::tellAll,
+        new AuthStatePropagator(shards)::propagateToAll,
         audit,
         clock);
   }
@@ -145,12 +145,12 @@ final class AccessModule {
   static Sessions sessions(
       Tokens tokens,
       Configuration configuration,
-      AuthStore directory,
+      AuthStore authStore,
       LazyPasswordHasher passwords,
       AuthObserver observer,
       Environment environment) {
     return new SessionService(
-        directory,
+        authStore,
         passwords,
         tokens,
         new AttemptBuckets(System::nanoTime),
@@ -162,18 +162,18 @@ final class AccessModule {
   @Provides
   @Singleton
   static Accounts accounts(
-      AuthStore directory,
+      AuthStore authStore,
       LazyPasswordHasher passwords,
-      ApiKeyUsage keyUse,
+      ApiKeyUsage keyUsage,
       ReplicaHost shards,
       Environment environment) {
-    return new AccountService(directory, passwords, keyUse, shards.tenants(), environment);
+    return new AccountService(authStore, passwords, keyUsage, shards.tenants(), environment);
   }
 
   @Provides
   @Singleton
-  static Roles roles(AuthStore directory, Environment environment) {
-    return new RoleService(directory, environment);
+  static Roles roles(AuthStore authStore, Environment environment) {
+    return new RoleService(authStore, environment);
   }
 
   /** Provides the creator of the first admin; empty if authentication is disabled. */

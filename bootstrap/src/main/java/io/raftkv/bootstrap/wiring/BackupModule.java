@@ -56,10 +56,10 @@ final class BackupModule {
     if (address.isEmpty() || meters.isEmpty()) {
       return Optional.empty();
     }
-    BackupStore place = address.get().open(BackupSettings.access(configuration));
+    BackupStore backupStore = address.get().open(BackupSettings.access(configuration));
     StoreBackups backups =
         new StoreBackups(
-            place,
+            backupStore,
             new VerifiedFormat(configuration.value(BackupSettings.RECIPIENTS), keys),
             snapshots,
             new RetentionPolicy(
@@ -77,7 +77,7 @@ final class BackupModule {
             every,
             environment,
             () -> cluster.leadership().isLeader(),
-            new BackupLogger(place.describe(), meters.get()),
+            new BackupLogger(backupStore.describe(), meters.get()),
             IoReason::of));
   }
 }

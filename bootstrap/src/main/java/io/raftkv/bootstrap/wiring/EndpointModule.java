@@ -85,7 +85,7 @@ interface EndpointModule {
       NodeState node,
       Cluster cluster,
       Shards shards,
-      ResponseBudget answers,
+      ResponseBudget responseBudget,
       Configuration configuration,
       InstantSource clock,
       Environment environment) {
@@ -101,13 +101,14 @@ interface EndpointModule {
         shards,
         new Deadlines(clock),
         new SlowRequests(SLOW, System::nanoTime),
-        answers,
+        responseBudget,
         new ByteBudget(requestBytes(configuration)));
   }
 
   @Provides
   @Singleton
-  static ResponseBudget answers(HeapBudget heap, MeterRegistry registry, Environment environment) {
+  static ResponseBudget responseBudget(
+      HeapBudget heap, MeterRegistry registry, Environment environment) {
     ResponseBudget budget =
         new ResponseBudget(
             heap.responseBytes(),
@@ -119,13 +120,13 @@ interface EndpointModule {
 
   @Provides
   @Singleton
-  static ConnectionBudget connectionShares(Configuration configuration) {
+  static ConnectionBudget connectionBudget(Configuration configuration) {
     return ConnectionBudget.here(configuration);
   }
 
   @Provides
   @Singleton
-  static ConnectionMonitor connectionWatch(MeterRegistry registry, Configuration configuration) {
+  static ConnectionMonitor connectionMonitor(MeterRegistry registry, Configuration configuration) {
     return new ConnectionMonitor(
         registry, TransitionSettings.allowsPlain(configuration), System::nanoTime);
   }

@@ -46,7 +46,7 @@ final class ShardModule {
 
   @Provides
   @Singleton
-  static RangeTransferWorker mover(ReplicaHost groups) {
+  static RangeTransferWorker transferWorker(ReplicaHost groups) {
     return new RangeTransferWorker(
         groups, SETTLING, LogManager.getLogger(RangeTransferWorker.class)::info);
   }

@@ -33,7 +33,7 @@ final class StorageModule {
 
   @Provides
   @Singleton
-  static DiskMonitor diskWatch(Configuration configuration, DiskLatency disk) {
+  static DiskMonitor diskMonitor(Configuration configuration, DiskLatency disk) {
     return new DiskMonitor(disk, configuration.logFolder(), configuration.slowSync());
   }
 

@@ -11,12 +11,12 @@ final class GcMonitorTest {
   private long stopped = 5_000; // before the monitor began
   private long now;
   private long content;
-  private final GcMonitor watch = new GcMonitor(() -> stopped, () -> content, 5_800L << 20, now);
+  private final GcMonitor monitor = new GcMonitor(() -> stopped, () -> content, 5_800L << 20, now);
 
   private boolean minute(long stoppedMillis) {
     stopped += stoppedMillis;
     now += Duration.ofMinutes(1).toNanos();
-    return watch.look(now);
+    return monitor.check(now);
   }
 
   @Test
@@ -33,13 +33,13 @@ final class GcMonitorTest {
     content = 15L << 20;
     assertEquals(
         "the heap has room (15 of 5800 MB are in use): give the server more processor time",
-        watch.cause());
+        monitor.cause());
     content = 5_000L << 20;
-    assertTrue(watch.cause().startsWith("the heap of 5800 MB is too small"), watch.cause());
+    assertTrue(monitor.cause().startsWith("the heap of 5800 MB is too small"), monitor.cause());
   }
 
   @Test
   void readsTheCollectorsOfThisProcess() {
-    assertFalse(GcMonitor.ofThisProcess().look(System.nanoTime() + Duration.ofHours(1).toNanos()));
+    assertFalse(GcMonitor.ofThisProcess().check(System.nanoTime() + Duration.ofHours(1).toNanos()));
   }
 }

@@ -43,7 +43,7 @@ final class HeapTrimmerTest {
     HeapTrimmer unused = new HeapTrimmer(heap);
     for (int second = 0; second < 200; second++) {
       heap.used += 5 * MIB;
-      unused.look();
+      unused.tick();
     }
     assertEquals(6, heap.collections); // the first one comes early, because it finds the content
   }
@@ -55,7 +55,7 @@ final class HeapTrimmerTest {
     heap.collect();
     heap.used += 40 * MIB;
     for (int second = 0; second < 100; second++) {
-      unused.look();
+      unused.tick();
     }
     assertEquals(2, heap.collections);
     assertEquals(80 * MIB, heap.used);
@@ -68,7 +68,7 @@ final class HeapTrimmerTest {
     HeapTrimmer unused = new HeapTrimmer(heap);
     for (int second = 0; second < 1_000; second++) {
       heap.used += 10 * MIB;
-      unused.look();
+      unused.tick();
     }
     assertEquals(1, heap.collections);
   }
@@ -76,12 +76,12 @@ final class HeapTrimmerTest {
   @Test
   void aServerThatHasLoadedMuchDataIsNotStopped() {
     FakeHeap heap = new FakeHeap(2_000 * MIB);
-    new HeapTrimmer(heap).look();
+    new HeapTrimmer(heap).tick();
     assertEquals(0, heap.collections);
   }
 
   @Test
   void thisProcessHasAHeap() {
-    HeapTrimmer.ofThisProcess().look();
+    HeapTrimmer.ofThisProcess().tick();
   }
 }

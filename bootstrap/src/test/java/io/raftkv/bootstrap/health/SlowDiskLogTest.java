@@ -16,18 +16,18 @@ final class SlowDiskLogTest {
   private static final Duration THRESHOLD = Duration.ofMillis(180);
 
   private final SlowDiskLog disk = new SlowDiskLog(THRESHOLD);
-  private final DiskLatency pace = new DiskLatency();
+  private final DiskLatency latency = new DiskLatency();
   private long now;
 
   /** Simulates a minute with syncs of these durations, and returns the event to log. */
   private Event minute(List<Integer> millis) {
     for (int took : millis) {
-      pace.writing();
-      pace.synced(Duration.ofMillis(took).toNanos());
-      pace.written();
+      latency.writing();
+      latency.synced(Duration.ofMillis(took).toNanos());
+      latency.written();
     }
     now += Duration.ofMinutes(1).toNanos();
-    return disk.judge(pace.recent(THRESHOLD), now);
+    return disk.evaluate(latency.recent(THRESHOLD), now);
   }
 
   private static List<Integer> syncs(int fast, int slow) {
@@ -61,23 +61,23 @@ final class SlowDiskLogTest {
 
   @Test
   void theLatencyCoversTheSyncsSinceTheLastCall() {
-    pace.synced(Duration.ofMillis(10).toNanos());
-    pace.synced(Duration.ofMillis(500).toNanos());
-    Recent recent = pace.recent(THRESHOLD);
+    latency.synced(Duration.ofMillis(10).toNanos());
+    latency.synced(Duration.ofMillis(500).toNanos());
+    Recent recent = latency.recent(THRESHOLD);
     assertEquals(2, recent.count());
     assertEquals(1, recent.slow());
     assertTrue(Math.abs(recent.p99().toMillis() - 500) <= 10, recent::toString);
-    assertEquals(new Recent(0, 0, Duration.ZERO), pace.recent(THRESHOLD));
+    assertEquals(new Recent(0, 0, Duration.ZERO), latency.recent(THRESHOLD));
   }
 
   @Test
   void aWriteIsUnderWayUntilItHasEnded() {
-    assertFalse(pace.isWriting());
-    pace.writing();
-    assertTrue(pace.isWriting());
-    assertEquals(0, pace.writes());
-    pace.written();
-    assertFalse(pace.isWriting());
-    assertEquals(1, pace.writes());
+    assertFalse(latency.isWriting());
+    latency.writing();
+    assertTrue(latency.isWriting());
+    assertEquals(0, latency.writes());
+    latency.written();
+    assertFalse(latency.isWriting());
+    assertEquals(1, latency.writes());
   }
 }

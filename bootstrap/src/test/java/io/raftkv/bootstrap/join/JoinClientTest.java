@@ -55,7 +55,7 @@ final class JoinClientTest {
             () -> {
               while (!member.isClosed()) {
                 try (Socket client = member.accept()) {
-                  answer(client, address, status);
+                  respond(client, address, status);
                 } catch (IOException refusedOrClosed) {
                   // the client tries again, or the test has ended
                 }
@@ -64,7 +64,7 @@ final class JoinClientTest {
     return member.getLocalPort();
   }
 
-  private void answer(Socket client, String address, String status) throws IOException {
+  private void respond(Socket client, String address, String status) throws IOException {
     BufferedReader in =
         new BufferedReader(
             new InputStreamReader(client.getInputStream(), StandardCharsets.US_ASCII));
@@ -77,8 +77,8 @@ final class JoinClientTest {
     if (status.startsWith("200")) {
       joined = true;
     }
-    String answer = "HTTP/1.1 " + status + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
-    client.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
+    String respond = "HTTP/1.1 " + status + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
+    client.getOutputStream().write(respond.getBytes(StandardCharsets.US_ASCII));
   }
 
   private static Configuration configured(String... flags) {
@@ -87,7 +87,7 @@ final class JoinClientTest {
   }
 
   private void join(Configuration configuration, Optional<NodeTls> tls) {
-    JoinTargets places =
+    JoinTargets targets =
         new JoinTargets(
             configuration.value(Settings.JOIN_ADDR),
             host ->
@@ -96,9 +96,9 @@ final class JoinClientTest {
                       InetAddress.ofLiteral("127.0.0.1"), InetAddress.getByName("127.0.0.2")
                     }
                     : InetAddress.getAllByName(host));
-    JoinClient request = new JoinClient(() -> !joined, configuration, tls, places);
+    JoinClient request = new JoinClient(() -> !joined, configuration, tls, targets);
     for (int attempt = 0; attempt < 10 && !joined; attempt++) {
-      request.ask().join();
+      request.send().join();
     }
     assertTrue(joined, answered.toString());
   }
@@ -121,11 +121,11 @@ final class JoinClientTest {
   /** The certificate names the host, and none of its addresses. */
   @Test
   void checksTheNameOfAHostWithSeveralAddresses(@TempDir Path folder) throws IOException {
-    TestCa authority = TestCa.named("authority");
-    TestIdentity own = authority.issue(CertificateSpec.node("n1").forHosts("localhost"));
+    TestCa ca = TestCa.named("authority");
+    TestIdentity own = ca.issue(CertificateSpec.node("n1").forHosts("localhost"));
     own.write(folder.resolve("cert.pem"), folder.resolve("key.pem"));
-    Files.writeString(folder.resolve("ca.pem"), authority.text());
-    int accepts = member(authority.context(own).getServerSocketFactory(), "127.0.0.2", "200 OK");
+    Files.writeString(folder.resolve("ca.pem"), ca.text());
+    int accepts = member(ca.context(own).getServerSocketFactory(), "127.0.0.2", "200 OK");
     Configuration configuration =
         configured(
             "--raft.enabled",

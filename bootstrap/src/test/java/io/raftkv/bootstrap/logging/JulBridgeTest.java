@@ -46,14 +46,14 @@ final class JulBridgeTest {
       List<String> lines = serverLog.lines();
       assertEquals(2, lines.size(), lines.toString());
       assertEquals("WARN it is slow", lines.getFirst());
-      String fault = lines.getLast();
+      String error = lines.getLast();
       assertTrue(
-          fault.startsWith(
+          error.startsWith(
               "ERROR a task failed: java.lang.IllegalStateException: outside,"
                   + " caused by java.lang.IllegalArgumentException: inside at "),
-          fault);
-      assertEquals(1, fault.lines().count(), fault);
-      assertTrue(fault.contains("JulBridgeTest.java:"), fault);
+          error);
+      assertEquals(1, error.lines().count(), error);
+      assertTrue(error.contains("JulBridgeTest.java:"), error);
     }
   }
 

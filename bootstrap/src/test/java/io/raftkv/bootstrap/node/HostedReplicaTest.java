@@ -72,7 +72,7 @@ final class HostedReplicaTest {
   private final ScheduledExecutorService watching = Executors.newSingleThreadScheduledExecutor();
   private ShardFolders folders;
   private HostedReplica hosted;
-  private boolean dismissed;
+  private boolean removed;
   private long nanos;
 
   @BeforeEach
@@ -94,13 +94,13 @@ final class HostedReplicaTest {
         "n1",
         folders,
         this::create,
-        _ -> dismissed,
+        _ -> removed,
         Runnable::run,
         () -> nanos,
         new Log4jServerLog());
   }
 
-  private Group create(Map<String, String> founders) {
+  private Group create(Map<String, String> initialMembers) {
     MeterRegistry registry = new SimpleMeterRegistry();
     WalMeters meters = new WalMeters(registry, new DiskLatency());
     RaftOptions raft =
@@ -109,7 +109,9 @@ final class HostedReplicaTest {
             folders.log(1),
             MemberSnapshots.memberFile(folders.data(1)),
             DataKeys.none(),
-            founders.isEmpty() ? new StartMode.Join() : new StartMode.CreateTogether(founders),
+            initialMembers.isEmpty()
+                ? new StartMode.Join()
+                : new StartMode.CreateTogether(initialMembers),
             SECOND,
             SECOND.multipliedBy(2),
             SECOND,
@@ -134,14 +136,14 @@ final class HostedReplicaTest {
   }
 
   private void createAndStop() {
-    hosted.look(forming, true);
+    hosted.reconcile(forming, true);
     hosted.stop();
     hosted = host();
   }
 
-  private void lookLater(@Nullable Shard shard) {
+  private void tickLater(@Nullable Shard shard) {
     nanos += 4 * SECOND.toNanos();
-    hosted.look(shard, false);
+    hosted.reconcile(shard, false);
   }
 
   private Replication replication() {
@@ -150,27 +152,27 @@ final class HostedReplicaTest {
 
   @Test
   void aNodeThatMayHaveLostFilesWaitsToBeAdmitted() {
-    lookLater(forming);
+    tickLater(forming);
     assertFalse(folders.hasMember(1));
-    assertEquals(Refusal.RECOVERING, replication().router().unavailableReason());
+    assertEquals(Refusal.RECOVERING, replication().log().unavailableReason());
   }
 
   @Test
   void anInitialMemberThatRestartsLearnsTheOthersAgain() {
     createAndStop();
     hosted.resume();
-    lookLater(forming);
+    tickLater(forming);
     assertEquals(2, replication().cluster().lastReported().size());
   }
 
   @Test
   void theShardMapAloneDoesNotDeleteAReplica() {
     Shard elsewhere = serving.withReplicas(Map.of("n2", absent));
-    hosted.look(forming, true);
-    lookLater(elsewhere);
+    hosted.reconcile(forming, true);
+    tickLater(elsewhere);
     assertNotNull(hosted.group());
-    dismissed = true;
-    lookLater(elsewhere);
+    removed = true;
+    tickLater(elsewhere);
     assertFalse(folders.hasMember(1));
   }
 
@@ -179,20 +181,20 @@ final class HostedReplicaTest {
     createAndStop();
     Files.writeString(MemberSnapshots.memberFile(folders.data(1)), "damaged");
     hosted.resume();
-    lookLater(serving);
+    tickLater(serving);
     assertTrue(folders.hasMember(1));
     assertFalse(hosted.isStarting());
-    dismissed = true;
-    lookLater(serving);
+    removed = true;
+    tickLater(serving);
     assertTrue(hosted.isGone());
   }
 
   @Test
   void theFilesOfAnEndedShardGoWithItsRow() throws IOException {
-    hosted.look(forming, true);
-    lookLater(serving.withStage(Shard.Stage.ENDED, 0));
+    hosted.reconcile(forming, true);
+    tickLater(serving.withStage(Shard.Stage.ENDED, 0));
     assertTrue(folders.hasMember(1));
-    lookLater(null);
+    tickLater(null);
     assertEquals(Set.of(), folders.recover());
   }
 
@@ -200,9 +202,9 @@ final class HostedReplicaTest {
   void aShardWithoutALeaderDelaysReadinessOnlyBriefly() {
     createAndStop();
     hosted.resume();
-    lookLater(serving);
+    tickLater(serving);
     assertTrue(hosted.isStarting());
-    lookLater(serving);
+    tickLater(serving);
     assertFalse(hosted.isStarting());
   }
 }

@@ -14,18 +14,18 @@ final class PeriodicTasksTest {
     assertEquals(null, thrownToHandler(() -> throwUnchecked(new IllegalStateException("once"))));
   }
 
-  private static void throwUnchecked(Throwable fault) {
-    switch (fault) {
+  private static void throwUnchecked(Throwable thrown) {
+    switch (thrown) {
       case Error error -> throw error;
       case RuntimeException exception -> throw exception;
-      default -> throw new AssertionError(fault);
+      default -> throw new AssertionError(thrown);
     }
   }
 
   private static Throwable thrownToHandler(Runnable task) throws InterruptedException {
     AtomicReference<Throwable> seen = new AtomicReference<>();
     Thread thread = new Thread(() -> PeriodicTasks.run(task), "ticks-test");
-    thread.setUncaughtExceptionHandler((_, fault) -> seen.set(fault));
+    thread.setUncaughtExceptionHandler((_, error) -> seen.set(error));
     thread.start();
     thread.join();
     return seen.get();

@@ -57,7 +57,7 @@ final class BadServerTest {
             assertEquals(i + 1, client.put("k", "" + i).version());
           }
         }
-        assertEquals(CLIENTS, server.cluster.asked.size());
+        assertEquals(CLIENTS, server.cluster.requests.size());
       } finally {
         RealServer.stop(healthy);
       }

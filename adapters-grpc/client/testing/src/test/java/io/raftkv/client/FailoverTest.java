@@ -158,14 +158,14 @@ final class FailoverTest {
   @Test
   void theOutcomeIsUnknownIfTheServerDoesNotKnowIt() throws Exception {
     try (RaftKvClient client = RaftKvClient.connect(RealServer.name(open()))) {
-      server.log.answer = new AppendReply.Unknown("the test says so");
+      server.log.appendReply = new AppendReply.Unknown("the test says so");
       RaftKvException failure =
           assertThrows(
               RaftKvException.class,
               () -> client.withDeadline(Duration.ofMillis(300)).put("a", "1"));
       assertEquals(Outcome.UNKNOWN, failure.outcome());
       assertTrue(failure.attempts().size() > 1, "it was sent again with its request id");
-      server.log.answer = null;
+      server.log.appendReply = null;
       assertEquals(new Written(1, 1), client.put("a", "2"));
     }
   }

@@ -48,7 +48,7 @@ final class RealContractTest extends ClientContract {
     assertEquals("n2", cluster.transferLeadership("n2"));
     assertEquals(
         List.of("join n2 n2:7000", "remove n2", "stepdown", "transfer n2"),
-        List.copyOf(server.cluster.asked));
+        List.copyOf(server.cluster.requests));
     RaftKvException failure =
         assertThrows(
             RaftKvException.class,

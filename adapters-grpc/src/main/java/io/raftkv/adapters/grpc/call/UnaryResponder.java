@@ -65,7 +65,7 @@ public final class UnaryResponder<R> {
         reply,
         granted ->
             response.apply(
-                granted.orElseThrow(() -> new CallException(Problems.noMemoryForAnswer()))));
+                granted.orElseThrow(() -> new CallException(Problems.noMemoryForResponse()))));
   }
 
   /** Waits for the reply, and makes the response on another thread because that may take long. */

@@ -347,7 +347,7 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
   public void getLeadershipInfo(
       GetLeadershipInfoRequest request, StreamObserver<GetLeadershipInfoResponse> client) {
     Leadership leadership =
-        AuthInterceptor.ADMISSION.get().figures().of(useCases.cluster().leadership());
+        AuthInterceptor.ADMISSION.get().statusFilter().of(useCases.cluster().leadership());
     UnaryResponder.handle(
         client, responder -> responder.send(LegacyLeaderMessages.info(leadership)));
   }

@@ -40,7 +40,7 @@ final class LegacyLeaderMessages {
   }
 
   static CompletableFuture<GetStatsResponse> stats(UseCases useCases) {
-    StatusFilter filter = AuthInterceptor.ADMISSION.get().figures();
+    StatusFilter filter = AuthInterceptor.ADMISSION.get().statusFilter();
     return filter
         .statistics(useCases.node(), useCases.shards())
         .thenApply(store -> stats(store, filter.of(useCases.cluster().leadership())));

@@ -114,7 +114,7 @@ public final class CallMemory implements ServerInterceptor {
         super.close(
             Status.CANCELLED, trailers); // gRPC logs a success without a message as an error
       } else if (isRefused) {
-        StatusRuntimeException error = errors.apply(Problems.noMemoryForAnswer());
+        StatusRuntimeException error = errors.apply(Problems.noMemoryForResponse());
         super.close(error.getStatus(), Objects.requireNonNullElse(error.getTrailers(), trailers));
       } else {
         super.close(status, trailers);

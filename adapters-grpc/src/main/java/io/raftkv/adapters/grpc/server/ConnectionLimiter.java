@@ -54,7 +54,7 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
-      slot.speaks();
+      slot.markActive();
       context.fireChannelRead(bytes);
       context.pipeline().remove(this);
     }

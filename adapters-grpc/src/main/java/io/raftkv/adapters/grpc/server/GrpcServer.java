@@ -79,12 +79,12 @@ public final class GrpcServer {
     sockets = new ServerSockets(api.threadName(), options.maxConnections());
     RequestMemory requests =
         new RequestMemory(
-            useCases.requests(),
+            useCases.requestBudget(),
             RequestMemory.READ_TIMEOUT,
             api.methods()::isLongLived,
             api.errors());
     List<ServerInterceptor> interceptors = new ArrayList<>(); // the last is called first
-    interceptors.add(new CallMemory(useCases.answers(), sockets, api.errors()));
+    interceptors.add(new CallMemory(useCases.responseBudget(), sockets, api.errors()));
     interceptors.add(requests);
     interceptors.addAll(api.interceptors());
     interceptors.add(new MetricsInterceptor(observer, useCases.slow(), api.methods()::isLongLived));

@@ -76,7 +76,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   }
 
   private <T> T enabled(T served) {
-    if (!useCases.entrance().hasAccounts()) {
+    if (!useCases.admissionControl().hasAccounts()) {
       throw new CallException(AccountProblems.disabled());
     }
     return served;

@@ -56,14 +56,14 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         client,
         responder ->
             responder.respond(
-                caller.figures().statistics(useCases.node(), useCases.shards()),
+                caller.statusFilter().statistics(useCases.node(), useCases.shards()),
                 store -> status(caller, store)));
   }
 
   private StatusResponse status(Admission.Granted caller, StoreStatistics store) {
-    Leadership leadership = caller.figures().of(useCases.cluster().leadership());
+    Leadership leadership = caller.statusFilter().of(useCases.cluster().leadership());
     NodeStatus.NotReady notReady = useCases.node().status().notReady();
-    NodeCondition condition = caller.figures().of(useCases.node().condition());
+    NodeCondition condition = caller.statusFilter().of(useCases.node().condition());
     boolean showsHash = caller.reachesAllKeys();
     StatusResponse.Builder status = StatusResponse.newBuilder();
     if (condition != null) {
@@ -125,7 +125,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 useCases
                     .cluster()
                     .members()
-                    .thenApply(AuthInterceptor.ADMISSION.get().figures()::of),
+                    .thenApply(AuthInterceptor.ADMISSION.get().statusFilter()::of),
                 members ->
                     ListMembersResponse.newBuilder()
                         .addAllMembers(members.stream().map(one -> member(one, showsHash)).toList())
@@ -147,7 +147,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         .setMatchIndex(member.matchIndex())
         .setAppliedIndex(member.appliedIndex())
         .setLag(member.lag())
-        .setNotServing(text(member.obstacle()))
+        .setNotServing(text(member.unavailableReason()))
         .setVersion(text(member.version()))
         .build();
   }

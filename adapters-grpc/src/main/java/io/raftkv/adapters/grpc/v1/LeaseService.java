@@ -97,7 +97,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> client) {
-    StatusFilter filter = AuthInterceptor.ADMISSION.get().figures();
+    StatusFilter filter = AuthInterceptor.ADMISSION.get().statusFilter();
     UnaryResponder.handle(
         client,
         responder ->

@@ -86,7 +86,7 @@ public final class RoutingTable implements ServerInterceptor {
     Map<String, Node> serving = new HashMap<>();
     for (Cluster.Member member : cluster.lastReported()) {
       String address = member.addresses().get(API);
-      if (address != null && member.obstacle() == null) {
+      if (address != null && member.unavailableReason() == null) {
         serving.put(
             member.id(), Node.newBuilder().setAddress(address).setTag(tag(member.id())).build());
       }

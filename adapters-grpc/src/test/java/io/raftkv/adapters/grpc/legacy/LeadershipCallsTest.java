@@ -128,7 +128,7 @@ final class LeadershipCallsTest {
             .transferLeadership(
                 TransferLeadershipRequest.newBuilder().setTargetNodeId("n2").build())
             .getTargetNodeId());
-    assertEquals(List.of("stepdown", "transfer n2"), List.copyOf(served.cluster.asked));
+    assertEquals(List.of("stepdown", "transfer n2"), List.copyOf(served.cluster.requests));
   }
 
   @Test
@@ -137,13 +137,13 @@ final class LeadershipCallsTest {
     StepdownResponse refused = client.stepdown(StepdownRequest.getDefaultInstance());
     assertFalse(refused.getSuccess());
     assertEquals("node is not the leader", refused.getError());
-    assertEquals(List.of(), List.copyOf(served.cluster.asked), "the leader keeps its place");
+    assertEquals(List.of(), List.copyOf(served.cluster.requests), "the leader keeps its place");
   }
 
   @Test
   void refusedChangesAreAnsweredWithTheirReason() {
     assertRefused("is 1 to 64 letters", "");
-    served.cluster.answer =
+    served.cluster.reply =
         CompletableFuture.completedFuture(new ChangeReply.NotMember("n7", List.of("n1", "n2")));
     assertRefused("n7 is not a member of this cluster; its members are n1, n2", "n7");
     for (ChangeReply refusal :
@@ -151,7 +151,7 @@ final class LeadershipCallsTest {
             new ChangeReply.Refused("standalone", "no cluster"),
             new ChangeReply.Unavailable(Refusal.NO_LEADER),
             new ChangeReply.Unknown("no answer"))) {
-      served.cluster.answer = CompletableFuture.completedFuture(refusal);
+      served.cluster.reply = CompletableFuture.completedFuture(refusal);
       assertRefused("", "n2");
       StepdownResponse stepdown = client.stepdown(StepdownRequest.getDefaultInstance());
       assertFalse(stepdown.getSuccess());

@@ -255,7 +255,7 @@ final class LegacyKvServiceTest {
   @ParameterizedTest
   @EnumSource
   void refusedWriteGetsTheRightStatusAndRetryAfter(Refusal why) {
-    served.log.answer = new AppendReply.Refused(why);
+    served.log.appendReply = new AppendReply.Refused(why);
     StatusRuntimeException error = error(() -> put("a", "1"));
     boolean useless = // a retry does not help
         why == Refusal.TOO_LARGE || why == Refusal.STORE_FULL || why == Refusal.OVER_QUOTA;
@@ -271,7 +271,7 @@ final class LegacyKvServiceTest {
 
   @Test
   void unknownOutcomeHasItsOwnCode() {
-    served.log.answer = new AppendReply.Unknown("the leader was lost");
+    served.log.appendReply = new AppendReply.Unknown("the leader was lost");
     StatusRuntimeException error = error(() -> put("a", "1"));
     assertEquals("DEADLINE_EXCEEDED outcome_unknown", ServedCalls.codes(error));
   }

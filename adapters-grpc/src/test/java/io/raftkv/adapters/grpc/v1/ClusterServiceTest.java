@@ -18,7 +18,7 @@ final class ClusterServiceTest {
   @Test
   void aFailedSnapshotSaysThatNothingWasLostAndWhatToDo() throws IOException {
     try (ServedCalls served = new ServedCalls()) {
-      served.log.snapshotAnswer = new SnapshotReply.Failed("Input/output error");
+      served.log.snapshotReply = new SnapshotReply.Failed("Input/output error");
       ClusterGrpc.ClusterBlockingStub client =
           ClusterGrpc.newBlockingStub(served.channel).withDeadlineAfter(20, TimeUnit.SECONDS);
       StatusRuntimeException error =

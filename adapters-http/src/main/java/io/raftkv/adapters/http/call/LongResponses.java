@@ -45,6 +45,6 @@ public final class LongResponses {
   }
 
   private static RequestException noMemory() {
-    return RequestException.of(Problems.noMemoryForAnswer());
+    return RequestException.of(Problems.noMemoryForResponse());
   }
 }

@@ -242,7 +242,9 @@ public final class AllRoutes {
                     Methods.GET,
                     Rule.PUBLIC,
                     "get this overview",
-                    call -> nodes.root(call, routes.listing(useCases.entrance().hasAccounts()))));
+                    call ->
+                        nodes.root(
+                            call, routes.listing(useCases.admissionControl().hasAccounts()))));
     if (options.metricsEnabled()) {
       routes.add(
           Route.at("/metrics")

@@ -121,7 +121,7 @@ public final class HttpListener {
           (served, slot) -> {
             HeadSize head = new HeadSize(headBytesMax(options));
             BadRequestConduit.insert(served, parseErrors, head);
-            VersionConduit.insert(served, parseErrors, head, slot::speaks);
+            VersionConduit.insert(served, parseErrors, head, slot::markActive);
             RequestStartConduit.insert(served);
             (slot.isSpare() ? spareConnections : connections).handleEvent(served);
           };

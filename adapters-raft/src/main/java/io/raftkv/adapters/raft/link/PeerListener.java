@@ -136,7 +136,7 @@ public final class PeerListener implements AutoCloseable {
   private void serve(SocketChannel connection, ConnectionLimit.Slot slot) {
     try {
       byte[] first = greeting(connection);
-      slot.speaks();
+      slot.markActive();
       boolean isFramed = Arrays.equals(first, PeerConnection.MAGIC);
       ConnectionSecurity used = security;
       if (used != null

@@ -137,9 +137,9 @@ final class PeerMessageWriter {
       case PeerMessage.LeaseRequest(UUID clusterId, LeaseRenewer.Request request) -> {
         out.writeByte(LEASE_REQUEST);
         uuid(clusterId);
-        out.writeLong(request.directoryRevision());
+        out.writeLong(request.authRevision());
         numbers(request.renewed());
-        numbers(request.asked());
+        numbers(request.queried());
       }
       case PeerMessage.LeasesRemain(List<Long> millis) -> {
         out.writeByte(LEASES_REMAIN);
@@ -302,7 +302,7 @@ final class PeerMessageWriter {
       text(alarm.message());
       out.writeLong(alarm.sinceMillis());
     }
-    texts(condition.secretMarks());
+    texts(condition.secretFingerprints());
   }
 
   private void traces(List<RequestTrace> traces) throws IOException {

@@ -36,7 +36,7 @@ public final class PeerShardTransport implements ShardTransport {
   }
 
   @Override
-  public CompletableFuture<ShardResponse> ask(
+  public CompletableFuture<ShardResponse> send(
       String address, ShardRequest shardRequest, Duration deadline) {
     PeerMessage message = new PeerMessage.ShardCall(bytes(REQUESTS.encode(shardRequest)));
     return peers.call(address, message, deadline).handle(PeerShardTransport::reply);

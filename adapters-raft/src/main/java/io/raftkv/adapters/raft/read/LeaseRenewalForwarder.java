@@ -71,14 +71,14 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
   }
 
   @Override
-  public CompletableFuture<Response> ask(Request request) {
+  public CompletableFuture<Response> send(Request request) {
     Refusal refusal = serving.refusal();
     if (refusal != null) {
       return CompletableFuture.completedFuture(new Response.Refused(refusal));
     }
     ReplicaInfo info = current.info();
     if (info != null && info.leads()) {
-      return own.ask(request);
+      return own.send(request);
     }
     UUID clusterId = identity.clusterId();
     String leaderId = info == null ? null : info.leaderId();
@@ -115,7 +115,7 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
   public CompletableFuture<PeerMessage> handle(Request request) {
     return serving.refusal() != null
         ? CompletableFuture.completedFuture(new PeerMessage.NotLeader())
-        : own.ask(request)
+        : own.send(request)
             .thenApply(
                 response ->
                     switch (response) {

@@ -58,6 +58,6 @@ final class LeaseRenewalForwarderTest {
             identity, new ServingState(""), current, peers, mock(), Duration.ofSeconds(1));
     assertEquals(
         new Response.Refused(why),
-        leases.ask(new Request(Long.MAX_VALUE, List.of(7L), List.of())).join());
+        leases.send(new Request(Long.MAX_VALUE, List.of(7L), List.of())).join());
   }
 }

@@ -28,11 +28,11 @@ public interface Backups {
   /**
    * The result of the node's last listing of the backup store, or of its last backup.
    *
-   * @param place the folder or bucket; empty if the node takes no backups
+   * @param location the folder or bucket; empty if the node takes no backups
    * @param newest the newest backup of this store; null if none is known
    * @param failure why the listing or the backup failed; null if it succeeded
    */
-  record State(String place, @Nullable Stored newest, @Nullable String failure) {}
+  record State(String location, @Nullable Stored newest, @Nullable String failure) {}
 
   /** Returns what the node last saw. */
   State state();

@@ -58,7 +58,7 @@ public interface Cluster {
    * Adds the node as a voting member. If the node is a member already, the reply is {@code Done}
    * and nothing changes.
    */
-  CompletableFuture<ChangeReply> join(JoinRequest newcomer);
+  CompletableFuture<ChangeReply> join(JoinRequest request);
 
   /** Removes the member, even if it is the leader. */
   CompletableFuture<ChangeReply> remove(String nodeId);
@@ -87,8 +87,8 @@ public interface Cluster {
    * @param matchIndex the last entry that the member is known to have
    * @param appliedIndex the last entry that the member has applied
    * @param lag how many committed entries the member has not applied
-   * @param obstacle a stable code for the reason why the member does not serve; null while it
-   *     serves
+   * @param unavailableReason a stable code for the reason why the member does not serve; null while
+   *     it serves
    * @param condition the condition of the member; null if the member does not answer, or runs a
    *     version that does not report it
    * @param addresses where clients reach further APIs of the member, {@code host:port} each by the
@@ -104,7 +104,7 @@ public interface Cluster {
       long matchIndex,
       long appliedIndex,
       long lag,
-      @Nullable String obstacle,
+      @Nullable String unavailableReason,
       @Nullable NodeCondition condition,
       Map<String, String> addresses) {
     /** The state of a member that does not answer. */
@@ -125,7 +125,7 @@ public interface Cluster {
         long matchIndex,
         long appliedIndex,
         long lag,
-        @Nullable String obstacle,
+        @Nullable String unavailableReason,
         @Nullable NodeCondition condition) {
       this(
           id,
@@ -137,7 +137,7 @@ public interface Cluster {
           matchIndex,
           appliedIndex,
           lag,
-          obstacle,
+          unavailableReason,
           condition,
           Map.of());
     }
@@ -153,7 +153,7 @@ public interface Cluster {
         long matchIndex,
         long appliedIndex,
         long lag,
-        @Nullable String obstacle) {
+        @Nullable String unavailableReason) {
       this(
           id,
           address,
@@ -164,12 +164,12 @@ public interface Cluster {
           matchIndex,
           appliedIndex,
           lag,
-          obstacle,
+          unavailableReason,
           null);
     }
 
     /** Returns whether the member answers. */
-    public boolean answers() {
+    public boolean responds() {
       return !state.equals(UNREACHABLE);
     }
   }

@@ -16,7 +16,7 @@ final class NoShards implements Shards {
   }
 
   @Override
-  public List<NoSplitRange> kept() {
+  public List<NoSplitRange> noSplitRanges() {
     return List.of();
   }
 

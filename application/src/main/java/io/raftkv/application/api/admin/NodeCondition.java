@@ -16,8 +16,8 @@ import java.util.List;
  * @param stateHash the hash of the state. It would help to guess hidden values, so it is only for
  *     callers who may access all keys.
  * @param alarms the node's alarms, oldest first
- * @param secretMarks the fingerprints of secrets by which nodes find out whether they accept each
- *     other's tokens. They are not for clients. The list is empty if the node checks no
+ * @param secretFingerprints the fingerprints of secrets by which nodes find out whether they accept
+ *     each other's tokens. They are not for clients. The list is empty if the node checks no
  *     credentials.
  */
 public record NodeCondition(
@@ -30,9 +30,9 @@ public record NodeCondition(
     long stateIndex,
     String stateHash,
     List<Alarm> alarms,
-    List<String> secretMarks) {
+    List<String> secretFingerprints) {
   public NodeCondition {
     alarms = List.copyOf(alarms);
-    secretMarks = List.copyOf(secretMarks);
+    secretFingerprints = List.copyOf(secretFingerprints);
   }
 }

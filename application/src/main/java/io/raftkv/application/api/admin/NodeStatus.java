@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param grpcAddress where gRPC clients reach this node if no proxy is in between, {@code
  *     host:port}; null if gRPC is not served
  * @param notReady the reason why the node should get no traffic; null while it is ready
- * @param ailment the reason why the node should be restarted; null while it is healthy
+ * @param fatalCondition the reason why the node should be restarted; null while it is healthy
  */
 public record NodeStatus(
     String mode,
@@ -19,7 +19,7 @@ public record NodeStatus(
     @Nullable String leaderHttpAddress,
     @Nullable String grpcAddress,
     @Nullable NotReady notReady,
-    @Nullable FatalCondition ailment) {
+    @Nullable FatalCondition fatalCondition) {
   /** Creates the status of a healthy node that serves no gRPC. */
   public NodeStatus(
       String mode, String role, @Nullable String leaderHttpAddress, @Nullable NotReady notReady) {

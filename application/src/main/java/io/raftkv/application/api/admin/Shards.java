@@ -27,7 +27,7 @@ public interface Shards {
   List<Host> hosts();
 
   /** Returns the ranges that no split may cut. */
-  List<NoSplitRange> kept();
+  List<NoSplitRange> noSplitRanges();
 
   /** Begins a change. The keys stay readable and writable meanwhile. */
   CompletableFuture<Reply> change(Request request);
@@ -84,7 +84,7 @@ public interface Shards {
    * @param memoryBytes what the keys of these shards and of the first group take in memory
    */
   record Host(
-      String id, String zone, boolean answers, int replicas, int leaders, long memoryBytes) {}
+      String id, String zone, boolean responds, int replicas, int leaders, long memoryBytes) {}
 
   /**
    * The origin, load and health of a group.

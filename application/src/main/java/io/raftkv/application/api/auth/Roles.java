@@ -50,14 +50,14 @@ public interface Roles {
    *
    * @return the auth revision
    */
-  CompletableFuture<AccountReply<Long>> demandCredentials(Caller caller);
+  CompletableFuture<AccountReply<Long>> enableAuth(Caller caller);
 
   /**
    * Lets everybody in again, at all nodes. Refused if the configuration requires credentials.
    *
    * @return the auth revision
    */
-  CompletableFuture<AccountReply<Long>> endDemand(Caller caller);
+  CompletableFuture<AccountReply<Long>> disableAuth(Caller caller);
 
   /** Returns whether credentials are required. Everybody may know that. */
   CompletableFuture<Status> status();
@@ -65,8 +65,8 @@ public interface Roles {
   /**
    * The state of access control.
    *
-   * @param demanded whether callers need credentials
+   * @param enabled whether callers need credentials
    * @param revision the number of changes of users and roles so far
    */
-  record Status(boolean demanded, long revision) {}
+  record Status(boolean enabled, long revision) {}
 }

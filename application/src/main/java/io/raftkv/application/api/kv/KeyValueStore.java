@@ -107,7 +107,7 @@ public interface KeyValueStore {
    *
    * @param above at most {@link io.raftkv.domain.command.Command.BumpRevision#ABOVE_MAX}
    */
-  default CompletableFuture<WriteReply> leapAhead(long above) {
+  default CompletableFuture<WriteReply> bumpRevision(long above) {
     return execute(new KvRequest.BumpRevision(above));
   }
 

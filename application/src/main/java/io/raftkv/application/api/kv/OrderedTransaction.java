@@ -70,14 +70,14 @@ public record OrderedTransaction(
   }
 
   /** Returns the rights that the transaction needs, whichever operations run. */
-  public Stream<KeyAccess> needs() {
+  public Stream<KeyAccess> accesses() {
     return Stream.concat(
         conditions.stream().map(condition -> KeyAccess.toRead(condition.range())),
         operations()
             .flatMap(
                 operation ->
                     switch (operation) {
-                      case Operation.Nested(OrderedTransaction inner) -> inner.needs();
+                      case Operation.Nested(OrderedTransaction inner) -> inner.accesses();
                       case Operation.Read read -> Stream.of(KeyAccess.toRead(read.range()));
                       case Operation.Write(TxnTree.Write write) ->
                           Stream.of(KeyAccess.toWrite(write.range()));

@@ -24,7 +24,7 @@ public sealed interface OrderedTxnReply {
   record Unread(long revision, String reason) implements OrderedTxnReply {}
 
   /** The transaction is not valid, and was not proposed. */
-  record Invalid(Fault fault) implements OrderedTxnReply {}
+  record Invalid(InvalidReason invalidReason) implements OrderedTxnReply {}
 
   /**
    * The transaction changed nothing, or its outcome is not known.
@@ -36,7 +36,7 @@ public sealed interface OrderedTxnReply {
   record Failed(WriteReply why) implements OrderedTxnReply {}
 
   /** The reason why a transaction is not valid. */
-  enum Fault {
+  enum InvalidReason {
     /** A list or the whole transaction has too many operations, or conditions. */
     TOO_MANY_OPERATIONS,
     /** Transactions are nested too deeply. */

@@ -59,7 +59,7 @@ public record Transaction(
   }
 
   /** Returns the rights that the transaction needs, whichever operations run. */
-  public Stream<KeyAccess> needs() {
+  public Stream<KeyAccess> accesses() {
     return Stream.concat(KeyAccess.of(command()), reads());
   }
 

@@ -82,7 +82,7 @@ public interface Locks {
    *     a new one. The store renews that lease until the reply, and revokes it if the request fails
    * @param timeToLive the time to live of a new lease
    * @param value the value of the contender's key, for whoever looks at the queue
-   * @param patience how long to wait at most for earlier contenders; zero does not wait
+   * @param waitTimeout how long to wait at most for earlier contenders; zero does not wait
    * @param keepsPlace whether the contender stays in the queue if the wait ends or is cancelled, so
    *     that the caller can continue it. Then only {@link #release} and the end of the lease remove
    *     the contender. Has no effect on a new lease
@@ -92,7 +92,7 @@ public interface Locks {
       long lease,
       Duration timeToLive,
       Value value,
-      Duration patience,
+      Duration waitTimeout,
       boolean keepsPlace) {}
 
   /**

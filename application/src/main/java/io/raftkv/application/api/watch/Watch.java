@@ -14,7 +14,7 @@ public interface Watch {
    * that this node has applied. Watches of one replica that are up to date respond with the same
    * revision if they are asked during one call of a watcher.
    */
-  void askProgress();
+  void requestProgress();
 
   /**
    * Ends the watch. The watcher gets no more signals, except one that is being delivered at the

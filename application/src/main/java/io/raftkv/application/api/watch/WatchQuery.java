@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param kinds the kinds of changes to report; empty for all
  * @param startRevision the first revision to report; 0 begins after everything that was
  *     acknowledged before the call
- * @param told how many changes of the start revision the watcher has received already, counted over
- *     all keys
+ * @param delivered how many changes of the start revision the watcher has received already, counted
+ *     over all keys
  * @param initial whether to report the current keys first; not allowed with a start revision
  * @param progressInterval the time without a change after which the watch reports its progress
  * @param resume the position after which the watch continues; null if it has none. Not allowed with
@@ -24,7 +24,7 @@ public record WatchQuery(
     KeyRange range,
     Set<KeyChange.Kind> kinds,
     long startRevision,
-    int told,
+    int delivered,
     boolean initial,
     Duration progressInterval,
     @Nullable ResumeToken resume) {
@@ -37,7 +37,7 @@ public record WatchQuery(
     if (resume != null && (initial || startRevision > 0)) {
       throw new IllegalArgumentException("a watch with a resume token has no other start");
     }
-    if (startRevision < 0 || told < 0 || (initial && startRevision > 0)) {
+    if (startRevision < 0 || delivered < 0 || (initial && startRevision > 0)) {
       throw new IllegalArgumentException(
           "a watch starts at a revision or with the keys as they are");
     }
@@ -48,10 +48,10 @@ public record WatchQuery(
       KeyRange range,
       Set<KeyChange.Kind> kinds,
       long startRevision,
-      int told,
+      int delivered,
       boolean initial,
       Duration progressInterval) {
-    this(range, kinds, startRevision, told, initial, progressInterval, null);
+    this(range, kinds, startRevision, delivered, initial, progressInterval, null);
   }
 
   /** Returns whether the watcher asks for this kind of change. */

@@ -46,5 +46,5 @@ public interface BackupObserver {
    * Notes an error of the backup store. Either the new backup was not stored, the store could not
    * be listed, or older backups could not be removed.
    */
-  void failed(IOException fault);
+  void failed(IOException error);
 }

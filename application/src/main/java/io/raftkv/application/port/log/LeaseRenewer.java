@@ -24,20 +24,20 @@ public interface LeaseRenewer {
   long ENDING = -2;
 
   /** Handles a request. Does not block. */
-  CompletableFuture<Response> ask(Request question);
+  CompletableFuture<Response> send(Request request);
 
   /**
    * A request about many leases.
    *
-   * @param directoryRevision the auth revision at which the renewing callers were authorized;
-   *     {@code Long.MAX_VALUE} if nobody has to be authorized
+   * @param authRevision the auth revision at which the renewing callers were authorized; {@code
+   *     Long.MAX_VALUE} if nobody has to be authorized
    * @param renewed the leases to give their full time again
-   * @param asked the leases whose times are only asked for
+   * @param queried the leases whose times are only asked for
    */
-  record Request(long directoryRevision, List<Long> renewed, List<Long> asked) {
+  record Request(long authRevision, List<Long> renewed, List<Long> queried) {
     public Request {
       renewed = List.copyOf(renewed);
-      asked = List.copyOf(asked);
+      queried = List.copyOf(queried);
     }
   }
 

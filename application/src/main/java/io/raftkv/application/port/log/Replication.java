@@ -19,7 +19,7 @@ public interface Replication {
   LogStart start(ReplicatedState state) throws IOException;
 
   /** Returns the log, which {@link #start} starts. */
-  ReplicatedLog router();
+  ReplicatedLog log();
 
   /** Returns the barrier that makes reads linearizable. */
   ReadBarrier barrier();
@@ -32,7 +32,7 @@ public interface Replication {
    *
    * @param own responds while this node leads
    */
-  LeaseRenewer leaseTimes(LeaseRenewer own);
+  LeaseRenewer leaseRenewer(LeaseRenewer own);
 
   /** Returns the members, as operators see them. */
   Cluster cluster();

@@ -54,7 +54,7 @@ final class ConsistentCut implements AutoCloseable {
    */
   MergedState take() throws Missed {
     List<Shard> shards = shardsWithKeys();
-    TxnPause lull = doubt == null ? new TxnPause(groups, shards) : null;
+    TxnPause txnPause = doubt == null ? new TxnPause(groups, shards) : null;
     StateImage first;
     boolean wasQuiet;
     // The image of a shard may name a lease that ends before the first group's image is taken.
@@ -62,10 +62,10 @@ final class ConsistentCut implements AutoCloseable {
     Runnable stopListening =
         groups.first().stateMachine().leases().onEnd(lease -> ended.put(lease.id(), lease));
     try {
-      first = pin(shards, lull == null ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE);
+      first = pin(shards, txnPause == null ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE);
     } finally {
       stopListening.run();
-      wasQuiet = lull == null || lull.end();
+      wasQuiet = txnPause == null || txnPause.end();
     }
     if (!wasQuiet) {
       throw new Missed("transactions over several shards did not pause");
@@ -82,16 +82,16 @@ final class ConsistentCut implements AutoCloseable {
     Map<Shard, CompletableFuture<ShardResponse.Ownership>> asked = new LinkedHashMap<>();
     for (Shard shard : groups.map().live()) {
       if (shard.epoch() > 0) { // else its group has no keys, and may not even exist
-        asked.put(shard, ShardLocator.ownGroup(shard, groups).holds(shard.range()));
+        asked.put(shard, ShardLocator.ownGroup(shard, groups).ownership(shard.range()));
       }
     }
     List<Shard> shards = new ArrayList<>();
     asked.forEach(
-        (shard, answer) -> {
-          ShardResponse.Ownership holds = answer.join();
-          if (shard.stage() != Shard.Stage.FILLING || holds.all()) {
+        (shard, response) -> {
+          ShardResponse.Ownership ownership = response.join();
+          if (shard.stage() != Shard.Stage.FILLING || ownership.all()) {
             shards.add(shard);
-            doubt = doubt == null ? holds.refusal() : doubt;
+            doubt = doubt == null ? ownership.refusal() : doubt;
           }
         });
     return shards;
@@ -103,8 +103,8 @@ final class ConsistentCut implements AutoCloseable {
     shards.forEach(shard -> asked.put(shard, pin(shard, consistency)));
     List<String> missing = new ArrayList<>();
     asked.forEach(
-        (shard, answer) -> {
-          OwnedKeys image = answer.join();
+        (shard, response) -> {
+          OwnedKeys image = response.join();
           if (image == null) {
             missing.add(
                 "shard " + shard.id() + " on " + String.join(", ", shard.replicas().keySet()));
@@ -124,8 +124,8 @@ final class ConsistentCut implements AutoCloseable {
   }
 
   private CompletableFuture<@Nullable OwnedKeys> pin(Shard shard, ReadConsistency consistency) {
-    return ShardLocator.ownGroup(shard, groups) instanceof LocalShard place
-        ? PinnedImages.take(groups, place.group(), consistency)
+    return ShardLocator.ownGroup(shard, groups) instanceof LocalShard replica
+        ? PinnedImages.take(groups, replica.group(), consistency)
             .<@Nullable OwnedKeys>thenApply(image -> image)
         : RemoteImageReader.pin(groups, shard, consistency);
   }

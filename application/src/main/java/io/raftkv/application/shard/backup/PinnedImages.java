@@ -28,22 +28,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PinnedImages {
   /** The time for which a node keeps an image after its last renewal. */
-  public static final Duration KEPT = Duration.ofSeconds(30);
+  public static final Duration TIME_TO_LIVE = Duration.ofSeconds(30);
 
   private static final int PAGE_KEYS = 5_000;
   private static final long PAGE_BYTES = 1L << 20;
   private static final ShardResponse GONE = new ImageResponse.Gone();
 
   private final LocalReplicas groups;
-  private final Duration kept;
+  private final Duration timeToLive;
   private final Map<UUID, Pinned> images = new HashMap<>(); // guarded by this
 
   private record Pinned(StateImage image, Future<?> expiry) {}
 
   /** Creates an empty set of images, each of which is kept for this time after its last renewal. */
-  public PinnedImages(LocalReplicas groups, Duration kept) {
+  public PinnedImages(LocalReplicas groups, Duration timeToLive) {
     this.groups = groups;
-    this.kept = kept;
+    this.timeToLive = timeToLive;
   }
 
   /** Takes an image of the keys that the group serves; null if the group cannot be read now. */
@@ -53,7 +53,7 @@ public final class PinnedImages {
     CompletableFuture<ReadBarrier.Reached> readable =
         consistency == ReadConsistency.STALE
             ? CompletableFuture.completedFuture(
-                new ReadBarrier.Reached(group.readGate().obstacle()))
+                new ReadBarrier.Reached(group.readGate().unavailableReason()))
             : group.readGate().whenReadable(consistency);
     // The barrier may end on the apply thread, which must not wait for an image.
     return readable.<@Nullable StateImage>thenApplyAsync(
@@ -61,8 +61,8 @@ public final class PinnedImages {
         groups.waiting());
   }
 
-  public CompletableFuture<ShardResponse> answer(Group group, ImageRequest question) {
-    return switch (question) {
+  public CompletableFuture<ShardResponse> respond(Group group, ImageRequest request) {
+    return switch (request) {
       case ImageRequest.Pin(UUID id, ReadConsistency consistency) ->
           take(groups, group, consistency)
               .thenApply(image -> image == null ? GONE : pin(id, image));
@@ -79,7 +79,7 @@ public final class PinnedImages {
   private synchronized ShardResponse pin(UUID id, StateImage image) {
     release(id);
     Future<?> expiry =
-        groups.waiting().schedule(() -> release(id), kept.toMillis(), TimeUnit.MILLISECONDS);
+        groups.waiting().schedule(() -> release(id), timeToLive.toMillis(), TimeUnit.MILLISECONDS);
     images.put(id, new Pinned(image, expiry));
     return new ImageResponse.Pinned(image.ownedRanges(), image.revision(), image.longestKeyBytes());
   }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * that this node needs no memory for the keys. Blocks while a page is on its way.
  */
 final class RemoteImageReader implements OwnedKeys {
-  private static final Duration ANSWER = Duration.ofSeconds(10);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
   private final Holder holder;
   private final ImageResponse.Pinned pinned;
@@ -32,25 +32,25 @@ final class RemoteImageReader implements OwnedKeys {
 
   /** The node that keeps an image. */
   private record Holder(LocalReplicas groups, Shard shard, String address, UUID image) {
-    CompletableFuture<ShardResponse> ask(ImageRequest question) {
-      return groups.distant().askNode(address, shard, question, ANSWER);
+    CompletableFuture<ShardResponse> send(ImageRequest request) {
+      return groups.shardClient().sendToNode(address, shard, request, RESPONSE_TIMEOUT);
     }
 
-    void tell(ImageRequest question) {
-      var _ = ask(question);
+    void sendAndForget(ImageRequest request) {
+      var _ = send(request);
     }
   }
 
   private RemoteImageReader(Holder holder, ImageResponse.Pinned pinned) {
     this.holder = holder;
     this.pinned = pinned;
-    long period = PinnedImages.KEPT.toMillis() / 4;
+    long period = PinnedImages.TIME_TO_LIVE.toMillis() / 4;
     this.renewals =
         holder
             .groups()
             .waiting()
             .scheduleWithFixedDelay(
-                () -> holder.tell(new ImageRequest.Renew(holder.image())),
+                () -> holder.sendAndForget(new ImageRequest.Renew(holder.image())),
                 period,
                 period,
                 TimeUnit.MILLISECONDS);
@@ -60,7 +60,7 @@ final class RemoteImageReader implements OwnedKeys {
   static CompletableFuture<@Nullable OwnedKeys> pin(
       LocalReplicas groups, Shard shard, ReadConsistency consistency) {
     CompletableFuture<@Nullable OwnedKeys> image = CompletableFuture.completedFuture(null);
-    for (String address : groups.distant().addresses(shard)) {
+    for (String address : groups.shardClient().addresses(shard)) {
       Holder holder = new Holder(groups, shard, address, groups.environment().newId());
       CompletableFuture<@Nullable OwnedKeys> before = image;
       image =
@@ -73,7 +73,7 @@ final class RemoteImageReader implements OwnedKeys {
   private static CompletableFuture<@Nullable OwnedKeys> pin(
       Holder holder, ReadConsistency consistency) {
     return holder
-        .ask(new ImageRequest.Pin(holder.image(), consistency))
+        .send(new ImageRequest.Pin(holder.image(), consistency))
         .<@Nullable OwnedKeys>thenApply(
             reply ->
                 reply instanceof ImageResponse.Pinned pinned
@@ -83,7 +83,7 @@ final class RemoteImageReader implements OwnedKeys {
 
   @Override
   public KeyRanges ownedRanges() {
-    return pinned.held();
+    return pinned.ownedRanges();
   }
 
   @Override
@@ -105,7 +105,7 @@ final class RemoteImageReader implements OwnedKeys {
   public void scan(KeyRange range, Predicate<KeyEntry> visitor) {
     KeyRange left = range;
     while (!isVoid) {
-      if (!(holder.ask(new ImageRequest.Read(holder.image(), left)).join()
+      if (!(holder.send(new ImageRequest.Read(holder.image(), left)).join()
           instanceof ImageResponse.Page page)) {
         isVoid = true;
         return;
@@ -120,6 +120,6 @@ final class RemoteImageReader implements OwnedKeys {
   @Override
   public void close() {
     renewals.cancel(false);
-    holder.tell(new ImageRequest.Release(holder.image()));
+    holder.sendAndForget(new ImageRequest.Release(holder.image()));
   }
 }

@@ -24,7 +24,7 @@ import java.util.concurrent.RejectedExecutionException;
  */
 public final class ShardedSnapshots implements Snapshots {
   /** The time in which further attempts begin, after the first one has failed. */
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(15);
 
   private static final long PAUSE_MILLIS = 200;
 
@@ -60,8 +60,8 @@ public final class ShardedSnapshots implements Snapshots {
 
   @Override
   public CompletableFuture<BackupReply> backup(Executor files) {
-    long attempt = groups.first().stateMachine().ownership().epoch();
-    if (!hasAllKeysSince(attempt)) {
+    long epoch = groups.first().stateMachine().ownership().epoch();
+    if (!hasAllKeysSince(epoch)) {
       return CompletableFuture.supplyAsync(this::write, files);
     }
     return groups
@@ -70,7 +70,7 @@ public final class ShardedSnapshots implements Snapshots {
         .backup(files)
         .thenCompose(
             reply -> {
-              if (reply instanceof BackupReply.Opened opened && !hasAllKeysSince(attempt)) {
+              if (reply instanceof BackupReply.Opened opened && !hasAllKeysSince(epoch)) {
                 discard(opened);
                 // This may be the thread of the snapshots, and the executor may run tasks in place.
                 return CompletableFuture.supplyAsync(
@@ -81,9 +81,9 @@ public final class ShardedSnapshots implements Snapshots {
   }
 
   /** Returns whether the first group has all keys, and no transfer has come after that epoch. */
-  private boolean hasAllKeysSince(long attempt) {
-    ShardOwnership territory = groups.first().stateMachine().ownership();
-    return territory.map().live().isEmpty() && territory.epoch() == attempt;
+  private boolean hasAllKeysSince(long epoch) {
+    ShardOwnership ownership = groups.first().stateMachine().ownership();
+    return ownership.map().live().isEmpty() && ownership.epoch() == epoch;
   }
 
   private static void discard(BackupReply.Opened opened) {
@@ -100,7 +100,7 @@ public final class ShardedSnapshots implements Snapshots {
       try (ConsistentCut cut = new ConsistentCut(groups)) {
         return write(cut);
       } catch (ConsistentCut.Missed e) {
-        endNanos = isFirst ? groups.nanoTime() + PATIENCE.toNanos() : endNanos;
+        endNanos = isFirst ? groups.nanoTime() + RETRY_TIMEOUT.toNanos() : endNanos;
         if (groups.nanoTime() - endNanos > 0) {
           return new BackupReply.Failed(e.getMessage() + "; see kvcli shard list, and try again");
         }

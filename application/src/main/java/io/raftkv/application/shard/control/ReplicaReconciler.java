@@ -53,10 +53,10 @@ public final class ReplicaReconciler {
   }
 
   /** Begins the changes that are due. Does not block. */
-  public void look() {
+  public void reconcile() {
     changes.values().removeIf(CompletableFuture::isDone);
     if (groups.map().all().isEmpty()
-        || groups.first().replication().router().unavailableReason() != null) {
+        || groups.first().replication().log().unavailableReason() != null) {
       return;
     }
     List<Member> nodes = nodes();
@@ -116,22 +116,22 @@ public final class ReplicaReconciler {
   }
 
   private void spread(long now) {
-    ReplicaAllocator.ReplicaMove shift =
+    ReplicaAllocator.ReplicaMove move =
         ReplicaAllocator.ofLeaders(
-                groups.distant().survey().layout(),
+                groups.shardClient().stats().clusterView(),
                 shard -> !changes.containsKey(shard.id()) && transferred.isOver(shard.id(), now))
             .stream()
-            .filter(one -> one.from().equals(groups.distant().nodeId()))
+            .filter(one -> one.from().equals(groups.shardClient().nodeId()))
             .findFirst()
             .orElse(null);
-    Cluster cluster = shift == null ? null : led(shift.shard().id());
-    if (shift != null && cluster != null) {
-      long id = shift.shard().id();
+    Cluster cluster = move == null ? null : led(move.shard().id());
+    if (move != null && cluster != null) {
+      long id = move.shard().id();
       transferred.begin(id, now); // a transfer that fails must not keep the other shards waiting
       changes.put(
           id,
           cluster
-              .transfer(shift.to().id())
+              .transfer(move.to().id())
               .thenAccept(
                   reply -> {
                     if (reply instanceof ChangeReply.Done(String leader)) {

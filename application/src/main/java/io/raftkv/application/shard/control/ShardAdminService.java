@@ -46,11 +46,11 @@ public final class ShardAdminService implements Shards {
               "another change of the shards came first; list them, and try again"));
 
   private final LocalReplicas groups;
-  private final BalancerOptions rules;
+  private final BalancerOptions options;
   private final TransferCancellation cancellation;
 
-  public ShardAdminService(LocalReplicas groups, BalancerOptions rules) {
-    this(groups, rules, _ -> {});
+  public ShardAdminService(LocalReplicas groups, BalancerOptions options) {
+    this(groups, options, _ -> {});
   }
 
   /**
@@ -58,21 +58,21 @@ public final class ShardAdminService implements Shards {
    *
    * @param log takes a line for the operator when a pending cancellation has ended
    */
-  public ShardAdminService(LocalReplicas groups, BalancerOptions rules, Consumer<String> log) {
+  public ShardAdminService(LocalReplicas groups, BalancerOptions options, Consumer<String> log) {
     this.groups = groups;
-    this.rules = rules;
+    this.options = options;
     this.cancellation = new TransferCancellation(groups, this, log);
   }
 
-  private ShardStatsCollector survey() {
-    return groups.distant().survey();
+  private ShardStatsCollector stats() {
+    return groups.shardClient().stats();
   }
 
   @Override
   public List<View> list() {
-    ClusterView layout = survey().layout();
-    ShardStats first = layout.group(0);
-    List<String> all = layout.nodes().stream().map(ClusterView.Node::id).toList();
+    ClusterView view = stats().clusterView();
+    ShardStats first = view.group(0);
+    List<String> all = view.nodes().stream().map(ClusterView.Node::id).toList();
     List<View> views = new ArrayList<>();
     views.add(
         new View(
@@ -89,21 +89,20 @@ public final class ShardAdminService implements Shards {
                 0,
                 false,
                 first.members(),
-                (int) all.stream().filter(id -> !layout.answers(id)).count(),
+                (int) all.stream().filter(id -> !view.answers(id)).count(),
                 first.load(),
                 0)));
-    layout
-        .map()
+    view.map()
         .all()
-        .forEach(shard -> views.add(view(layout, shard, Math.min(rules.replicas(), all.size()))));
+        .forEach(shard -> views.add(view(view, shard, Math.min(options.replicas(), all.size()))));
     return views;
   }
 
-  private View view(ClusterView layout, Shard shard, int wanted) {
-    ShardStats now = layout.group(shard.id());
+  private View view(ClusterView view, Shard shard, int wanted) {
+    ShardStats now = view.group(shard.id());
     Group own = groups.of(shard.id());
-    boolean isHere = own != null && layout.holders(shard).contains(groups.distant().nodeId());
-    int working = (int) layout.holders(shard).stream().filter(layout::answers).count();
+    boolean isHere = own != null && view.holders(shard).contains(groups.shardClient().nodeId());
+    int working = (int) view.holders(shard).stream().filter(view::answers).count();
     return new View(
         shard.id(),
         shard.range(),
@@ -112,8 +111,8 @@ public final class ShardAdminService implements Shards {
         own != null && isHere ? ShardedStatistics.servedKeys(own) : now.keys(),
         own != null && isHere ? own.stateMachine().bytes() : now.bytes(),
         groups
-            .distant()
-            .shown()
+            .shardClient()
+            .watermarks()
             .listed(shard.id(), own != null && isHere ? revision(own) : revision(now)),
         now.leaderId(),
         List.copyOf(shard.replicas().keySet()),
@@ -123,7 +122,7 @@ public final class ShardAdminService implements Shards {
             now.members(),
             Math.max(0, wanted - working),
             now.load(),
-            layout.quotaOf(shard)));
+            view.quotaOf(shard)));
   }
 
   /** Returns the revision, unless the replica may still be behind its state before the start. */
@@ -139,24 +138,24 @@ public final class ShardAdminService implements Shards {
 
   @Override
   public List<Host> hosts() {
-    ClusterView layout = survey().layout();
-    ReplicaAllocator placement = new ReplicaAllocator(layout, rules.replicas());
-    Map<String, Integer> led = layout.leaders();
-    return layout.nodes().stream()
+    ClusterView view = stats().clusterView();
+    ReplicaAllocator allocator = new ReplicaAllocator(view, options.replicas());
+    Map<String, Integer> led = view.leaders();
+    return view.nodes().stream()
         .map(
             node ->
                 new Host(
                     node.id(),
                     node.zone(),
                     node.answers(),
-                    placement.shardsOf(node.id()),
+                    allocator.shardsOf(node.id()),
                     led.getOrDefault(node.id(), 0),
-                    placement.bytesOf(node.id())))
+                    allocator.bytesOf(node.id())))
         .toList();
   }
 
   @Override
-  public List<NoSplitRange> kept() {
+  public List<NoSplitRange> noSplitRanges() {
     ShardMap map = groups.map();
     List<NoSplitRange> all = new ArrayList<>();
     for (ShardEntry.NoSplitRange keys : map.noSplitRanges()) {
@@ -174,36 +173,35 @@ public final class ShardAdminService implements Shards {
 
   @Override
   public CompletableFuture<Reply> change(Request request) {
-    return survey()
-        .withFreshLayout(layout -> change(request, layout), ShardAdminService::unavailable);
+    return stats().withFreshView(view -> change(request, view), ShardAdminService::unavailable);
   }
 
-  private CompletableFuture<Reply> change(Request request, ClusterView layout) {
-    Shard cancelled = cancelledBy(request, layout.map());
+  private CompletableFuture<Reply> change(Request request, ClusterView view) {
+    Shard cancelled = cancelledBy(request, view.map());
     if (cancelled != null) {
       return cancellation.run(cancelled);
     }
-    if (layout.nodes().isEmpty()) {
+    if (view.nodes().isEmpty()) {
       return CompletableFuture.completedFuture(unavailable(Refusal.RECOVERING));
     }
-    AdminPlanner orders = new AdminPlanner(layout, rules, SplitKeyFinder.unbroken(groups));
+    AdminPlanner planner = new AdminPlanner(view, options, SplitKeyFinder.noSplitRanges(groups));
     return switch (request) {
-      case Split(KeyRange range) -> run(orders.split(range, 0, false));
+      case Split(KeyRange range) -> run(planner.split(range, 0, false));
       case SplitInHalf(long id) -> {
-        AdminPlan refusal = orders.againstHalving(id);
+        AdminPlan refusal = planner.checkSplitInHalf(id);
         yield refusal != null
             ? run(refusal)
-            : survey()
-                .half(id, false, orders.percentToSplit(id))
-                .thenCompose(half -> run(orders.halve(id, half, false)));
+            : stats()
+                .findSplitPoint(id, false, planner.percentToSplit(id))
+                .thenCompose(point -> run(planner.splitInHalf(id, point, false)));
       }
-      case Merge(long id, long into) -> run(orders.merge(id, into));
-      case Cancel(long id) -> run(orders.keepReplicas(id));
-      case MoveReplica move -> run(orders.move(move));
+      case Merge(long id, long into) -> run(planner.merge(id, into));
+      case Cancel(long id) -> run(planner.keepReplicas(id));
+      case MoveReplica move -> run(planner.move(move));
       case Balance balance ->
-          run(balance.drain() != null ? orders.drain(balance.drain()) : orders.balance());
-      case KeepTogether keep -> run(orders.keep(keep));
-      case AllowSplit(KeyRange range) -> run(orders.letSplit(range));
+          run(balance.drain() != null ? planner.drain(balance.drain()) : planner.balance());
+      case KeepTogether keep -> run(planner.keepTogether(keep));
+      case AllowSplit(KeyRange range) -> run(planner.allowSplit(range));
     };
   }
 
@@ -222,15 +220,15 @@ public final class ShardAdminService implements Shards {
   /**
    * Submits the commands until one fails. This node's shard map shows them before the reply comes.
    */
-  CompletableFuture<Reply> run(AdminPlan order) {
+  CompletableFuture<Reply> run(AdminPlan plan) {
     CompletableFuture<Reply> done = CompletableFuture.completedFuture(new Reply.Begun(0));
-    for (ShardCommand step : order.steps()) {
+    for (ShardCommand command : plan.commands()) {
       done =
           done.thenCompose(
               before ->
                   before instanceof Reply.Failed
                       ? CompletableFuture.completedFuture(before)
-                      : submit(step, before));
+                      : submit(command, before));
     }
     return done.thenCompose(
         last ->
@@ -240,18 +238,20 @@ public final class ShardAdminService implements Shards {
                     .first()
                     .readGate()
                     .whenReadable(ReadConsistency.LINEARIZABLE)
-                    .thenApply(_ -> Objects.requireNonNullElse(order.reply(), last)));
+                    .thenApply(_ -> Objects.requireNonNullElse(plan.reply(), last)));
   }
 
-  private CompletableFuture<Reply> submit(ShardCommand step, Reply before) {
+  private CompletableFuture<Reply> submit(ShardCommand command, Reply before) {
     return groups
         .first()
         .commit()
-        .submit(new Command.ShardOp(step))
+        .submit(new Command.ShardOp(command))
         .thenApply(
             reply -> {
               if (reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)) {
-                return step instanceof ShardCommand.Add ? new Reply.Begun(done.number()) : before;
+                return command instanceof ShardCommand.Add
+                    ? new Reply.Begun(done.number())
+                    : before;
               }
               return failure(reply);
             });

@@ -29,8 +29,8 @@ public final class ShardBalancer {
   private static final int PERCENT_MIN = 5;
 
   private final LocalReplicas groups;
-  private final BalancerOptions rules;
-  private final ShardAdminService table;
+  private final BalancerOptions options;
+  private final ShardAdminService admin;
   private final LongSupplier nanoTime;
   private final BiConsumer<BalancerAction.Kind, String> observer;
   private final RebalancePolicy replicas;
@@ -46,20 +46,20 @@ public final class ShardBalancer {
    */
   public ShardBalancer(
       LocalReplicas groups,
-      BalancerOptions rules,
+      BalancerOptions options,
       LongSupplier nanoTime,
       BiConsumer<BalancerAction.Kind, String> observer) {
     this.groups = groups;
-    this.rules = rules;
-    this.table = new ShardAdminService(groups, rules);
+    this.options = options;
+    this.admin = new ShardAdminService(groups, options);
     this.nanoTime = nanoTime;
     this.observer = observer;
-    this.replicas = new RebalancePolicy(rules, nanoTime.getAsLong());
-    this.ranges = new SplitMergePolicy(rules, nanoTime.getAsLong());
+    this.replicas = new RebalancePolicy(options, nanoTime.getAsLong());
+    this.ranges = new SplitMergePolicy(options, nanoTime.getAsLong());
   }
 
   /** Begins the changes that are due. Does not block. */
-  public void look() {
+  public void tick() {
     if (!groups.first().readGate().hasCaughtUp() || !pending.isDone()) {
       return;
     }
@@ -68,7 +68,7 @@ public final class ShardBalancer {
     var _ = ended.join(); // an error reaches the caller's log
     long now = nanoTime.getAsLong();
     if (!groups.first().replication().cluster().leadership().isLeader()
-        || (groups.map().all().isEmpty() && !rules.splits())) {
+        || (groups.map().all().isEmpty() && !options.splits())) {
       replicas.standBy(groups.map(), now);
       ranges.standBy();
       return;
@@ -76,66 +76,67 @@ public final class ShardBalancer {
     while (!unsplit.isEmpty()) {
       ranges.couldNotSplit(unsplit.remove(), now);
     }
-    ClusterView layout = groups.distant().survey().layout();
-    List<BalancerAction> plans = new ArrayList<>(replicas.next(layout, now));
-    BalancerAction ofRanges = plans.isEmpty() ? ranges.next(layout, now) : null;
+    ClusterView view = groups.shardClient().stats().clusterView();
+    List<BalancerAction> actions = new ArrayList<>(replicas.next(view, now));
+    BalancerAction ofRanges = actions.isEmpty() ? ranges.next(view, now) : null;
     if (ofRanges != null) {
-      plans.add(ofRanges);
+      actions.add(ofRanges);
     }
     pending =
         CompletableFuture.allOf(
-            plans.stream().map(this::begin).toArray(CompletableFuture<?>[]::new));
+            actions.stream().map(this::begin).toArray(CompletableFuture<?>[]::new));
   }
 
-  private CompletableFuture<?> begin(BalancerAction plan) {
-    return switch (plan) {
-      case BalancerAction.Change(BalancerAction.Kind kind, var step, String text) ->
-          table
-              .run(new AdminPlanner.AdminPlan(List.of(step), null))
+  private CompletableFuture<?> begin(BalancerAction action) {
+    return switch (action) {
+      case BalancerAction.Change(BalancerAction.Kind kind, var command, String text) ->
+          admin
+              .run(new AdminPlanner.AdminPlan(List.of(command), null))
               .thenAccept(
                   reply -> {
                     if (reply instanceof Reply.Begun) {
                       observer.accept(kind, text);
                     }
                   });
-      case BalancerAction.SplitInHalf halving ->
+      case BalancerAction.SplitInHalf split ->
           groups
-              .distant()
-              .survey()
-              .half(halving.id(), halving.byWrites(), orders().percentToSplit(halving.id()))
-              .thenCompose(found -> split(halving, found));
+              .shardClient()
+              .stats()
+              .findSplitPoint(split.id(), split.byWrites(), planner().percentToSplit(split.id()))
+              .thenCompose(found -> split(split, found));
     };
   }
 
-  private CompletableFuture<Void> split(BalancerAction.SplitInHalf plan, ShardResponse found) {
-    if (found instanceof StatsResponse.SplitPoint half && !isWorthIt(plan.id(), half.percent())) {
-      failed(plan, "nearly all of that falls on one key, or on keys that must stay together");
+  private CompletableFuture<Void> split(BalancerAction.SplitInHalf action, ShardResponse found) {
+    if (found instanceof StatsResponse.SplitPoint point
+        && !isWorthIt(action.id(), point.percent())) {
+      failed(action, "nearly all of that falls on one key, or on keys that must stay together");
       return CompletableFuture.allOf();
     }
-    return table
-        .run(orders().halve(plan.id(), found, true))
+    return admin
+        .run(planner().splitInHalf(action.id(), found, true))
         .thenAccept(
             reply -> {
               if (reply instanceof Reply.Begun(long id)) {
                 observer.accept(
                     BalancerAction.Kind.SPLIT,
                     "shard "
-                        + plan.id()
+                        + action.id()
                         + " gives keys to the new shard "
                         + id
                         + ": "
-                        + plan.reason());
+                        + action.reason());
               } else if (reply instanceof Reply.Failed(ChangeReply.Refused(_, String why))) {
-                failed(plan, why);
+                failed(action, why);
               }
             });
   }
 
-  private void failed(BalancerAction.SplitInHalf plan, String why) {
-    unsplit.add(plan.id());
+  private void failed(BalancerAction.SplitInHalf action, String why) {
+    unsplit.add(action.id());
     observer.accept(
         BalancerAction.Kind.SPLIT_FAILED,
-        "shard " + plan.id() + " is not split although " + plan.reason() + ": " + why);
+        "shard " + action.id() + " is not split although " + action.reason() + ": " + why);
   }
 
   /** The first group is on all nodes, so it gains even by giving nearly everything away. */
@@ -143,8 +144,8 @@ public final class ShardBalancer {
     return id == 0 ? percent > 0 : Math.min(percent, 100 - percent) >= PERCENT_MIN;
   }
 
-  private AdminPlanner orders() {
+  private AdminPlanner planner() {
     return new AdminPlanner(
-        groups.distant().survey().layout(), rules, SplitKeyFinder.unbroken(groups));
+        groups.shardClient().stats().clusterView(), options, SplitKeyFinder.noSplitRanges(groups));
   }
 }

@@ -31,12 +31,12 @@ public final class ShardedCluster implements Cluster {
     }
     return groups
         .get()
-        .distant()
-        .survey()
-        .withFreshLayout(
-            layout -> {
-              List<Shard> needing = layout.needing(nodeId);
-              return needing.isEmpty() || layout.node(nodeId) == null
+        .shardClient()
+        .stats()
+        .withFreshView(
+            view -> {
+              List<Shard> needing = view.needing(nodeId);
+              return needing.isEmpty() || view.node(nodeId) == null
                   ? first.remove(nodeId)
                   : CompletableFuture.completedFuture(refusal(nodeId, needing));
             },

@@ -46,66 +46,67 @@ import java.util.function.Supplier;
  */
 final class TransferCancellation {
   /** The time after which the operator is told that the cancellation is pending. */
-  private static final long ANSWER_MILLIS = 3_000;
+  private static final long RESPONSE_MILLIS = 3_000;
 
   private static final long PAUSE_MILLIS = 50;
 
   /** The number of refusals by the shard map after which another epoch is no likely cause. */
   private static final int CONFLICTS_MAX = 50;
 
-  private static final Set<Refusal> PASSING =
+  private static final Set<Refusal> TRANSIENT =
       Set.of(Refusal.NO_LEADER, Refusal.TIMED_OUT, Refusal.RECOVERING, Refusal.MOVED);
 
   private final LocalReplicas groups;
-  private final ShardAdminService table;
+  private final ShardAdminService admin;
   private final Consumer<String> log;
-  private final Map<MoveId, CompletableFuture<Reply>> running = new ConcurrentHashMap<>();
+  private final Map<TransferId, CompletableFuture<Reply>> running = new ConcurrentHashMap<>();
 
   /** Distinguishes a transfer from earlier and later ones of the same shard. */
-  private record MoveId(long shard, Shard.Stage stage, long sinceMillis) {
-    MoveId(Shard shard) {
+  private record TransferId(long shard, Shard.Stage stage, long sinceMillis) {
+    TransferId(Shard shard) {
       this(shard.id(), shard.stage(), shard.sinceMillis());
     }
   }
 
-  TransferCancellation(LocalReplicas groups, ShardAdminService table, Consumer<String> log) {
+  TransferCancellation(LocalReplicas groups, ShardAdminService admin, Consumer<String> log) {
     this.groups = groups;
-    this.table = table;
+    this.admin = admin;
     this.log = log;
   }
 
   /** Cancels the transfer of the shard's keys, now or as soon as that is possible. */
   CompletableFuture<Reply> run(Shard shard) {
-    CompletableFuture<Reply> answer = new CompletableFuture<>();
-    CompletableFuture<Reply> earlier = running.putIfAbsent(new MoveId(shard), answer);
+    CompletableFuture<Reply> response = new CompletableFuture<>();
+    CompletableFuture<Reply> earlier = running.putIfAbsent(new TransferId(shard), response);
     if (earlier != null) {
       return earlier.copy();
     }
-    attempt(shard, answer, 0);
+    attempt(shard, response, 0);
     return groups
         .environment()
         .scheduler()
-        .completeOnTimeout(answer, new Reply.Pending(shard.id()), Duration.ofMillis(ANSWER_MILLIS))
+        .completeOnTimeout(
+            response, new Reply.Pending(shard.id()), Duration.ofMillis(RESPONSE_MILLIS))
         .copy();
   }
 
-  private void attempt(Shard shard, CompletableFuture<Reply> answer, int conflicts) {
+  private void attempt(Shard shard, CompletableFuture<Reply> response, int conflicts) {
     var _ =
         again(shard)
             .thenAccept(
                 reply -> {
                   if (ShardAdminService.CHANGED.equals(reply) && conflicts < CONFLICTS_MAX) {
-                    later(() -> attempt(shard, answer, conflicts + 1));
+                    later(() -> attempt(shard, response, conflicts + 1));
                   } else if (lacksQuorum(reply)) {
-                    answer.complete(new Reply.Pending(shard.id()));
-                    later(() -> attempt(shard, answer, conflicts));
+                    response.complete(new Reply.Pending(shard.id()));
+                    later(() -> attempt(shard, response, conflicts));
                   } else {
-                    end(shard, answer, reply);
+                    end(shard, response, reply);
                   }
                 })
             .exceptionally(
-                fault -> {
-                  end(shard, answer, new Reply.Failed(new ChangeReply.Unknown(fault.toString())));
+                error -> {
+                  end(shard, response, new Reply.Failed(new ChangeReply.Unknown(error.toString())));
                   return null;
                 });
   }
@@ -117,13 +118,13 @@ final class TransferCancellation {
   private static boolean lacksQuorum(Reply reply) {
     return reply instanceof Reply.Failed(ChangeReply.Unknown _)
         || (reply instanceof Reply.Failed(ChangeReply.Unavailable(Refusal why))
-            && PASSING.contains(why));
+            && TRANSIENT.contains(why));
   }
 
   /** Gives the reply to the operator, or to the log if the operator has had a response. */
-  private void end(Shard shard, CompletableFuture<Reply> answer, Reply reply) {
-    running.remove(new MoveId(shard));
-    if (!answer.complete(reply)) {
+  private void end(Shard shard, CompletableFuture<Reply> response, Reply reply) {
+    running.remove(new TransferId(shard));
+    if (!response.complete(reply)) {
       log.accept(
           "the move of shard "
               + shard.id()
@@ -148,7 +149,7 @@ final class TransferCancellation {
 
   private CompletableFuture<Reply> begin(Shard asked) {
     Shard shard = groups.map().find(asked.id());
-    if (shard == null || !new MoveId(shard).equals(new MoveId(asked))) {
+    if (shard == null || !new TransferId(shard).equals(new TransferId(asked))) {
       boolean hasMoved = shard != null && shard.stage().compareTo(asked.stage()) > 0;
       return CompletableFuture.completedFuture(
           hasMoved ? tooLate(asked) : new Reply.Begun(asked.id()));
@@ -187,7 +188,7 @@ final class TransferCancellation {
 
   private CompletableFuture<Reply> ifServed(Shard shard, Supplier<CompletableFuture<Reply>> then) {
     return ShardLocator.byId(shard.source(), groups)
-        .holds(shard.range())
+        .ownership(shard.range())
         .thenCompose(
             source -> {
               if (source.refusal() != null) {
@@ -199,10 +200,13 @@ final class TransferCancellation {
   }
 
   private CompletableFuture<Reply> drop(Shard shard, ShardCommand last) {
-    List<ShardCommand> steps = new ArrayList<>();
-    groups.map().dependents(shard).forEach(split -> steps.add(new ShardCommand.Remove(split.id())));
-    steps.add(last);
-    return table.run(new AdminPlanner.AdminPlan(steps, new Reply.Begun(shard.id())));
+    List<ShardCommand> commands = new ArrayList<>();
+    groups
+        .map()
+        .dependents(shard)
+        .forEach(split -> commands.add(new ShardCommand.Remove(split.id())));
+    commands.add(last);
+    return admin.run(new AdminPlanner.AdminPlan(commands, new Reply.Begun(shard.id())));
   }
 
   private static Reply tooLate(Shard shard) {

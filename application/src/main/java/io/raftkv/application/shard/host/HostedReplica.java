@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's replica of one shard, from its opening to the deletion of its files. One thread calls
- * {@link #look}, which hands one slow step at a time to an executor. Any thread may call the other
- * methods.
+ * {@link #reconcile}, which hands one slow step at a time to an executor. Any thread may call the
+ * other methods.
  */
 public final class HostedReplica {
   /** The pause after a failure, and between two checks of this node's membership. */
-  private static final Duration AGAIN = Duration.ofSeconds(3);
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(3);
 
   /** The time for which a node that has started waits for the shard to get a leader. */
   private static final Duration ELECTION = Duration.ofSeconds(5);
@@ -33,7 +33,7 @@ public final class HostedReplica {
   private final String nodeId;
   private final ReplicaFiles files;
   private final Function<Map<String, String>, Group> creation;
-  private final Predicate<Collection<String>> dismissal;
+  private final Predicate<Collection<String>> removalCheck;
   private final Executor slow;
   private final LongSupplier nanoTime;
   private final ServerLog log;
@@ -41,26 +41,27 @@ public final class HostedReplica {
   private volatile boolean busy; // hands the plain fields from one thread to the next
   private volatile boolean starting;
   private volatile boolean gone;
-  private boolean knowsFounders;
+  private boolean knowsInitialMembers;
   private boolean leaving;
   private boolean stopped; // guarded by this
   private long dueNanos;
   private long ledNanos;
-  private @Nullable String trouble;
+  private @Nullable String lastError;
   private @Nullable CompletableFuture<?> catchingUp;
 
   /**
    * Creates a replica that is not open yet.
    *
    * @param creation creates the group with these initial members, or with none to join it
-   * @param dismissal asks the nodes at these addresses whether the group goes on without this node
+   * @param removalCheck asks the nodes at these addresses whether the group goes on without this
+   *     node
    */
   public HostedReplica(
       long id,
       String nodeId,
       ReplicaFiles files,
       Function<Map<String, String>, Group> creation,
-      Predicate<Collection<String>> dismissal,
+      Predicate<Collection<String>> removalCheck,
       Executor slow,
       LongSupplier nanoTime,
       ServerLog log) {
@@ -68,7 +69,7 @@ public final class HostedReplica {
     this.nodeId = nodeId;
     this.files = files;
     this.creation = creation;
-    this.dismissal = dismissal;
+    this.removalCheck = removalCheck;
     this.slow = slow;
     this.nanoTime = nanoTime;
     this.log = log;
@@ -105,7 +106,7 @@ public final class HostedReplica {
    *     no more
    * @param isUntouched whether this node is sure that it has lost no files of the shard
    */
-  public void look(@Nullable Shard shard, boolean isUntouched) {
+  public void reconcile(@Nullable Shard shard, boolean isUntouched) {
     if (busy || gone) {
       return;
     }
@@ -113,33 +114,33 @@ public final class HostedReplica {
     boolean isDue = nanoTime.getAsLong() - dueNanos >= 0;
     if (leaving
         || shard == null
-        || (open != null && open.replication().router().unavailableReason() == Refusal.REMOVED)) {
+        || (open != null && open.replication().log().unavailableReason() == Refusal.REMOVED)) {
       if (!leaving || isDue) {
         begin(this::leave);
       }
       return;
     }
     boolean isWanted = shard.replicas().containsKey(nodeId);
-    boolean founds =
+    boolean bootstraps =
         isWanted
             && shard.stage() == Shard.Stage.FILLING
             && shard.epoch() == 0
             && (isUntouched || files.hasMember(id));
-    if (!isWanted || open == null || !shard.isLive() || founds) {
+    if (!isWanted || open == null || !shard.isLive() || bootstraps) {
       starting = false;
     }
     if (open != null) {
       catchUp(open);
     }
-    if (open != null && founds && !knowsFounders) {
+    if (open != null && bootstraps && !knowsInitialMembers) {
       begin(() -> open(shard.replicas())); // a log without entries does not name the members
     } else if (isDue && (open == null || !isWanted)) {
       begin(
           () -> {
-            if ((!isWanted || trouble != null) && dismissal.test(shard.replicas().values())) {
+            if ((!isWanted || lastError != null) && removalCheck.test(shard.replicas().values())) {
               leave();
             } else if (open == null) {
-              open(founds ? shard.replicas() : Map.of());
+              open(bootstraps ? shard.replicas() : Map.of());
             }
           });
     }
@@ -157,7 +158,7 @@ public final class HostedReplica {
     if (nanoTime.getAsLong() - ledNanos > ELECTION.toNanos()) {
       starting = false;
     }
-    if (open.replication().router().unavailableReason() == null
+    if (open.replication().log().unavailableReason() == null
         && (catchingUp == null || catchingUp.isDone())) {
       catchingUp = open.readGate().whenCaughtUp();
     }
@@ -172,16 +173,16 @@ public final class HostedReplica {
           } catch (RuntimeException e) {
             log.error(HostedReplica.class, "a periodic task failed; it runs again", e);
           } finally {
-            dueNanos = nanoTime.getAsLong() + AGAIN.toNanos();
+            dueNanos = nanoTime.getAsLong() + RETRY_PAUSE.toNanos();
             busy = false;
           }
         });
   }
 
-  private void open(Map<String, String> founders) {
+  private void open(Map<String, String> initialMembers) {
     close();
-    knowsFounders = !founders.isEmpty();
-    Group next = creation.apply(founders);
+    knowsInitialMembers = !initialMembers.isEmpty();
+    Group next = creation.apply(initialMembers);
     String why = null;
     try {
       if (next.start() instanceof LogStart.Refused(String reason)) {
@@ -194,13 +195,13 @@ public final class HostedReplica {
       if (why == null && !stopped) {
         next.store().open();
         next.watches().start();
-        trouble = null;
+        lastError = null;
         ledNanos = nanoTime.getAsLong();
         group = next;
         log.info(HostedReplica.class, "opened shard " + id);
         return;
       }
-      if (!stopped && !Objects.equals(why, trouble)) {
+      if (!stopped && !Objects.equals(why, lastError)) {
         log.error(
             HostedReplica.class,
             "shard "
@@ -211,7 +212,7 @@ public final class HostedReplica {
             null);
       }
     }
-    trouble = why;
+    lastError = why;
     close(next, log);
   }
 
@@ -251,7 +252,7 @@ public final class HostedReplica {
   static void close(Group group, ServerLog log) {
     group.commit().close();
     try {
-      group.replication().router().close();
+      group.replication().log().close();
     } catch (IOException e) {
       log.error(
           HostedReplica.class, "the log was not closed cleanly; the next start recovers it", e);

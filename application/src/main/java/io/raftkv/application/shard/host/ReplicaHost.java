@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens, removes and closes the Raft groups of this node: the first one, and one for each shard
- * that it holds. One thread calls {@link #look}; any thread may call the other methods.
+ * that it holds. One thread calls {@link #reconcile}; any thread may call the other methods.
  */
 public final class ReplicaHost implements LocalReplicas {
   private final Group first;
@@ -40,7 +40,7 @@ public final class ReplicaHost implements LocalReplicas {
   private final Threads threads;
   private final LongSupplier nanoTime;
   private final ServerLog log;
-  private final ShardClient distant;
+  private final ShardClient shardClient;
   private final TenantQuotas tenants;
   private final Map<Long, HostedReplica> shards = new ConcurrentHashMap<>();
 
@@ -48,7 +48,7 @@ public final class ReplicaHost implements LocalReplicas {
   private final Set<Long> touched = ConcurrentHashMap.newKeySet();
 
   private volatile boolean hasResumed;
-  private volatile boolean knowsTable;
+  private volatile boolean knowsShardMap;
   private boolean wasFull;
   private boolean stopped; // guarded by this
 
@@ -62,7 +62,7 @@ public final class ReplicaHost implements LocalReplicas {
   public record Threads(
       ExecutorService slow, ScheduledExecutorService waiting, Executor parallel) {}
 
-  /** Creates a host, which touches no file before the first {@link #look}. */
+  /** Creates a host, which touches no file before the first {@link #reconcile}. */
   public ReplicaHost(
       Group first,
       HostOptions options,
@@ -81,7 +81,7 @@ public final class ReplicaHost implements LocalReplicas {
     this.log = log;
     this.tenants =
         new TenantQuotas(first.stateMachine(), shard -> ShardedStatistics.memoryBytes(this, shard));
-    this.distant = new ShardClient(this, options.nodeId(), transport);
+    this.shardClient = new ShardClient(this, options.nodeId(), transport);
   }
 
   @Override
@@ -93,12 +93,12 @@ public final class ReplicaHost implements LocalReplicas {
   public @Nullable Group of(long shardId) {
     HostedReplica shard = shards.get(shardId);
     // Until the first group has caught up, its leases, users and shard map must not act on a shard.
-    return shard == null || !knowsTable ? null : shard.group();
+    return shard == null || !knowsShardMap ? null : shard.group();
   }
 
   @Override
-  public ShardClient distant() {
-    return distant;
+  public ShardClient shardClient() {
+    return shardClient;
   }
 
   @Override
@@ -130,8 +130,8 @@ public final class ReplicaHost implements LocalReplicas {
    * rolling restart must not go on before the replicas on disk have caught up. Later, no shard
    * counts: other nodes answer for a replica that cannot.
    */
-  public @Nullable String obstacle() {
-    noteTable();
+  public @Nullable String unavailableReason() {
+    checkShardMapCaughtUp();
     for (Shard shard : map().live()) {
       HostedReplica hosted = shards.get(shard.id());
       if (hasResumed ? hosted != null && hosted.isStarting() : isWanted(shard)) {
@@ -142,12 +142,12 @@ public final class ReplicaHost implements LocalReplicas {
   }
 
   /** Notes the moment at which the shard map has caught up. */
-  private void noteTable() {
-    if (!knowsTable && first.readGate().hasCaughtUp()) {
+  private void checkShardMapCaughtUp() {
+    if (!knowsShardMap && first.readGate().hasCaughtUp()) {
       if (first.replication().wasAdmitted()) {
         map().all().forEach(shard -> touched.add(shard.id())); // the disk may be a new one
       }
-      knowsTable = true;
+      knowsShardMap = true;
     }
   }
 
@@ -157,19 +157,19 @@ public final class ReplicaHost implements LocalReplicas {
   }
 
   /** Opens the groups of new shards, removes those that are gone, and shares the memory. Blocks. */
-  public synchronized void look() {
+  public synchronized void reconcile() {
     if (stopped) {
       return;
     }
     if (!hasResumed) {
       resume();
     }
-    noteTable();
-    if (!knowsTable) {
+    checkShardMapCaughtUp();
+    if (!knowsShardMap) {
       return; // an older shard map lacks shards whose files are needed
     }
-    ShardMap table = map();
-    if (table.all().isEmpty() && shards.isEmpty()) {
+    ShardMap shardMap = map();
+    if (shardMap.all().isEmpty() && shards.isEmpty()) {
       return;
     }
     shards.forEach(
@@ -180,9 +180,9 @@ public final class ReplicaHost implements LocalReplicas {
           }
         });
     touched.removeIf(id -> map().find(id) == null);
-    hostWanted(table);
-    shards.forEach((id, shard) -> shard.look(table.find(id), !touched.contains(id)));
-    shareMemory(table);
+    hostWanted(shardMap);
+    shards.forEach((id, shard) -> shard.reconcile(shardMap.find(id), !touched.contains(id)));
+    shareMemory(shardMap);
   }
 
   private void resume() {
@@ -203,16 +203,16 @@ public final class ReplicaHost implements LocalReplicas {
                 id,
                 options.nodeId(),
                 files,
-                founders -> factory.create(id, founders, shards.size()),
+                initialMembers -> factory.create(id, initialMembers, shards.size()),
                 factory.removalCheck(id),
                 threads.slow(),
                 nanoTime,
                 log));
   }
 
-  private void hostWanted(ShardMap table) {
+  private void hostWanted(ShardMap shardMap) {
     boolean isFull = false;
-    for (Shard shard : table.all()) {
+    for (Shard shard : shardMap.all()) {
       if (isWanted(shard) && !shards.containsKey(shard.id())) {
         isFull = shards.size() >= options.shardsMax();
         if (!isFull) {
@@ -237,17 +237,17 @@ public final class ReplicaHost implements LocalReplicas {
    * exactly the keys of a no-split range gets at most the quota of that range, less what its roots
    * take elsewhere.
    */
-  private void shareMemory(ShardMap table) {
+  private void shareMemory(ShardMap shardMap) {
     Map<KeyRange, Long> quotas = new HashMap<>();
-    table.noSplitRanges().stream()
-        .filter(kept -> kept.quotaBytes() > 0)
+    shardMap.noSplitRanges().stream()
+        .filter(noSplit -> noSplit.quotaBytes() > 0)
         .forEach(
-            kept ->
+            noSplit ->
                 quotas.put(
-                    kept.range(),
-                    Math.max(0, kept.quotaBytes() - tenants.bytesOutside(kept.range()))));
+                    noSplit.range(),
+                    Math.max(0, noSplit.quotaBytes() - tenants.bytesOutside(noSplit.range()))));
     Map<Group, Long> all = new HashMap<>(Map.of(first, Long.MAX_VALUE)); // with their own quotas
-    for (Shard shard : table.all()) {
+    for (Shard shard : shardMap.all()) {
       Group group = of(shard.id());
       if (group != null) {
         all.put(group, quotas.getOrDefault(shard.range(), Long.MAX_VALUE));
@@ -259,16 +259,16 @@ public final class ReplicaHost implements LocalReplicas {
       used += used(group);
       history += group.stateMachine().keySpace().historyBytes();
     }
-    Retention whole = options.retention();
+    Retention total = options.retention();
     for (Map.Entry<Group, Long> quota : all.entrySet()) {
       Group group = quota.getKey();
       double share = 0.5 / all.size() + (used == 0 ? 0 : 0.5 * used(group) / used);
       long ofOthers = history - group.stateMachine().keySpace().historyBytes();
       group.limit(
           new Retention(
-              whole.revisions(),
-              (long) (whole.bytes() * share),
-              Math.max((long) (whole.imageBytes() * share), whole.imageBytes() - ofOthers)),
+              total.revisions(),
+              (long) (total.bytes() * share),
+              Math.max((long) (total.imageBytes() * share), total.imageBytes() - ofOthers)),
           Math.clamp(options.quotaBytes() - (used - used(group)), 0, quota.getValue()));
     }
   }

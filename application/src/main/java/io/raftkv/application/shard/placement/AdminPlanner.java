@@ -25,29 +25,29 @@ import org.jspecify.annotations.Nullable;
  * changes nothing itself. For one request.
  */
 public final class AdminPlanner {
-  private static final int KEPT_MAX = 10_000;
+  private static final int NO_SPLIT_RANGES_MAX = 10_000;
 
-  private final ClusterView layout;
+  private final ClusterView view;
   private final ShardMap map;
-  private final BalancerOptions rules;
-  private final List<KeyRange> unbroken;
-  private final ReplicaAllocator placement;
-  private final PlacementMessages reasons;
+  private final BalancerOptions options;
+  private final List<KeyRange> noSplitRanges;
+  private final ReplicaAllocator allocator;
+  private final PlacementMessages messages;
 
   /**
    * The commands for a request, in their order.
    *
    * @param reply the reply once they are done; null if it names the last shard that they add
    */
-  public record AdminPlan(List<ShardCommand> steps, @Nullable Reply reply) {}
+  public record AdminPlan(List<ShardCommand> commands, @Nullable Reply reply) {}
 
-  public AdminPlanner(ClusterView layout, BalancerOptions rules, List<KeyRange> unbroken) {
-    this.layout = layout;
-    this.map = layout.map();
-    this.rules = rules;
-    this.unbroken = unbroken;
-    this.placement = new ReplicaAllocator(layout, rules.replicas());
-    this.reasons = new PlacementMessages(layout);
+  public AdminPlanner(ClusterView view, BalancerOptions options, List<KeyRange> noSplitRanges) {
+    this.view = view;
+    this.map = view.map();
+    this.options = options;
+    this.noSplitRanges = noSplitRanges;
+    this.allocator = new ReplicaAllocator(view, options.replicas());
+    this.messages = new PlacementMessages(view);
   }
 
   /**
@@ -63,7 +63,8 @@ public final class AdminPlanner {
     if (!map.isInOneGroup(range)) {
       return spread(range);
     }
-    if (unbroken.stream().anyMatch(kept -> !kept.and(range).isEmpty() && !keys.covers(kept))) {
+    if (noSplitRanges.stream()
+        .anyMatch(noSplit -> !noSplit.and(range).isEmpty() && !keys.covers(noSplit))) {
       return refused(
           "kept_together",
           "the range cuts keys that are kept together, or the root of a user; choose a range that has all of them or none");
@@ -82,25 +83,25 @@ public final class AdminPlanner {
         return busy(host.id());
       }
     }
-    List<ShardCommand.Add> steps = new ArrayList<>();
+    List<ShardCommand.Add> commands = new ArrayList<>();
     if (host != null && rest.size() == 2) {
-      steps.add(new ShardCommand.Add(rest.getLast(), placement.ofNew(0), host.automatic()));
+      commands.add(new ShardCommand.Add(rest.getLast(), allocator.ofNew(0), host.automatic()));
     }
-    steps.add(new ShardCommand.Add(range, placement.ofNew(bytes), automatic));
-    if (map.live().size() + steps.size() > Shards.SHARDS_MAX) {
+    commands.add(new ShardCommand.Add(range, allocator.ofNew(bytes), automatic));
+    if (map.live().size() + commands.size() > Shards.SHARDS_MAX) {
       return refused(
           "too_many_shards",
           "a cluster has " + Shards.SHARDS_MAX + " shards at most; merge some first");
     }
-    return steps.stream().anyMatch(step -> step.replicas().isEmpty())
+    return commands.stream().anyMatch(command -> command.replicas().isEmpty())
         ? refused(
             "no_room",
             "too few nodes answer and have the memory for a new shard; start or add nodes")
-        : new AdminPlan(List.copyOf(steps), null);
+        : new AdminPlan(List.copyOf(commands), null);
   }
 
   /** Returns why the group cannot be halved now; null if it can. */
-  public @Nullable AdminPlan againstHalving(long id) {
+  public @Nullable AdminPlan checkSplitInHalf(long id) {
     if (id != 0 && live(id) == null) {
       return unknown(id);
     }
@@ -112,11 +113,11 @@ public final class AdminPlanner {
    * nodes.
    */
   public int percentToSplit(long id) {
-    long wanted = Math.min(rules.replicas(), layout.nodes().stream().filter(Node::answers).count());
+    long wanted = Math.min(options.replicas(), view.nodes().stream().filter(Node::answers).count());
     for (int percent : List.of(50, 25, 12)) {
-      long bytes = layout.group(id).bytes() * percent / 100;
-      if (layout.nodes().stream()
-              .filter(node -> node.answers() && placement.takes(node, bytes))
+      long bytes = view.group(id).bytes() * percent / 100;
+      if (view.nodes().stream()
+              .filter(node -> node.answers() && allocator.takes(node, bytes))
               .count()
           >= wanted) {
         return percent;
@@ -126,13 +127,13 @@ public final class AdminPlanner {
   }
 
   /** Splits a group where one of its replicas has proposed. */
-  public AdminPlan halve(long id, ShardResponse found, boolean automatic) {
-    if (!(found instanceof StatsResponse.SplitPoint half)) {
+  public AdminPlan splitInHalf(long id, ShardResponse found, boolean automatic) {
+    if (!(found instanceof StatsResponse.SplitPoint point)) {
       return failed(new ChangeReply.Unavailable(Refusal.NO_LEADER));
     }
-    KeyRange range = half.range();
+    KeyRange range = point.range();
     return range != null
-        ? split(range, layout.group(id).bytes() * half.percent() / 100, automatic)
+        ? split(range, view.group(id).bytes() * point.percent() / 100, automatic)
         : refused(
             "cannot_split",
             "shard " + id + " has fewer than two keys, or all its keys must stay together");
@@ -160,45 +161,45 @@ public final class AdminPlanner {
       return busy(map.isBusy(id) ? id : into);
     }
     for (Shard one : target == null ? List.of(shard) : List.of(shard, target)) {
-      if (layout.quotaOf(one) > 0) {
+      if (view.quotaOf(one) > 0) {
         return refused(
             "has_quota",
             "shard "
                 + one.id()
                 + " has a quota, which needs a shard of its own; remove the quota first");
       }
-      if (layout.group(one.id()).leaderId() == null) {
+      if (view.group(one.id()).leaderId() == null) {
         return failed(new ChangeReply.Unavailable(Refusal.NO_LEADER));
       }
     }
-    Node full = placement.tooFullToMerge(shard, into);
+    Node full = allocator.tooFullToMerge(shard, into);
     return full != null
         ? noRoom(full, shard)
         : new AdminPlan(List.of(new ShardCommand.Merge(id, into)), new Reply.Begun(id));
   }
 
-  public AdminPlan move(Shards.MoveReplica move) {
-    Shard shard = map.find(move.id());
+  public AdminPlan move(Shards.MoveReplica request) {
+    Shard shard = map.find(request.id());
     if (shard == null) {
-      return unknown(move.id());
+      return unknown(request.id());
     }
-    String to = move.to();
-    Node target = to == null ? null : layout.node(to);
+    String to = request.to();
+    Node target = to == null ? null : view.node(to);
     if (to != null && target == null) {
       return notMember(to);
     }
-    if (!shard.replicas().containsKey(move.from())
+    if (!shard.replicas().containsKey(request.from())
         || (to != null && shard.replicas().containsKey(to))) {
-      return refused("wrong_nodes", reasons.wrongNodes(shard));
+      return refused("wrong_nodes", messages.wrongNodes(shard));
     }
     if (shard.epoch() == 0) { // its first nodes have not created the group yet
       return busy(shard.id());
     }
-    if (!layout.works(shard)) {
+    if (!view.works(shard)) {
       return failed(new ChangeReply.Unavailable(Refusal.NO_LEADER));
     }
     // A replica that has not arrived may be sent elsewhere.
-    if (!layout.isSettled(shard) && layout.holders(shard).contains(move.from())) {
+    if (!view.isSettled(shard) && view.holders(shard).contains(request.from())) {
       return refused(
           "replica_moving",
           "a replica of shard " + shard.id() + " is still moving; try again when it has arrived");
@@ -206,16 +207,16 @@ public final class AdminPlanner {
     if (target != null && !target.answers()) {
       return refused("node_silent", to + " does not answer; start it, or choose another node");
     }
-    if (target != null && !placement.takes(target, layout.group(shard.id()).bytes())) {
+    if (target != null && !allocator.takes(target, view.group(shard.id()).bytes())) {
       return noRoom(target, shard);
     }
-    ReplicaMove shift =
+    ReplicaMove move =
         target == null
-            ? placement.away(shard, move.from())
-            : new ReplicaMove(shard, move.from(), target);
-    return shift == null
+            ? allocator.away(shard, request.from())
+            : new ReplicaMove(shard, request.from(), target);
+    return move == null
         ? nowhere(shard)
-        : new AdminPlan(List.of(shift.step()), new Reply.Begun(shard.id()));
+        : new AdminPlan(List.of(move.command()), new Reply.Begun(shard.id()));
   }
 
   /** Cancels the move of a replica: the shard map names the nodes that vote in the group now. */
@@ -224,76 +225,73 @@ public final class AdminPlanner {
     if (shard == null) {
       return unknown(id);
     }
-    if (!layout.works(shard)) {
+    if (!view.works(shard)) {
       return failed(new ChangeReply.Unavailable(Refusal.NO_LEADER));
     }
-    Map<String, String> voters = layout.addresses(layout.holders(shard));
+    Map<String, String> voters = view.addresses(view.holders(shard));
     return voters.keySet().containsAll(shard.replicas().keySet())
         ? refused("not_moving", "neither keys nor a replica are on their way for shard " + id)
         : new AdminPlan(List.of(new ShardCommand.SetReplicas(id, voters)), new Reply.Begun(id));
   }
 
   public AdminPlan balance() {
-    List<ReplicaMove> shifts =
-        placement.balance(rules.movesAtOnce() - layout.changing(), _ -> true, _ -> true);
+    List<ReplicaMove> moves =
+        allocator.balance(options.movesAtOnce() - view.changing(), _ -> true, _ -> true);
     return moves(
-        shifts,
+        moves,
         (int)
-            map.all().stream()
-                .filter(shard -> shard.isMoving() || !layout.isSettled(shard))
-                .count());
+            map.all().stream().filter(shard -> shard.isMoving() || !view.isSettled(shard)).count());
   }
 
   public AdminPlan drain(String node) {
-    if (layout.node(node) == null) {
+    if (view.node(node) == null) {
       return notMember(node);
     }
-    List<ReplicaMove> shifts = new ArrayList<>();
-    int free = rules.movesAtOnce() - layout.changing();
+    List<ReplicaMove> moves = new ArrayList<>();
+    int free = options.movesAtOnce() - view.changing();
     int waiting = 0;
     for (Shard shard : map.all()) {
       boolean isNamed = shard.replicas().containsKey(node);
-      if (isNamed && shifts.size() < free && layout.isSettled(shard) && !map.isBusy(shard.id())) {
-        ReplicaMove shift = placement.away(shard, node);
-        if (shift == null) {
+      if (isNamed && moves.size() < free && view.isSettled(shard) && !map.isBusy(shard.id())) {
+        ReplicaMove move = allocator.away(shard, node);
+        if (move == null) {
           return nowhere(shard);
         }
-        shifts.add(shift);
-      } else if (isNamed || layout.holders(shard).contains(node) || !layout.works(shard)) {
+        moves.add(move);
+      } else if (isNamed || view.holders(shard).contains(node) || !view.works(shard)) {
         waiting++;
       }
     }
-    return moves(shifts, waiting);
+    return moves(moves, waiting);
   }
 
-  private static AdminPlan moves(List<ReplicaMove> shifts, int waiting) {
+  private static AdminPlan moves(List<ReplicaMove> moves, int waiting) {
     return new AdminPlan(
-        shifts.stream().<ShardCommand>map(ReplicaMove::step).toList(),
+        moves.stream().<ShardCommand>map(ReplicaMove::command).toList(),
         new Reply.Moves(
-            shifts.stream()
-                .map(
-                    shift ->
-                        new Shards.MoveReplica(shift.shard().id(), shift.from(), shift.to().id()))
+            moves.stream()
+                .map(move -> new Shards.MoveReplica(move.shard().id(), move.from(), move.to().id()))
                 .toList(),
             waiting));
   }
 
-  public AdminPlan keep(Shards.KeepTogether keep) {
-    if (KeyRanges.of(List.of(keep.range())).isEmpty()) {
+  public AdminPlan keepTogether(Shards.KeepTogether keepTogether) {
+    if (KeyRanges.of(List.of(keepTogether.range())).isEmpty()) {
       return emptyRange();
     }
-    NoSplitRange keys = new NoSplitRange(keep.range(), keep.quotaBytes());
+    NoSplitRange keys = new NoSplitRange(keepTogether.range(), keepTogether.quotaBytes());
     if (!map.isInOneGroup(keys.range())) {
       return spread(keys.range());
     }
-    if (map.noSplitRanges().size() >= KEPT_MAX && !isKept(keys.range())) {
+    if (map.noSplitRanges().size() >= NO_SPLIT_RANGES_MAX && !isNoSplitRange(keys.range())) {
       return refused(
-          "too_many_ranges", KEPT_MAX + " ranges are kept together already; remove some first");
+          "too_many_ranges",
+          NO_SPLIT_RANGES_MAX + " ranges are kept together already; remove some first");
     }
     long id = groupOf(map, keys.range());
-    ShardCommand step = new ShardCommand.KeepTogether(keys);
-    AdminPlan only = new AdminPlan(List.of(step), new Reply.Begun(id));
-    if (!keep.ownShard() && keep.quotaBytes() == 0) {
+    ShardCommand command = new ShardCommand.KeepTogether(keys);
+    AdminPlan only = new AdminPlan(List.of(command), new Reply.Begun(id));
+    if (!keepTogether.ownShard() && keepTogether.quotaBytes() == 0) {
       return only;
     }
     Shard host = map.find(id);
@@ -304,13 +302,14 @@ public final class AdminPlanner {
           : only;
     }
     AdminPlan split = split(keys.range(), 0, false);
-    return split.steps().isEmpty()
+    return split.commands().isEmpty()
         ? split
-        : new AdminPlan(Stream.concat(split.steps().stream(), Stream.of(step)).toList(), null);
+        : new AdminPlan(
+            Stream.concat(split.commands().stream(), Stream.of(command)).toList(), null);
   }
 
-  public AdminPlan letSplit(KeyRange range) {
-    return isKept(range)
+  public AdminPlan allowSplit(KeyRange range) {
+    return isNoSplitRange(range)
         ? new AdminPlan(
             List.of(new ShardCommand.AllowSplit(range)), new Reply.Begun(groupOf(map, range)))
         : refused(
@@ -318,9 +317,9 @@ public final class AdminPlanner {
             "this range is not kept together; name it exactly as it is listed");
   }
 
-  private boolean isKept(KeyRange range) {
+  private boolean isNoSplitRange(KeyRange range) {
     List<KeyRange> usual = KeyRanges.of(List.of(range)).parts();
-    return map.noSplitRanges().stream().anyMatch(kept -> usual.contains(kept.range()));
+    return map.noSplitRanges().stream().anyMatch(noSplit -> usual.contains(noSplit.range()));
   }
 
   /** Returns the id of the group that has the range, which must lie in one group. */
@@ -342,15 +341,15 @@ public final class AdminPlanner {
   }
 
   private AdminPlan notMember(String node) {
-    return failed(new ChangeReply.NotMember(node, layout.nodes().stream().map(Node::id).toList()));
+    return failed(new ChangeReply.NotMember(node, view.nodes().stream().map(Node::id).toList()));
   }
 
   private AdminPlan noRoom(Node node, Shard shard) {
-    return refused("no_room", reasons.noRoom(node, shard, placement.bytesOf(node.id())));
+    return refused("no_room", messages.noRoom(node, shard, allocator.bytesOf(node.id())));
   }
 
   private AdminPlan nowhere(Shard shard) {
-    return refused("no_room", reasons.nowhere(shard));
+    return refused("no_room", messages.nowhere(shard));
   }
 
   private static AdminPlan emptyRange() {

@@ -21,7 +21,8 @@ public sealed interface BalancerAction {
   }
 
   /** A command for the shard map, with a line for the log. */
-  record Change(Kind kind, ShardCommand.MapCommand step, String text) implements BalancerAction {}
+  record Change(Kind kind, ShardCommand.MapCommand command, String text)
+      implements BalancerAction {}
 
   /** A split whose split key a replica has yet to find. */
   record SplitInHalf(long id, boolean byWrites, String reason) implements BalancerAction {}

@@ -25,7 +25,7 @@ public final class ClusterView {
   private final Map<Long, ShardStats> groups;
   private final Set<Long> busy = new HashSet<>();
   private final Set<Long> working = new HashSet<>();
-  private final Map<KeyRange, NoSplitRange> kept = new HashMap<>();
+  private final Map<KeyRange, NoSplitRange> noSplitRanges = new HashMap<>();
 
   /**
    * A member of the cluster.
@@ -46,7 +46,7 @@ public final class ClusterView {
     nodes.forEach(node -> this.nodes.put(node.id(), node));
     this.map = map;
     this.groups = Map.copyOf(groups);
-    map.noSplitRanges().forEach(keys -> kept.put(keys.range(), keys));
+    map.noSplitRanges().forEach(keys -> noSplitRanges.put(keys.range(), keys));
     for (Shard shard : map.all()) {
       if (shard.isMoving()) {
         busy.add(shard.id());
@@ -175,13 +175,13 @@ public final class ClusterView {
   }
 
   /** Returns the no-split range that is exactly this shard; null if there is none. */
-  @Nullable NoSplitRange keptAs(Shard shard) {
-    return kept.get(shard.range());
+  @Nullable NoSplitRange noSplitRangeOf(Shard shard) {
+    return noSplitRanges.get(shard.range());
   }
 
   /** Returns the shard's own limit of memory; 0 if it has none. */
   public long quotaOf(Shard shard) {
-    NoSplitRange keys = keptAs(shard);
+    NoSplitRange keys = noSplitRangeOf(shard);
     return shard.isLive() && keys != null ? keys.quotaBytes() : 0;
   }
 }

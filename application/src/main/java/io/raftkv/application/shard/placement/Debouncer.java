@@ -14,17 +14,17 @@ final class Debouncer<K> {
   /**
    * Takes the keys whose condition holds now, and returns those for which it has held long enough.
    */
-  List<K> lasting(List<K> holding, Duration atLeast, long nowNanos) {
+  List<K> sustained(List<K> holding, Duration atLeast, long nowNanos) {
     sinceNanos.keySet().retainAll(Set.copyOf(holding));
-    List<K> lasting = new ArrayList<>();
+    List<K> sustained = new ArrayList<>();
     for (K key : holding) {
       if (Duration.ofNanos(nowNanos - sinceNanos.computeIfAbsent(key, _ -> nowNanos))
               .compareTo(atLeast)
           >= 0) {
-        lasting.add(key);
+        sustained.add(key);
       }
     }
-    return lasting;
+    return sustained;
   }
 
   void clear() {

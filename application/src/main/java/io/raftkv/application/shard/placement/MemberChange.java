@@ -22,21 +22,21 @@ public record MemberChange(Member node, boolean joins) {
     for (String id : named) {
       Member node = find(nodes, id);
       Member member = find(present, id);
-      if (node != null && node.answers()) {
+      if (node != null && node.responds()) {
         if (member == null || !member.voter()) {
           return new MemberChange(node, true);
         }
-        empty = member.answers() ? empty : node;
+        empty = member.responds() ? empty : node;
       }
       isComplete &= node != null && member != null;
     }
     for (Member member : present) {
       boolean isGone = !nodes.isEmpty() && find(nodes, member.id()) == null;
       boolean isSpare =
-          isComplete && !named.contains(member.id()) && (empty == null || !member.answers());
+          isComplete && !named.contains(member.id()) && (empty == null || !member.responds());
       List<Member> rest =
           present.stream().filter(other -> other.voter() && !other.equals(member)).toList();
-      if ((isGone || isSpare) && 2 * rest.stream().filter(Member::answers).count() > rest.size()) {
+      if ((isGone || isSpare) && 2 * rest.stream().filter(Member::responds).count() > rest.size()) {
         return new MemberChange(member, false);
       }
     }

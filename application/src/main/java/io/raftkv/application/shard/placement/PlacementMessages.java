@@ -5,7 +5,7 @@ import io.raftkv.domain.shard.Shard;
 import java.util.Locale;
 
 /** The messages that tell an operator why a replica cannot go to a node, and what to do. */
-record PlacementMessages(ClusterView layout) {
+record PlacementMessages(ClusterView view) {
   String wrongNodes(Shard shard) {
     return isOnAllNodes(shard)
         ? noFurtherNode(shard)
@@ -29,22 +29,22 @@ record PlacementMessages(ClusterView layout) {
         Locale.ROOT,
         "%s has no room for the %d bytes of shard %d: it uses %d of %d; move other shards away from it first",
         node.id(),
-        layout.group(shard.id()).bytes(),
+        view.group(shard.id()).bytes(),
         shard.id(),
         usedBytes,
         node.quotaBytes());
   }
 
   private boolean isOnAllNodes(Shard shard) {
-    return layout.nodes().stream().allMatch(node -> shard.replicas().containsKey(node.id()));
+    return view.nodes().stream().allMatch(node -> shard.replicas().containsKey(node.id()));
   }
 
   private String noFurtherNode(Shard shard) {
-    int nodes = layout.nodes().size();
+    int nodes = view.nodes().size();
     return "shard "
         + shard.id()
         + " is on every node of the cluster ("
-        + String.join(", ", layout.nodes().stream().map(Node::id).toList())
+        + String.join(", ", view.nodes().stream().map(Node::id).toList())
         + "), and there is no "
         + (nodes == 3 ? "fourth" : "other")
         + " node to move a replica to; add a node first"

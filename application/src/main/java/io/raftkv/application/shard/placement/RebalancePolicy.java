@@ -18,18 +18,18 @@ import java.util.TreeSet;
  */
 public final class RebalancePolicy {
   /** The time for which balancing leaves an operator's move alone. */
-  static final Duration RESPECT = Duration.ofHours(1);
+  static final Duration OPERATOR_COOLDOWN = Duration.ofHours(1);
 
-  private final BalancerOptions rules;
+  private final BalancerOptions options;
   private final Debouncer<String> silent = new Debouncer<>();
-  private final Cooldowns<Long> movedByOthers = new Cooldowns<>(RESPECT);
-  private final Cooldowns<String> relieved = new Cooldowns<>(RESPECT);
+  private final Cooldowns<Long> movedByOthers = new Cooldowns<>(OPERATOR_COOLDOWN);
+  private final Cooldowns<String> relieved = new Cooldowns<>(OPERATOR_COOLDOWN);
   private final Map<Long, Map<String, String>> planned = new HashMap<>();
   private ShardMap seen = ShardMap.EMPTY;
   private long balancedNanos;
 
-  public RebalancePolicy(BalancerOptions rules, long nowNanos) {
-    this.rules = rules;
+  public RebalancePolicy(BalancerOptions options, long nowNanos) {
+    this.options = options;
     this.balancedNanos = nowNanos;
   }
 
@@ -60,55 +60,56 @@ public final class RebalancePolicy {
   }
 
   /** Returns the changes that are due. */
-  public List<BalancerAction.Change> next(ClusterView layout, long now) {
-    observe(layout.map(), now);
+  public List<BalancerAction.Change> next(ClusterView view, long now) {
+    observe(view.map(), now);
     List<String> lost =
-        silent.lasting(
-            layout.nodes().stream()
-                .filter(node -> !node.answers() && rules.lostAfter().isPositive())
+        silent.sustained(
+            view.nodes().stream()
+                .filter(node -> !node.answers() && options.lostAfter().isPositive())
                 .map(ClusterView.Node::id)
                 .toList(),
-            rules.lostAfter(),
+            options.lostAfter(),
             now);
-    ReplicaAllocator placement = new ReplicaAllocator(layout, rules.replicas());
-    int free = rules.movesAtOnce() - layout.changing();
+    ReplicaAllocator allocator = new ReplicaAllocator(view, options.replicas());
+    int free = options.movesAtOnce() - view.changing();
     List<BalancerAction.Change> changes = new ArrayList<>();
     for (Shard shard :
-        layout.map().all().stream().sorted(Comparator.comparing(one -> !one.isLive())).toList()) {
+        view.map().all().stream().sorted(Comparator.comparing(one -> !one.isLive())).toList()) {
       // Without a quorum the shard map must go on naming the nodes that have the keys.
       if (changes.size() < free
           && shard.epoch() > 0
-          && layout.works(shard)
-          && !layout.isChanging(shard)) {
-        Map<String, String> next = placement.repaired(shard, lost::contains);
+          && view.works(shard)
+          && !view.isChanging(shard)) {
+        Map<String, String> next = allocator.repaired(shard, lost::contains);
         if (!next.equals(shard.replicas())) {
           changes.add(
-              place(Kind.REPAIR, shard, next, "to have " + rules.replicas() + " working replicas"));
+              setReplicas(
+                  Kind.REPAIR, shard, next, "to have " + options.replicas() + " working replicas"));
         }
       }
     }
     if (changes.isEmpty()
         && free > 0
-        && rules.balancesApart().isPositive()
-        && Duration.ofNanos(now - balancedNanos).compareTo(rules.balancesApart()) >= 0) {
+        && options.balancesApart().isPositive()
+        && Duration.ofNanos(now - balancedNanos).compareTo(options.balancesApart()) >= 0) {
       balancedNanos = now;
-      for (ReplicaAllocator.ReplicaMove shift :
-          placement.balance(
+      for (ReplicaAllocator.ReplicaMove move :
+          allocator.balance(
               free,
               shard -> movedByOthers.isOver(shard.id(), now),
               node -> relieved.isOver(node, now))) {
         changes.add(
-            place(
+            setReplicas(
                 Kind.BALANCE,
-                shift.shard(),
-                shift.step().replicas(),
+                move.shard(),
+                move.command().replicas(),
                 "to even out nodes and zones"));
       }
     }
     return changes;
   }
 
-  private BalancerAction.Change place(
+  private BalancerAction.Change setReplicas(
       Kind kind, Shard shard, Map<String, String> next, String purpose) {
     planned.put(shard.id(), next);
     return new BalancerAction.Change(

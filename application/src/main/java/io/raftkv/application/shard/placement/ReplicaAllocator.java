@@ -36,7 +36,7 @@ public final class ReplicaAllocator {
   /** The least gain of a move. It keeps replicas from going back and forth as sizes change. */
   private static final double GAIN_MIN = 0.5;
 
-  private final ClusterView layout;
+  private final ClusterView view;
   private final List<Node> nodes;
   private final int replicas;
   private final double unitBytes;
@@ -47,7 +47,7 @@ public final class ReplicaAllocator {
 
   /** A replica that is to leave one node for another. */
   public record ReplicaMove(Shard shard, String from, Node to) {
-    ShardCommand.SetReplicas step() {
+    ShardCommand.SetReplicas command() {
       Map<String, String> next = new TreeMap<>(shard.replicas());
       next.remove(from);
       next.put(to.id(), to.address());
@@ -60,13 +60,13 @@ public final class ReplicaAllocator {
    *
    * @param replicas the number of nodes that are to have a shard, if there are so many
    */
-  public ReplicaAllocator(ClusterView layout, int replicas) {
-    this.layout = layout;
-    this.nodes = layout.nodes();
+  public ReplicaAllocator(ClusterView view, int replicas) {
+    this.view = view;
+    this.nodes = view.nodes();
     this.replicas = replicas;
-    List<Shard> live = layout.map().live();
+    List<Shard> live = view.map().live();
     live.forEach(shard -> shard.replicas().keySet().forEach(node -> count(node, 1, size(shard))));
-    layout.map().all().stream()
+    view.map().all().stream()
         .filter(shard -> !shard.isLive())
         .flatMap(shard -> shard.replicas().keySet().stream())
         .forEach(node -> ended.merge(node, 1, Integer::sum));
@@ -75,7 +75,7 @@ public final class ReplicaAllocator {
   }
 
   private long size(Shard shard) {
-    return layout.group(shard.id()).bytes();
+    return view.group(shard.id()).bytes();
   }
 
   private void count(String node, int sign, long size) {
@@ -90,7 +90,7 @@ public final class ReplicaAllocator {
 
   /** Returns the memory of the node's shards and of the first group. */
   public long bytesOf(String node) {
-    return layout.group(0).bytes() + bytes.getOrDefault(node, 0L);
+    return view.group(0).bytes() + bytes.getOrDefault(node, 0L);
   }
 
   /** Returns whether the node can open one more replica of this size. */
@@ -111,11 +111,11 @@ public final class ReplicaAllocator {
   @Nullable Node tooFullToMerge(Shard shard, long into) {
     long coming =
         size(shard)
-            + layout.map().live().stream()
+            + view.map().live().stream()
                 .filter(other -> other.stage() == Shard.Stage.RETURNING && other.partner() == into)
                 .mapToLong(this::size)
                 .sum();
-    Shard target = layout.map().find(into);
+    Shard target = view.map().find(into);
     return nodes.stream()
         .filter(node -> target == null || target.replicas().containsKey(node.id()))
         .filter(node -> !fits(node, coming))
@@ -131,8 +131,8 @@ public final class ReplicaAllocator {
   }
 
   /** Returns how many of the other nodes are in the node's zone. */
-  private int crowd(String id, Collection<String> others) {
-    Node node = layout.node(id);
+  private int sameZoneCount(String id, Collection<String> others) {
+    Node node = view.node(id);
     return node != null
         ? Collections.frequency(
             zonesOf(others.stream().filter(other -> !other.equals(id)).toList()), node.zone())
@@ -140,7 +140,7 @@ public final class ReplicaAllocator {
   }
 
   private Comparator<String> bestFirst(Collection<String> others, long size) {
-    return Comparator.comparingInt((String id) -> crowd(id, others))
+    return Comparator.comparingInt((String id) -> sameZoneCount(id, others))
         .thenComparingDouble(id -> cost(id, size));
   }
 
@@ -167,7 +167,7 @@ public final class ReplicaAllocator {
   private List<String> zonesOf(Collection<String> ids) {
     List<String> zones = new ArrayList<>();
     for (String id : ids) {
-      Node node = layout.node(id);
+      Node node = view.node(id);
       if (node != null && !node.zone().isEmpty()) {
         zones.add(node.zone());
       }
@@ -201,7 +201,7 @@ public final class ReplicaAllocator {
   Map<String, String> repaired(Shard shard, Predicate<String> isLost) {
     Map<String, String> next = new TreeMap<>();
     for (String id : shard.replicas().keySet()) {
-      Node node = layout.node(id);
+      Node node = view.node(id);
       if (node != null) {
         next.put(id, node.address());
       }
@@ -209,7 +209,7 @@ public final class ReplicaAllocator {
     List<String> sound = next.keySet().stream().filter(isLost.negate()).toList();
     if (next.size() <= replicas && sound.size() < replicas) {
       // After a move to a node that died, the old replica is still there.
-      Node member = best(sound, 0, node -> layout.holders(shard).contains(node.id()));
+      Node member = best(sound, 0, node -> view.holders(shard).contains(node.id()));
       Node node = member != null ? member : best(sound, size(shard), _ -> true);
       if (node != null) {
         next.put(node.id(), node.address());
@@ -221,7 +221,7 @@ public final class ReplicaAllocator {
           Collections.max(
               next.keySet(),
               Comparator.comparing((String id) -> isLost.test(id))
-                  .thenComparing(id -> !layout.answers(id))
+                  .thenComparing(id -> !view.answers(id))
                   .thenComparing(bestFirst(sound, size(shard))));
       next.remove(worst);
       count(worst, -1, size(shard));
@@ -239,36 +239,36 @@ public final class ReplicaAllocator {
     return shard.replicas().keySet().stream().filter(id -> !id.equals(node)).toList();
   }
 
-  private ReplicaMove counted(ReplicaMove shift) {
-    count(shift.from(), -1, size(shift.shard()));
-    count(shift.to().id(), 1, size(shift.shard()));
-    moved.add(shift.shard().id());
-    return shift;
+  private ReplicaMove counted(ReplicaMove move) {
+    count(move.from(), -1, size(move.shard()));
+    count(move.to().id(), 1, size(move.shard()));
+    moved.add(move.shard().id());
+    return move;
   }
 
   /** Returns the next moves that even out zones and nodes, the best one first. */
   List<ReplicaMove> balance(int atMost, Predicate<Shard> mayMove, Predicate<String> mayTake) {
-    List<ReplicaMove> shifts = new ArrayList<>();
-    while (shifts.size() < atMost) {
-      ReplicaMove shift = bestShift(mayMove, mayTake);
-      if (shift == null) {
+    List<ReplicaMove> moves = new ArrayList<>();
+    while (moves.size() < atMost) {
+      ReplicaMove move = bestMove(mayMove, mayTake);
+      if (move == null) {
         break;
       }
-      shifts.add(shift);
+      moves.add(move);
     }
-    return shifts;
+    return moves;
   }
 
   /**
    * Returns the move that evens out zones and nodes the most; null if none is worth it. Each move
    * lowers the same sum, so the moves come to an end.
    */
-  private @Nullable ReplicaMove bestShift(Predicate<Shard> mayMove, Predicate<String> mayTake) {
+  private @Nullable ReplicaMove bestMove(Predicate<Shard> mayMove, Predicate<String> mayTake) {
     ReplicaMove best = null;
     int bestZones = 0;
     double bestGain = GAIN_MIN;
-    for (Shard shard : layout.map().live()) {
-      if (moved.contains(shard.id()) || !mayMove.test(shard) || !layout.isCalm(shard)) {
+    for (Shard shard : view.map().live()) {
+      if (moved.contains(shard.id()) || !mayMove.test(shard) || !view.isCalm(shard)) {
         continue;
       }
       long size = size(shard);
@@ -282,7 +282,7 @@ public final class ReplicaAllocator {
         if (to == null) {
           continue;
         }
-        int zones = crowd(from, others) - crowd(to.id(), others);
+        int zones = sameZoneCount(from, others) - sameZoneCount(to.id(), others);
         double gain = cost(from, size) - cost(to.id(), size) - 1 - Math.pow(size / unitBytes, 2);
         if (zones > bestZones || (zones == bestZones && gain > bestGain)) {
           best = new ReplicaMove(shard, from, to);
@@ -298,44 +298,43 @@ public final class ReplicaAllocator {
    * Returns at most one leadership for each node to pass on, to a node that leads at least two
    * groups less. All nodes compute the same round, so they do not all choose one node.
    */
-  public static List<ReplicaMove> ofLeaders(ClusterView layout, Predicate<Shard> mayMove) {
-    Map<String, Integer> led = layout.leaders();
-    String first = layout.group(0).leaderId();
+  public static List<ReplicaMove> ofLeaders(ClusterView view, Predicate<Shard> mayMove) {
+    Map<String, Integer> led = view.leaders();
+    String first = view.group(0).leaderId();
     if (first != null) {
       led.merge(first, 1, Integer::sum);
     }
     List<Shard> free =
-        layout.map().live().stream()
+        view.map().live().stream()
             .filter(
-                shard ->
-                    layout.isSettled(shard) && !layout.isBusy(shard.id()) && mayMove.test(shard))
+                shard -> view.isSettled(shard) && !view.isBusy(shard.id()) && mayMove.test(shard))
             .toList();
     List<ReplicaMove> round = new ArrayList<>();
     for (String from :
-        layout.nodes().stream()
+        view.nodes().stream()
             .map(Node::id)
             .sorted(Comparator.comparingInt(id -> -led.getOrDefault(id, 0)))
             .toList()) {
-      ReplicaMove shift = ofLeader(layout, from, free, led);
-      if (shift != null) {
-        round.add(shift);
+      ReplicaMove move = ofLeader(view, from, free, led);
+      if (move != null) {
+        round.add(move);
         led.merge(from, -1, Integer::sum);
-        led.merge(shift.to().id(), 1, Integer::sum);
+        led.merge(move.to().id(), 1, Integer::sum);
       }
     }
     return round;
   }
 
   private static @Nullable ReplicaMove ofLeader(
-      ClusterView layout, String from, List<Shard> free, Map<String, Integer> led) {
+      ClusterView view, String from, List<Shard> free, Map<String, Integer> led) {
     ReplicaMove best = null;
     int least = led.getOrDefault(from, 0) - 1;
     for (Shard shard : free) {
-      if (!from.equals(layout.group(shard.id()).leaderId())) {
+      if (!from.equals(view.group(shard.id()).leaderId())) {
         continue;
       }
       for (String id : shard.replicas().keySet()) {
-        Node to = layout.node(id);
+        Node to = view.node(id);
         if (to != null && to.isWell() && led.getOrDefault(id, 0) < least) {
           best = new ReplicaMove(shard, from, to);
           least = led.getOrDefault(id, 0);

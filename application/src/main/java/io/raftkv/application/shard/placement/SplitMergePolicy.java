@@ -36,7 +36,7 @@ public final class SplitMergePolicy {
 
   private static final long QUIET_LOAD = 100;
 
-  private final BalancerOptions rules;
+  private final BalancerOptions options;
   private final Debouncer<Long> large = new Debouncer<>();
   private final Debouncer<Long> busy = new Debouncer<>();
   private final Debouncer<Pair> small = new Debouncer<>();
@@ -45,8 +45,8 @@ public final class SplitMergePolicy {
 
   private record Pair(Shard lower, Shard upper) {}
 
-  public SplitMergePolicy(BalancerOptions rules, long nowNanos) {
-    this.rules = rules;
+  public SplitMergePolicy(BalancerOptions options, long nowNanos) {
+    this.options = options;
     this.changedNanos = nowNanos;
   }
 
@@ -65,57 +65,57 @@ public final class SplitMergePolicy {
   }
 
   /** Returns the split or merge that is due; null if there is none. */
-  public @Nullable BalancerAction next(ClusterView layout, long now) {
-    List<Long> groups = splittable(layout, now);
+  public @Nullable BalancerAction next(ClusterView view, long now) {
+    List<Long> groups = splittable(view, now);
     List<Long> tooLarge =
-        large.lasting(
-            above(groups, id -> layout.group(id).bytes(), rules.splitBytes()), LARGE_FOR, now);
+        large.sustained(
+            above(groups, id -> view.group(id).bytes(), options.splitBytes()), LARGE_FOR, now);
     List<Long> tooBusy =
-        busy.lasting(
-            above(groups, id -> layout.group(id).load(), rules.splitLoad()), BUSY_FOR, now);
-    List<Pair> pairs = small.lasting(smallPairs(layout), rules.mergeAfter(), now);
+        busy.sustained(
+            above(groups, id -> view.group(id).load(), options.splitLoad()), BUSY_FOR, now);
+    List<Pair> pairs = small.sustained(smallPairs(view), options.mergeAfter(), now);
     if (now - changedNanos < APART.toNanos()
-        || layout.map().live().stream()
-                .filter(shard -> shard.isMoving() && !layout.isStalled(shard))
+        || view.map().live().stream()
+                .filter(shard -> shard.isMoving() && !view.isStalled(shard))
                 .count()
             >= AT_ONCE) {
       return null;
     }
-    BalancerAction plan;
+    BalancerAction action;
     if (!tooLarge.isEmpty()) {
-      ShardStats group = layout.group(tooLarge.getFirst());
-      plan =
+      ShardStats group = view.group(tooLarge.getFirst());
+      action =
           new BalancerAction.SplitInHalf(group.id(), false, "it has " + group.bytes() + " bytes");
     } else if (!tooBusy.isEmpty()) {
-      ShardStats group = layout.group(tooBusy.getFirst());
-      plan =
+      ShardStats group = view.group(tooBusy.getFirst());
+      action =
           new BalancerAction.SplitInHalf(
               group.id(),
               group.writes() > group.reads(),
               "it takes " + group.load() + " requests a second");
     } else {
-      plan = merge(layout, pairs);
+      action = merge(view, pairs);
     }
-    changedNanos = plan == null ? changedNanos : now;
-    return plan;
+    changedNanos = action == null ? changedNanos : now;
+    return action;
   }
 
-  private List<Long> splittable(ClusterView layout, long now) {
+  private List<Long> splittable(ClusterView view, long now) {
     List<Long> ids = new ArrayList<>();
-    if (rules.splits() && layout.map().live().size() < SHARDS_MAX) {
-      if (!layout.isBusy(0)) {
+    if (options.splits() && view.map().live().size() < SHARDS_MAX) {
+      if (!view.isBusy(0)) {
         ids.add(0L);
       }
-      layout.map().live().stream()
-          .filter(shard -> isFree(layout, shard))
+      view.map().live().stream()
+          .filter(shard -> isFree(view, shard))
           .forEach(shard -> ids.add(shard.id()));
       ids.removeIf(id -> !unsplit.isOver(id, now));
     }
     return ids;
   }
 
-  private static boolean isFree(ClusterView layout, Shard shard) {
-    return layout.isSettled(shard) && !layout.isBusy(shard.id()) && layout.keptAs(shard) == null;
+  private static boolean isFree(ClusterView view, Shard shard) {
+    return view.isSettled(shard) && !view.isBusy(shard.id()) && view.noSplitRangeOf(shard) == null;
   }
 
   /** Returns the groups above the limit, the highest first. */
@@ -126,37 +126,36 @@ public final class SplitMergePolicy {
         .toList();
   }
 
-  private List<Pair> smallPairs(ClusterView layout) {
+  private List<Pair> smallPairs(ClusterView view) {
     List<Pair> pairs = new ArrayList<>();
-    List<Shard> live = layout.map().live();
-    for (int i = 1; i < live.size() && rules.mergeAfter().isPositive(); i++) {
+    List<Shard> live = view.map().live();
+    for (int i = 1; i < live.size() && options.mergeAfter().isPositive(); i++) {
       Shard lower = live.get(i - 1);
       Shard upper = live.get(i);
-      ShardStats one = layout.group(lower.id());
-      ShardStats other = layout.group(upper.id());
+      ShardStats one = view.group(lower.id());
+      ShardStats other = view.group(upper.id());
       if (lower.automatic()
           && upper.automatic()
           && one.bytes() + other.bytes()
-              <= (rules.splitBytes() > 0 ? rules.splitBytes() / 4 : SMALL_BYTES)
+              <= (options.splitBytes() > 0 ? options.splitBytes() / 4 : SMALL_BYTES)
           && one.load() + other.load()
-              <= (rules.splitLoad() > 0 ? rules.splitLoad() / 4 : QUIET_LOAD)
+              <= (options.splitLoad() > 0 ? options.splitLoad() / 4 : QUIET_LOAD)
           && lower.joined(upper) != null
-          && isFree(layout, lower)
-          && isFree(layout, upper)) {
+          && isFree(view, lower)
+          && isFree(view, upper)) {
         pairs.add(new Pair(lower, upper));
       }
     }
     return pairs;
   }
 
-  private @Nullable BalancerAction merge(ClusterView layout, List<Pair> pairs) {
-    ReplicaAllocator placement = new ReplicaAllocator(layout, rules.replicas());
+  private @Nullable BalancerAction merge(ClusterView view, List<Pair> pairs) {
+    ReplicaAllocator allocator = new ReplicaAllocator(view, options.replicas());
     for (Pair pair : pairs) {
-      boolean upwards =
-          layout.group(pair.lower.id()).bytes() < layout.group(pair.upper.id()).bytes();
+      boolean upwards = view.group(pair.lower.id()).bytes() < view.group(pair.upper.id()).bytes();
       Shard smaller = upwards ? pair.lower : pair.upper;
       Shard larger = upwards ? pair.upper : pair.lower;
-      if (layout.isCalm(larger) && placement.tooFullToMerge(smaller, larger.id()) == null) {
+      if (view.isCalm(larger) && allocator.tooFullToMerge(smaller, larger.id()) == null) {
         return new BalancerAction.Change(
             BalancerAction.Kind.MERGE,
             new ShardCommand.Merge(smaller.id(), larger.id()),

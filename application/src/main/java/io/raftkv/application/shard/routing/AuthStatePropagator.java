@@ -30,22 +30,23 @@ public final class AuthStatePropagator {
   private static final int STEP_BYTES = 256 << 10;
 
   private final LocalReplicas groups;
-  private final Set<Long> told = ConcurrentHashMap.newKeySet(); // own groups that have not answered
+  private final Set<Long> inFlight =
+      ConcurrentHashMap.newKeySet(); // own groups that have not answered
 
   public AuthStatePropagator(LocalReplicas groups) {
     this.groups = groups;
   }
 
   /** Brings the groups that this node leads up to this node's auth state. */
-  public void lookAfterOwn() {
+  public void reconcileLedGroups() {
     for (Shard shard : groups.map().live()) {
       Group group = groups.of(shard.id());
       if (group != null
           && group.replication().cluster().leadership().isLeader()
-          && told.add(shard.id())) {
+          && inFlight.add(shard.id())) {
         var _ =
-            tell(new LocalShard(groups, shard.id(), group))
-                .whenComplete((_, _) -> told.remove(shard.id()));
+            propagate(new LocalShard(groups, shard.id(), group))
+                .whenComplete((_, _) -> inFlight.remove(shard.id()));
       }
     }
   }
@@ -55,31 +56,31 @@ public final class AuthStatePropagator {
    *
    * @return whether all of them have it now
    */
-  public CompletableFuture<Boolean> tellAll() {
+  public CompletableFuture<Boolean> propagateToAll() {
     CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
     for (Shard shard : groups.map().live()) {
       if (shard.epoch() > 0) { // else it gets the auth state before its first key
-        all = all.thenCombine(tell(ShardLocator.ownGroup(shard, groups)), Boolean::logicalAnd);
+        all = all.thenCombine(propagate(ShardLocator.ownGroup(shard, groups)), Boolean::logicalAnd);
       }
     }
     return all;
   }
 
   /** Brings the group up to this node's auth state, and returns whether the group has it now. */
-  public CompletableFuture<Boolean> tell(ShardHandle place) {
+  public CompletableFuture<Boolean> propagate(ShardHandle handle) {
     long revision = groups.first().stateMachine().authState().revision();
     if (revision == 0
-        || (place instanceof LocalShard(_, _, Group group)
+        || (handle instanceof LocalShard(_, _, Group group)
             && group.stateMachine().authState().revision() >= revision)) {
       return CompletableFuture.completedFuture(true);
     }
     // Only an image shows the auth state of one moment, and the apply thread must not wait for one.
-    return CompletableFuture.supplyAsync(() -> directory(groups.first()), groups.waiting())
-        .thenCompose(entries -> replace(place, new ShardCommand.InstallAuthState(entries)))
+    return CompletableFuture.supplyAsync(() -> authEntries(groups.first()), groups.waiting())
+        .thenCompose(entries -> replace(handle, new ShardCommand.InstallAuthState(entries)))
         .thenCompose(
             reply ->
                 reply.equals(TOO_LARGE)
-                    ? place.amendDirectory(revision)
+                    ? handle.syncAuthState(revision)
                     : CompletableFuture.completedFuture(hasReached(reply, revision)));
   }
 
@@ -87,10 +88,10 @@ public final class AuthStatePropagator {
    * Sends the whole auth state if it may fit into an entry, since nodes of all versions know that
    * command. Its size is only an estimate, so the log has the last word.
    */
-  private CompletableFuture<WriteReply> replace(ShardHandle place, ShardCommand whole) {
-    return whole.approximateBytes() > 1.25 * groups.entryBytesMax()
+  private CompletableFuture<WriteReply> replace(ShardHandle handle, ShardCommand install) {
+    return install.approximateBytes() > 1.25 * groups.entryBytesMax()
         ? CompletableFuture.completedFuture(TOO_LARGE)
-        : place.submit(new Command.ShardOp(whole));
+        : handle.submit(new Command.ShardOp(install));
   }
 
   private static boolean hasReached(WriteReply reply, long revision) {
@@ -98,26 +99,26 @@ public final class AuthStatePropagator {
         && done.number() >= revision;
   }
 
-  /** Does {@link ShardHandle#amendDirectory} for a group of this node. */
-  CompletableFuture<Boolean> amend(LocalShard place, long revision) {
-    return ReadRouter.knowing(groups, revision)
+  /** Does {@link ShardHandle#syncAuthState} for a group of this node. */
+  CompletableFuture<Boolean> amend(LocalShard replica, long revision) {
+    return ReadRouter.awaitAuthRevision(groups, revision)
         .thenCompose(
             first ->
                 first.refusal() == null
-                    ? place.group().readGate().whenReadable(ReadConsistency.LINEARIZABLE)
+                    ? replica.group().readGate().whenReadable(ReadConsistency.LINEARIZABLE)
                     : CompletableFuture.completedFuture(first))
         .thenComposeAsync(
             reached ->
                 reached.refusal() == null
-                    ? takeStep(place, revision)
+                    ? takeStep(replica, revision)
                     : CompletableFuture.completedFuture(false),
             groups.waiting());
   }
 
-  private CompletableFuture<Boolean> takeStep(LocalShard place, long revision) {
+  private CompletableFuture<Boolean> takeStep(LocalShard replica, long revision) {
     List<AuthEntry> known;
     long nowMillis;
-    try (StateImage image = place.group().image()) {
+    try (StateImage image = replica.group().image()) {
       known = image.authEntries();
       nowMillis = image.view().clockMillis();
     }
@@ -125,19 +126,19 @@ public final class AuthStatePropagator {
       return CompletableFuture.completedFuture(true);
     }
     // The group would forget expired tokens after each command, and get them again with the next.
-    List<AuthEntry> wanted = new ArrayList<>(directory(groups.first()));
+    List<AuthEntry> wanted = new ArrayList<>(authEntries(groups.first()));
     wanted.removeIf(
         entry -> entry instanceof RevokedToken token && token.expiresMillis() <= nowMillis);
-    return place
+    return replica
         .submit(new Command.ShardOp(AuthStateCopy.nextStep(known, wanted, STEP_BYTES)))
         .thenCompose(
             reply ->
                 reply instanceof WriteReply.Applied && !hasReached(reply, revision)
-                    ? amend(place, revision)
+                    ? amend(replica, revision)
                     : CompletableFuture.completedFuture(hasReached(reply, revision)));
   }
 
-  private static List<AuthEntry> directory(Group group) {
+  private static List<AuthEntry> authEntries(Group group) {
     try (StateImage image = group.image()) {
       return image.authEntries();
     }

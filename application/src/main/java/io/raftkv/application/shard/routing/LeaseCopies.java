@@ -39,13 +39,13 @@ public final class LeaseCopies {
    *
    * @param failed returns the reply to a write that failed like this
    */
-  <T> CompletableFuture<T> lend(
-      LocalShard place,
+  <T> CompletableFuture<T> withCopies(
+      LocalShard replica,
       Stream<Long> leases,
       Supplier<CompletableFuture<T>> write,
       Function<WriteReply, T> failed) {
     List<Long> named = leases.filter(id -> id != Command.NO_LEASE).distinct().toList();
-    if (named.isEmpty() || place.id() == 0) {
+    if (named.isEmpty() || replica.id() == 0) {
       return write.get();
     }
     return groups
@@ -55,62 +55,62 @@ public final class LeaseCopies {
         .thenCompose(
             reached ->
                 reached.refusal() == null
-                    ? note(place.id(), named)
+                    ? register(replica.id(), named)
                         .thenCompose(
-                            failure ->
-                                failure == null
-                                    ? copy(place.group(), named)
-                                    : CompletableFuture.completedFuture(failure))
+                            registerFailure ->
+                                registerFailure == null
+                                    ? copy(replica.group(), named)
+                                    : CompletableFuture.completedFuture(registerFailure))
                     : CompletableFuture.completedFuture(new WriteReply.Refused(reached.refusal())))
         .thenCompose(
-            obstacle ->
-                obstacle == null
+            failure ->
+                failure == null
                     ? write.get()
-                    : CompletableFuture.completedFuture(failed.apply(obstacle)));
+                    : CompletableFuture.completedFuture(failed.apply(failure)));
   }
 
   /**
    * Registers the shard for the leases in the first group, and returns the reply that prevents it,
    * or null.
    */
-  private CompletableFuture<@Nullable WriteReply> note(long shard, List<Long> leases) {
-    LeaseShardIndex loans = groups.first().stateMachine().ownership().leaseShards();
-    return leases.stream().allMatch(id -> loans.of(id).contains(shard))
+  private CompletableFuture<@Nullable WriteReply> register(long shard, List<Long> leases) {
+    LeaseShardIndex leaseShards = groups.first().stateMachine().ownership().leaseShards();
+    return leases.stream().allMatch(id -> leaseShards.of(id).contains(shard))
         ? CompletableFuture.completedFuture(null)
         : submit(groups.first(), new ShardCommand.RegisterLeases(shard, leases));
   }
 
-  private static CompletableFuture<@Nullable WriteReply> submit(Group group, ShardCommand step) {
+  private static CompletableFuture<@Nullable WriteReply> submit(Group group, ShardCommand command) {
     return group
         .commit()
-        .submit(new Command.ShardOp(step))
+        .submit(new Command.ShardOp(command))
         .thenApply(reply -> reply instanceof WriteReply.Applied ? null : reply);
   }
 
   /** Copies the leases, and returns the reply that prevents it, or null. */
   private CompletableFuture<@Nullable WriteReply> copy(Group group, List<Long> leases) {
-    CompletableFuture<@Nullable WriteReply> obstacle = CompletableFuture.completedFuture(null);
+    CompletableFuture<@Nullable WriteReply> failure = CompletableFuture.completedFuture(null);
     for (long id : leases) {
       Lease lease = groups.first().stateMachine().leases().get(id);
       Lease known = group.stateMachine().leases().get(id);
       if (lease == null) {
-        obstacle =
-            obstacle.thenCompose(
+        failure =
+            failure.thenCompose(
                 before ->
                     before == null ? drop(group, id) : CompletableFuture.completedFuture(before));
         continue;
       }
       if (known == null || known.timeToLiveMillis() != lease.timeToLiveOfCopies()) {
         ShardCommand copy = new ShardCommand.CopyLease(copyOf(lease));
-        obstacle =
-            obstacle.thenCompose(
+        failure =
+            failure.thenCompose(
                 before ->
                     before == null
                         ? submit(group, copy)
                         : CompletableFuture.completedFuture(before));
       }
     }
-    return obstacle;
+    return failure;
   }
 
   /**
@@ -157,7 +157,7 @@ public final class LeaseCopies {
       if (copy.isCopy()
           && copy.grantIndexOfOriginal() <= known
           && (lease == null || lease.timeToLiveOfCopies() != copy.timeToLiveMillis())
-          && !isClaimed(group.stateMachine(), copy)) {
+          && !hasIntent(group.stateMachine(), copy)) {
         orphans.add(copyOf(copy));
         if (orphans.size() == ENDED_AT_ONCE) {
           break;
@@ -168,7 +168,7 @@ public final class LeaseCopies {
   }
 
   /** Returns whether the copy cannot end now. It must not take the place of one that can. */
-  private static boolean isClaimed(StateMachine state, Lease copy) {
+  private static boolean hasIntent(StateMachine state, Lease copy) {
     return state.ownership().intents().blocksAny(state.leases().keys(copy.id()));
   }
 
@@ -181,13 +181,13 @@ public final class LeaseCopies {
 
   /** Returns the shards that may have keys of the lease; of any lease if the id is 0. */
   public List<ShardHandle> holders(long lease) {
-    List<Long> lent = groups.first().stateMachine().ownership().leaseShards().of(lease);
+    List<Long> registered = groups.first().stateMachine().ownership().leaseShards().of(lease);
     return groups.map().live().stream()
         .filter(
             shard ->
                 lease == 0
                     ? shard.epoch() > 0
-                    : lent.contains(shard.id()) || hasCopyHere(shard, lease))
+                    : registered.contains(shard.id()) || hasCopyHere(shard, lease))
         .map(shard -> ShardLocator.ownGroup(shard, groups))
         .toList();
   }
@@ -200,8 +200,8 @@ public final class LeaseCopies {
   /** Ends the copies of one lease, and returns the number of keys that left with them. */
   public static CompletableFuture<Integer> end(Lease lease, List<ShardHandle> holders) {
     CompletableFuture<Integer> keys = CompletableFuture.completedFuture(0);
-    for (ShardHandle place : holders) {
-      keys = keys.thenCombine(place.endCopy(copyOf(lease)), Integer::sum);
+    for (ShardHandle handle : holders) {
+      keys = keys.thenCombine(handle.endCopy(copyOf(lease)), Integer::sum);
     }
     return keys;
   }

@@ -15,7 +15,7 @@ public interface LocalReplicas {
   @Nullable Group of(long shardId);
 
   /** Returns the client for the groups in which only other nodes take part. */
-  ShardClient distant();
+  ShardClient shardClient();
 
   /** Returns an executor for what has to wait until keys have moved. Its tasks never block. */
   ScheduledExecutorService waiting();

@@ -32,26 +32,31 @@ import org.jspecify.annotations.Nullable;
 /** The {@link ShardHandle} of a group of which this node has a replica. */
 public record LocalShard(LocalReplicas groups, long id, Group group) implements ShardHandle {
   /** The greatest number of keys that a transaction over several shards may find in one. */
-  private static final int CLAIMED_KEYS_MAX = 10_000;
+  private static final int PREPARED_KEYS_MAX = 10_000;
 
   /** The greatest size of these keys and their values, in bytes. */
-  private static final long CLAIMED_BYTES_MAX = 16L << 20;
+  private static final long PREPARED_BYTES_MAX = 16L << 20;
 
   public static LocalShard first(LocalReplicas groups) {
     return new LocalShard(groups, 0, groups.first());
   }
 
   @Override
-  public <R> CompletableFuture<ReadResult<R>> read(RequestContext sender, KvRequest.Read<R> call) {
-    return group.store().forSender(sender).execute(call).thenApply(reply -> result(call, reply));
+  public <R> CompletableFuture<ReadResult<R>> read(
+      RequestContext context, KvRequest.Read<R> request) {
+    return group
+        .store()
+        .forSender(context)
+        .execute(request)
+        .thenApply(reply -> result(request, reply));
   }
 
-  private <R> ReadResult<R> result(KvRequest.Read<R> call, R reply) {
+  private <R> ReadResult<R> result(KvRequest.Read<R> request, R reply) {
     if (id == 0) {
       return new ReadResult<>(reply, 0);
     }
-    return hasLeft(call.refusal(reply))
-        ? new ReadResult<>(call.refused(Refusal.MOVED), 0)
+    return hasLeft(request.refusal(reply))
+        ? new ReadResult<>(request.refused(Refusal.MOVED), 0)
         : new ReadResult<>(reply, group.stateMachine().authState().revision());
   }
 
@@ -62,19 +67,20 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
 
   @Override
   public <R> CompletableFuture<R> write(
-      RequestContext sender, KvRequest.Write<R> call, long nextAttempt) {
+      RequestContext context, KvRequest.Write<R> request, long nextEpoch) {
     if (id == 0) {
-      return propose(sender, call, nextAttempt);
+      return propose(context, request, nextEpoch);
     }
-    boolean wasBehind = isBehind(sender);
+    boolean wasBehind = isBehind(context);
     return new LeaseCopies(groups)
-        .lend(this, call.leases(), () -> propose(sender, call, nextAttempt), call::failed)
-        .thenApply(reply -> groups.distant().shown().noteLocal(id, reply))
+        .withCopies(
+            this, request.leases(), () -> propose(context, request, nextEpoch), request::failed)
+        .thenApply(reply -> groups.shardClient().watermarks().noteLocal(id, reply))
         .thenApply(
             reply ->
-                hasLeft(call.refusal(reply))
-                        || (wasBehind && call.failure(reply) instanceof WriteReply.Denied)
-                    ? call.refused(Refusal.MOVED)
+                hasLeft(request.refusal(reply))
+                        || (wasBehind && request.failure(reply) instanceof WriteReply.Denied)
+                    ? request.refused(Refusal.MOVED)
                     : reply);
   }
 
@@ -86,27 +92,27 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
    * at once.
    */
   private <R> CompletableFuture<R> propose(
-      RequestContext sender, KvRequest.Write<R> call, long nextAttempt) {
-    if (call.id() == null || nextAttempt == 0) {
-      return group.store().forSender(sender).execute(call);
+      RequestContext context, KvRequest.Write<R> request, long nextEpoch) {
+    if (request.id() == null || nextEpoch == 0) {
+      return group.store().forSender(context).execute(request);
     }
-    KeyValueStore store = group.store().forSender(sender, nextAttempt);
+    KeyValueStore store = group.store().forSender(context, nextEpoch);
     if (group.stateMachine().ownership().requiresFences()) {
-      return store.execute(call);
+      return store.execute(request);
     }
     if (!group.store().isOpen()) {
-      return CompletableFuture.completedFuture(call.refused(Refusal.RECOVERING));
+      return CompletableFuture.completedFuture(request.refused(Refusal.RECOVERING));
     }
     return group
         .recentBarrier()
         .reach()
         .thenCompose(
             reached -> {
-              boolean isMissed = group.stateMachine().ownership().epoch() >= nextAttempt;
+              boolean isMissed = group.stateMachine().ownership().epoch() >= nextEpoch;
               Refusal why = isMissed ? Refusal.MOVED : reached.refusal();
               return why == null
-                  ? store.execute(call)
-                  : CompletableFuture.completedFuture(call.refused(why));
+                  ? store.execute(request)
+                  : CompletableFuture.completedFuture(request.refused(why));
             });
   }
 
@@ -114,8 +120,8 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
    * Returns whether the group knows an older auth state than the one by which the caller was
    * admitted. The groups of shards follow the auth state of the first group.
    */
-  private boolean isBehind(RequestContext sender) {
-    return group.stateMachine().authState().revision() < sender.directoryRevision();
+  private boolean isBehind(RequestContext context) {
+    return group.stateMachine().authState().revision() < context.authRevision();
   }
 
   @Override
@@ -124,23 +130,24 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
   }
 
   @Override
-  public CompletableFuture<Boolean> amendDirectory(long revision) {
+  public CompletableFuture<Boolean> syncAuthState(long revision) {
     return new AuthStatePropagator(groups).amend(this, revision);
   }
 
   @Override
-  public CompletableFuture<Vote> claim(ShardRequest.PrepareAndRead question) {
-    TwoPhaseCommand.Prepare take = question.take();
+  public CompletableFuture<Vote> prepare(ShardRequest.PrepareAndRead request) {
+    TwoPhaseCommand.Prepare prepare = request.prepare();
     return new LeaseCopies(groups)
-        .lend(this, question.leases().stream(), () -> submit(take), failed -> failed)
+        .withCopies(this, request.leases().stream(), () -> submit(prepare), failed -> failed)
         .thenCompose(
             reply ->
                 reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied _)
-                    ? caughtUp(group.stateMachine().ownership().intents().find(take.id()) != null)
+                    ? caughtUp(
+                            group.stateMachine().ownership().intents().find(prepare.id()) != null)
                         .thenApply(
                             reached ->
                                 reached.refusal() == null
-                                    ? claimed(take.keys())
+                                    ? readPrepared(prepare.keys())
                                     : new Vote.No(
                                         new WriteReply.Unknown(
                                             "the claimed keys could not be read")))
@@ -155,11 +162,11 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
   }
 
   /** Reads the newest versions of keys that have an intent. They cannot change meanwhile. */
-  private Vote claimed(KeyRanges keys) {
+  private Vote readPrepared(KeyRanges keys) {
     List<KeyEntry> entries = new ArrayList<>();
     long[] bytes = new long[1];
     BooleanSupplier fits =
-        () -> entries.size() <= CLAIMED_KEYS_MAX && bytes[0] <= CLAIMED_BYTES_MAX;
+        () -> entries.size() <= PREPARED_KEYS_MAX && bytes[0] <= PREPARED_BYTES_MAX;
     for (KeyRange range : keys.parts()) {
       group
           .stateMachine()
@@ -185,30 +192,30 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
   }
 
   @Override
-  public CompletableFuture<ShardResponse.StoredOutcome> recall(
-      ShardRequest.LookupOutcome question) {
+  public CompletableFuture<ShardResponse.StoredOutcome> lookupOutcome(
+      ShardRequest.LookupOutcome request) {
     StateMachine state = group.stateMachine();
-    return caughtUp(state.ownership().epoch() >= question.attempt())
+    return caughtUp(state.ownership().epoch() >= request.epoch())
         .thenApply(
             reached ->
                 new ShardResponse.StoredOutcome(
-                    state.recall(question.client(), question.sequence()), reached.refusal()));
+                    state.recall(request.client(), request.sequence()), reached.refusal()));
   }
 
   @Override
-  public CompletableFuture<ShardResponse.Ownership> holds(KeyRange keys) {
+  public CompletableFuture<ShardResponse.Ownership> ownership(KeyRange keys) {
     return caughtUp(false)
         .thenApply(
             reached -> {
-              ShardOwnership territory = group.stateMachine().ownership();
-              boolean isNew = id != 0 && territory.isUndivided();
+              ShardOwnership ownership = group.stateMachine().ownership();
+              boolean isNew = id != 0 && ownership.isUndivided();
               return new ShardResponse.Ownership(
-                  !isNew && territory.owns(List.of(keys)), reached.refusal());
+                  !isNew && ownership.owns(List.of(keys)), reached.refusal());
             });
   }
 
   @Override
-  public CompletableFuture<ShardResponse.Keys> leased(
+  public CompletableFuture<ShardResponse.Keys> listLeaseKeys(
       long lease, KeyRanges within, int keysAtMost) {
     return caughtUp(false)
         .thenApply(

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Routes one caller's reads to the group that serves their keys. */
-public record ReadRouter(LocalReplicas groups, RequestContext sender) {
+public record ReadRouter(LocalReplicas groups, RequestContext context) {
   /**
    * Reads keys of one shard. The reply comes once this node knows every change of the users and
    * their rights that the group knew when it read. The caller is authorized by that auth state
@@ -20,43 +20,45 @@ public record ReadRouter(LocalReplicas groups, RequestContext sender) {
    *
    * @param shard null for the first group
    */
-  public <R> CompletableFuture<R> read(@Nullable Shard shard, KvRequest.Read<R> call) {
+  public <R> CompletableFuture<R> read(@Nullable Shard shard, KvRequest.Read<R> request) {
     if (shard == null) {
-      return groups.first().store().forSender(sender).execute(call);
+      return groups.first().store().forSender(context).execute(request);
     }
     // While keys move, a replica of the old group may not know yet that the new one has them.
     CompletableFuture<ShardHandle.ReadResult<R>> read =
-        read(ShardLocator.candidates(shard, groups), shard.isMoving() ? call.linearizable() : call);
-    return call.consistency() == ReadConsistency.STALE
+        read(
+            ShardLocator.candidates(shard, groups),
+            shard.isMoving() ? request.linearizable() : request);
+    return request.consistency() == ReadConsistency.STALE
         ? read.thenApply(ShardHandle.ReadResult::reply)
         : read.thenCompose(
             result ->
-                knowing(groups, result.authRevision())
+                awaitAuthRevision(groups, result.authRevision())
                     .thenApply(
                         reached ->
                             reached.refusal() == null
                                 ? result.reply()
-                                : call.refused(reached.refusal())));
+                                : request.refused(reached.refusal())));
   }
 
   private <R> CompletableFuture<ShardHandle.ReadResult<R>> read(
-      List<ShardHandle> candidates, KvRequest.Read<R> call) {
+      List<ShardHandle> candidates, KvRequest.Read<R> request) {
     CompletableFuture<ShardHandle.ReadResult<R>> read =
-        groups.distant().shown().read(candidates.getFirst(), sender, call);
+        groups.shardClient().watermarks().read(candidates.getFirst(), context, request);
     return candidates.size() == 1
         ? read
         : read.thenCompose(
             result ->
-                call.refusal(result.reply()) == Refusal.MOVED
-                    ? read(candidates.subList(1, candidates.size()), call)
+                request.refusal(result.reply()) == Refusal.MOVED
+                    ? read(candidates.subList(1, candidates.size()), request)
                     : read);
   }
 
   /** Waits until this node knows the auth state of that revision. */
-  public static CompletableFuture<ReadBarrier.Reached> knowing(
-      LocalReplicas groups, long directoryRevision) {
+  public static CompletableFuture<ReadBarrier.Reached> awaitAuthRevision(
+      LocalReplicas groups, long authRevision) {
     Group first = groups.first();
-    return directoryRevision <= first.stateMachine().authState().revision()
+    return authRevision <= first.stateMachine().authState().revision()
         ? CompletableFuture.completedFuture(new ReadBarrier.Reached(null))
         : first.readGate().whenReadable(ReadConsistency.LINEARIZABLE);
   }

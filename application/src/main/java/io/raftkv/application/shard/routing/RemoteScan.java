@@ -19,9 +19,9 @@ final class RemoteScan {
   /** The most memory for a page. Its values are copies, unlike those of this node's own shards. */
   private static final long PAGE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
-  private final KvRequest.Scan call;
+  private final KvRequest.Scan request;
   private final PageQuery query;
-  private final Function<KvRequest.Scan, CompletableFuture<ShardHandle.ReadResult<PageReply>>> ask;
+  private final Function<KvRequest.Scan, CompletableFuture<ShardHandle.ReadResult<PageReply>>> send;
   private final List<KeyEntry> entries = new ArrayList<>();
   private long valueBytes;
   private long keyBytes;
@@ -29,11 +29,11 @@ final class RemoteScan {
   private long currentRevision; // at the first piece: a watch from a later one would miss changes
 
   RemoteScan(
-      KvRequest.Scan call,
-      Function<KvRequest.Scan, CompletableFuture<ShardHandle.ReadResult<PageReply>>> ask) {
-    this.call = call;
-    this.query = call.query();
-    this.ask = ask;
+      KvRequest.Scan request,
+      Function<KvRequest.Scan, CompletableFuture<ShardHandle.ReadResult<PageReply>>> send) {
+    this.request = request;
+    this.query = request.query();
+    this.send = send;
   }
 
   CompletableFuture<ShardHandle.ReadResult<PageReply>> run() {
@@ -53,7 +53,7 @@ final class RemoteScan {
             Math.min(room, PIECE_BYTES),
             query.consistency(),
             query.counts() && entries.isEmpty());
-    return ask.apply(new KvRequest.Scan(piece))
+    return send.apply(new KvRequest.Scan(piece))
         .thenCompose(
             result ->
                 result.reply() instanceof PageReply.Page page
@@ -65,7 +65,7 @@ final class RemoteScan {
   }
 
   private CompletableFuture<ShardHandle.ReadResult<PageReply>> add(
-      PageReply.Page piece, long directory, boolean hasNoRoom) {
+      PageReply.Page piece, long authRevision, boolean hasNoRoom) {
     total += piece.total();
     currentRevision = entries.isEmpty() ? piece.currentRevision() : currentRevision;
     for (KeyEntry entry : piece.entries()) {
@@ -84,10 +84,10 @@ final class RemoteScan {
     // A caller who sets no limit would take a part for the whole.
     return CompletableFuture.completedFuture(
         goesOn && query.limit() == Integer.MAX_VALUE
-            ? new ShardHandle.ReadResult<>(call.refused(Refusal.TOO_LARGE), 0)
+            ? new ShardHandle.ReadResult<>(request.refused(Refusal.TOO_LARGE), 0)
             : new ShardHandle.ReadResult<>(
                 new PageReply.Page(
                     entries, piece.hasMore(), piece.storeRevision(), total, currentRevision),
-                directory));
+                authRevision));
   }
 }

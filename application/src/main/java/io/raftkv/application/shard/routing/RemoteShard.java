@@ -20,71 +20,79 @@ import java.util.concurrent.CompletableFuture;
  * The {@link ShardHandle} of a group that only other nodes have. It forwards each request to one of
  * them.
  */
-record RemoteShard(ShardClient groups, Shard shard) implements ShardHandle {
+record RemoteShard(ShardClient client, Shard shard) implements ShardHandle {
   @Override
   public long id() {
     return shard.id();
   }
 
   @Override
-  public <R> CompletableFuture<ReadResult<R>> read(RequestContext sender, KvRequest.Read<R> call) {
-    return call instanceof KvRequest.Scan scan
-        ? new RemoteScan(scan, piece -> ask(sender, piece))
+  public <R> CompletableFuture<ReadResult<R>> read(
+      RequestContext context, KvRequest.Read<R> request) {
+    return request instanceof KvRequest.Scan scan
+        ? new RemoteScan(scan, piece -> send(context, piece))
             .run()
             .thenApply(
-                page -> new ReadResult<>(call.replyOf(scan, page.reply()), page.authRevision()))
-        : ask(sender, call);
+                page -> new ReadResult<>(request.replyOf(scan, page.reply()), page.authRevision()))
+        : send(context, request);
   }
 
-  private <R> CompletableFuture<ReadResult<R>> ask(RequestContext sender, KvRequest.Read<R> call) {
-    return groups
-        .ask(shard, new ShardRequest.Execute(sender, call), true)
+  private <R> CompletableFuture<ReadResult<R>> send(
+      RequestContext context, KvRequest.Read<R> request) {
+    return client
+        .send(shard, new ShardRequest.Execute(context, request), true)
         .thenApply(
             response ->
                 switch (response) {
                   case ShardResponse.Found(_, long authRevision) ->
-                      new ReadResult<>(response.replyTo(call), authRevision);
+                      new ReadResult<>(response.replyTo(request), authRevision);
                   case ShardResponse.Listed(_, long authRevision) ->
-                      new ReadResult<>(response.replyTo(call), authRevision);
-                  default -> new ReadResult<>(call.refused(whyNot(response)), 0);
+                      new ReadResult<>(response.replyTo(request), authRevision);
+                  default -> new ReadResult<>(request.refused(refusalOfUnanswered(response)), 0);
                 });
   }
 
-  private static boolean isAnswer(ShardResponse reply) {
+  private static boolean isFromReplica(ShardResponse reply) {
     return !(reply instanceof ShardResponse.NoReplica || reply instanceof ShardResponse.NoResponse);
   }
 
   /** Returns why a request that changes nothing has no response. */
-  private static Refusal whyNot(ShardResponse reply) {
+  private static Refusal refusalOfUnanswered(ShardResponse reply) {
     return reply instanceof ShardResponse.NoReplica ? Refusal.MOVED : Refusal.NO_LEADER;
   }
 
   /** Returns the outcome of a write that has no response. */
-  private static WriteReply fate(ShardResponse reply) {
+  private static WriteReply outcomeOfUnanswered(ShardResponse reply) {
     return reply instanceof ShardResponse.NoResponse(boolean mayBeDone, String reason) && mayBeDone
         ? new WriteReply.Unknown(reason)
-        : new WriteReply.Refused(whyNot(reply));
+        : new WriteReply.Refused(refusalOfUnanswered(reply));
   }
 
   @Override
   public <R> CompletableFuture<R> write(
-      RequestContext sender, KvRequest.Write<R> call, long nextAttempt) {
-    return groups
-        .ask(shard, new ShardRequest.Execute(sender, call, nextAttempt), call.id() != null)
+      RequestContext context, KvRequest.Write<R> request, long nextEpoch) {
+    return client
+        .send(shard, new ShardRequest.Execute(context, request, nextEpoch), request.id() != null)
         .thenApply(
             response -> {
-              R reply = isAnswer(response) ? response.replyTo(call) : call.failed(fate(response));
-              return groups.shown().noteRemote(shard.id(), call, reply);
+              R reply =
+                  isFromReplica(response)
+                      ? response.replyTo(request)
+                      : request.failed(outcomeOfUnanswered(response));
+              return client.watermarks().noteRemote(shard.id(), request, reply);
             });
   }
 
   @Override
   public CompletableFuture<WriteReply> submit(Command.Internal command) {
 
-    return groups
-        .ask(shard, new ShardRequest.Propose(command), isRepeatable(command))
+    return client
+        .send(shard, new ShardRequest.Propose(command), isRepeatable(command))
         .thenApply(
-            reply -> reply instanceof ShardResponse.Written(var written) ? written : fate(reply));
+            reply ->
+                reply instanceof ShardResponse.Written(var written)
+                    ? written
+                    : outcomeOfUnanswered(reply));
   }
 
   /**
@@ -100,53 +108,53 @@ record RemoteShard(ShardClient groups, Shard shard) implements ShardHandle {
   }
 
   @Override
-  public CompletableFuture<Boolean> amendDirectory(long revision) {
-    return groups
-        .ask(shard, new ShardRequest.SyncAuthState(revision), true)
-        .thenApply(reply -> reply instanceof ShardResponse.Ownership holds && holds.all());
+  public CompletableFuture<Boolean> syncAuthState(long revision) {
+    return client
+        .send(shard, new ShardRequest.SyncAuthState(revision), true)
+        .thenApply(reply -> reply instanceof ShardResponse.Ownership ownership && ownership.all());
   }
 
   @Override
-  public CompletableFuture<Vote> claim(ShardRequest.PrepareAndRead question) {
-    return groups
-        .ask(shard, question, false)
+  public CompletableFuture<Vote> prepare(ShardRequest.PrepareAndRead request) {
+    return client
+        .send(shard, request, false)
         .thenApply(
             reply ->
                 switch (reply) {
                   case ShardResponse.Prepared keys -> new Vote.Yes(keys);
                   case ShardResponse.Written(WriteReply why) -> new Vote.No(why);
-                  default -> new Vote.No(fate(reply));
+                  default -> new Vote.No(outcomeOfUnanswered(reply));
                 });
   }
 
   @Override
-  public CompletableFuture<ShardResponse.StoredOutcome> recall(
-      ShardRequest.LookupOutcome question) {
-    return groups
-        .ask(shard, question, true)
+  public CompletableFuture<ShardResponse.StoredOutcome> lookupOutcome(
+      ShardRequest.LookupOutcome request) {
+    return client
+        .send(shard, request, true)
         .thenApply(
             reply ->
                 reply instanceof ShardResponse.StoredOutcome known
                     ? known
-                    : new ShardResponse.StoredOutcome(null, whyNot(reply)));
+                    : new ShardResponse.StoredOutcome(null, refusalOfUnanswered(reply)));
   }
 
   @Override
-  public CompletableFuture<ShardResponse.Ownership> holds(KeyRange keys) {
-    return groups
-        .ask(shard, new ShardRequest.CheckOwnership(keys), true)
+  public CompletableFuture<ShardResponse.Ownership> ownership(KeyRange keys) {
+    return client
+        .send(shard, new ShardRequest.CheckOwnership(keys), true)
         .thenApply(
             reply ->
-                reply instanceof ShardResponse.Ownership holds
-                    ? holds
-                    : new ShardResponse.Ownership(false, whyNot(reply)));
+                reply instanceof ShardResponse.Ownership ownership
+                    ? ownership
+                    : new ShardResponse.Ownership(false, refusalOfUnanswered(reply)));
   }
 
   @Override
-  public CompletableFuture<ShardResponse.Keys> leased(
+  public CompletableFuture<ShardResponse.Keys> listLeaseKeys(
       long lease, KeyRanges within, int keysAtMost) {
-    return groups
-        .ask(shard, new ShardRequest.ListLeaseKeys(lease, within, keysAtMost), true)
+    return client
+        .send(shard, new ShardRequest.ListLeaseKeys(lease, within, keysAtMost), true)
         .thenApply(
             reply ->
                 reply instanceof ShardResponse.Keys keys
@@ -156,8 +164,8 @@ record RemoteShard(ShardClient groups, Shard shard) implements ShardHandle {
 
   @Override
   public CompletableFuture<Integer> endCopy(TransferredKey.LeaseCopy lease) {
-    return groups
-        .ask(shard, new ShardRequest.EndCopy(lease), true)
+    return client
+        .send(shard, new ShardRequest.EndCopy(lease), true)
         .thenApply(reply -> reply instanceof ShardResponse.CopyEnded(int keys) ? keys : 0);
   }
 }

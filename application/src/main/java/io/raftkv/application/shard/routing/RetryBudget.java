@@ -30,7 +30,7 @@ public final class RetryBudget {
   }
 
   /** Makes attempts until one finds its keys, and returns the reply to the last one. */
-  public <R> CompletableFuture<R> untilFound(
+  public <R> CompletableFuture<R> repeatWhileMoved(
       KvRequest<R> request, Supplier<CompletableFuture<R>> attempt) {
     return repeat(attempt, reply -> request.refusal(reply) == Refusal.MOVED);
   }
@@ -39,14 +39,14 @@ public final class RetryBudget {
    * Makes attempts as long as the reply calls for a retry, and returns the reply to the last one.
    */
   public <T> CompletableFuture<T> repeat(
-      Supplier<CompletableFuture<T>> attempt, Predicate<T> isInVain) {
+      Supplier<CompletableFuture<T>> attempt, Predicate<T> shouldRetry) {
     CompletableFuture<T> made = attempt.get();
     return made.thenCompose(
         reply ->
-            isInVain.test(reply)
+            shouldRetry.test(reply)
                     && left().toNanos() > 2 * PAUSE_NANOS_MAX
                     && !groups.waiting().isShutdown()
-                ? pause().thenCompose(_ -> repeat(attempt, isInVain))
+                ? pause().thenCompose(_ -> repeat(attempt, shouldRetry))
                 : made);
   }
 

@@ -73,39 +73,40 @@ public final class RevisionWatermarks {
 
   /** Reads from the shard. The reply shows no less than any earlier one of this node. */
   <R> CompletableFuture<ShardHandle.ReadResult<R>> read(
-      ShardHandle place, RequestContext sender, KvRequest.Read<R> call) {
-    if (place.id() == 0) {
-      return place.read(sender, call); // always this node's own replica, whose barrier sees to it
+      ShardHandle handle, RequestContext context, KvRequest.Read<R> request) {
+    if (handle.id() == 0) {
+      return handle.read(
+          context, request); // always this node's own replica, whose barrier sees to it
     }
-    Watermark shown = of(place.id());
+    Watermark watermark = of(handle.id());
     // The barrier of a replica on this node covers the time before the start by itself.
-    long undated = shown.undated.get();
+    long undated = watermark.undated.get();
     boolean isCovered =
-        shown.covered.get() >= undated || (undated == 0 && place instanceof LocalShard);
-    if (call.consistency() == ReadConsistency.LINEARIZABLE || !isCovered) {
-      return place
-          .read(sender, call.linearizable())
-          .thenApply(result -> pass(shown, result, undated));
+        watermark.covered.get() >= undated || (undated == 0 && handle instanceof LocalShard);
+    if (request.consistency() == ReadConsistency.LINEARIZABLE || !isCovered) {
+      return handle
+          .read(context, request.linearizable())
+          .thenApply(result -> pass(watermark, result, undated));
     }
-    long least = shown.revision.get();
-    return place
-        .read(sender, call)
+    long least = watermark.revision.get();
+    return handle
+        .read(context, request)
         .thenCompose(
             result -> {
               long revision = revisionIn(result.reply());
               return revision == NONE || revision >= least
-                  ? CompletableFuture.completedFuture(pass(shown, result, undated))
-                  : read(place, sender, call.linearizable());
+                  ? CompletableFuture.completedFuture(pass(watermark, result, undated))
+                  : read(handle, context, request.linearizable());
             });
   }
 
   private static <R> ShardHandle.ReadResult<R> pass(
-      Watermark shown, ShardHandle.ReadResult<R> result, long undated) {
+      Watermark watermark, ShardHandle.ReadResult<R> result, long undated) {
     long revision = revisionIn(result.reply());
     if (revision != NONE) {
-      shown.raise(revision);
-      if (undated > shown.covered.get()) {
-        shown.covered.accumulateAndGet(undated, Math::max);
+      watermark.raise(revision);
+      if (undated > watermark.covered.get()) {
+        watermark.covered.accumulateAndGet(undated, Math::max);
       }
     }
     return result;
@@ -124,10 +125,11 @@ public final class RevisionWatermarks {
    * @param reported the revision of a replica that has caught up, or the unknown revision
    */
   public long listed(long shard, long reported) {
-    Watermark shown = of(shard);
-    return reported == NONE && shown.listed.get() == NONE
+    Watermark watermark = of(shard);
+    return reported == NONE && watermark.listed.get() == NONE
         ? NONE
-        : shown.listed.accumulateAndGet(Math.max(reported, shown.revision.get()), Math::max);
+        : watermark.listed.accumulateAndGet(
+            Math.max(reported, watermark.revision.get()), Math::max);
   }
 
   /** Notes the reply of this node's replica to a write, and returns the reply. */
@@ -149,8 +151,8 @@ public final class RevisionWatermarks {
    * Notes another node's response if a client may learn the shard's state from it. Replies to a
    * {@link KvRequest} are noted by the methods above.
    */
-  ShardResponse note(long shard, ShardRequest.Body question, ShardResponse reply) {
-    switch (question) {
+  ShardResponse note(long shard, ShardRequest.Body request, ShardResponse reply) {
+    switch (request) {
       case ShardRequest.Propose(Command.TwoPhaseOp(TwoPhaseCommand.Commit _)),
           ShardRequest.Propose(Command.TwoPhaseOp(TwoPhaseCommand.Resolve _)) -> {
         if (reply.failure() instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)) {

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardClient {
   /** The longest time to wait for one node if another one can answer as well. */
-  private static final Duration ATTEMPT = Duration.ofSeconds(1);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
 
   /** The time for which a node that did not respond is tried last. */
-  private static final Duration SHUNNED = Duration.ofSeconds(3);
+  private static final Duration BACKOFF = Duration.ofSeconds(3);
 
   /** The refusals that say something about one node, and nothing about its group. */
   private static final Set<Refusal> OF_ONE_NODE =
@@ -45,36 +45,36 @@ public final class ShardClient {
 
   private final LocalReplicas groups;
   private final String nodeId;
-  private final ShardTransport neighbours;
-  private final ShardStatsCollector survey;
-  private final RevisionWatermarks shown;
+  private final ShardTransport transport;
+  private final ShardStatsCollector stats;
+  private final RevisionWatermarks watermarks;
   private final Map<String, Long> silentNanos = new ConcurrentHashMap<>(); // by address
   private final LongAdder forwarded = new LongAdder();
 
-  public ShardClient(LocalReplicas groups, String nodeId, ShardTransport neighbours) {
+  public ShardClient(LocalReplicas groups, String nodeId, ShardTransport transport) {
     this.groups = groups;
     this.nodeId = nodeId;
-    this.neighbours = neighbours;
-    this.survey = new ShardStatsCollector(groups);
-    this.shown = new RevisionWatermarks(id -> groups.map().find(id) != null);
+    this.transport = transport;
+    this.stats = new ShardStatsCollector(groups);
+    this.watermarks = new RevisionWatermarks(id -> groups.map().find(id) != null);
   }
 
   public String nodeId() {
     return nodeId;
   }
 
-  ShardTransport neighbours() {
-    return neighbours;
+  ShardTransport transport() {
+    return transport;
   }
 
   /** Returns how much of each group this node has shown to its clients. */
-  public RevisionWatermarks shown() {
-    return shown;
+  public RevisionWatermarks watermarks() {
+    return watermarks;
   }
 
   /** Returns what this node knows of the groups. */
-  public ShardStatsCollector survey() {
-    return survey;
+  public ShardStatsCollector stats() {
+    return stats;
   }
 
   /** Returns the number of clients' requests that this node has sent to others. */
@@ -88,19 +88,19 @@ public final class ShardClient {
    * @param repeatable whether the request may be sent twice
    * @return the response; {@link ShardResponse.NoReplica} if no node has the shard
    */
-  CompletableFuture<ShardResponse> ask(
-      Shard shard, ShardRequest.Body question, boolean repeatable) {
-    if (question instanceof ShardRequest.Execute) {
+  CompletableFuture<ShardResponse> send(
+      Shard shard, ShardRequest.Body request, boolean repeatable) {
+    if (request instanceof ShardRequest.Execute) {
       forwarded.increment();
     }
-    return new RemoteCall(shard, question, repeatable)
+    return new RemoteCall(shard, request, repeatable)
         .run()
-        .thenApply(reply -> shown.note(shard.id(), question, reply));
+        .thenApply(reply -> watermarks.note(shard.id(), request, reply));
   }
 
   /** Returns the addresses of the other nodes that are to have the shard, the best one first. */
   public List<String> addresses(Shard shard) {
-    StatsResponse.ShardStats known = survey.description(shard);
+    StatsResponse.ShardStats known = stats.description(shard);
     List<String> nodes = new ArrayList<>();
     List<String> silent = new ArrayList<>();
     shard
@@ -111,7 +111,7 @@ public final class ShardClient {
                 return;
               }
               Long since = silentNanos.get(address);
-              if (since != null && groups.nanoTime() - since < SHUNNED.toNanos()) {
+              if (since != null && groups.nanoTime() - since < BACKOFF.toNanos()) {
                 silent.add(address);
               } else {
                 nodes.add(known != null && id.equals(known.leaderId()) ? 0 : nodes.size(), address);
@@ -122,31 +122,32 @@ public final class ShardClient {
   }
 
   /** Sends the request to the node at the address, without failover. */
-  public CompletableFuture<ShardResponse> askNode(
-      String address, Shard shard, ShardRequest.Body question, Duration deadline) {
-    return neighbours.ask(address, new ShardRequest(shard.id(), question), deadline);
+  public CompletableFuture<ShardResponse> sendToNode(
+      String address, Shard shard, ShardRequest.Body request, Duration timeout) {
+    return transport.send(address, new ShardRequest(shard.id(), request), timeout);
   }
 
   /** One request on its way from node to node. */
   private final class RemoteCall {
     private final Shard shard;
-    private final ShardRequest.Body question;
+    private final ShardRequest.Body request;
     private final boolean repeatable;
-    private final RetryBudget patience = new RetryBudget(groups);
+    private final RetryBudget retries = new RetryBudget(groups);
 
     /** The silence of a node that may have done the write. No later refusal makes up for it. */
     private ShardResponse.@Nullable NoResponse inDoubt;
 
-    RemoteCall(Shard shard, ShardRequest.Body question, boolean repeatable) {
+    RemoteCall(Shard shard, ShardRequest.Body request, boolean repeatable) {
       this.shard = shard;
-      this.question = question;
+      this.request = request;
       this.repeatable = repeatable;
     }
 
     CompletableFuture<ShardResponse> run() {
-      return patience
+      return retries
           .repeat(
-              this::round, reply -> !(reply instanceof ShardResponse.NoReplica) && goesOn(reply))
+              this::round,
+              reply -> !(reply instanceof ShardResponse.NoReplica) && triesNextNode(reply))
           .thenApply(
               reply ->
                   inDoubt != null
@@ -163,46 +164,46 @@ public final class ShardClient {
     private CompletableFuture<ShardResponse> round() {
       List<String> named =
           addresses(Objects.requireNonNullElse(groups.map().find(shard.id()), shard));
-      return ask(named, new ShardResponse.NoReplica())
+      return send(named, new ShardResponse.NoReplica())
           .thenCompose(
               reply ->
-                  goesOn(reply)
-                      ? ask(others(named), reply)
+                  triesNextNode(reply)
+                      ? send(others(named), reply)
                       : CompletableFuture.completedFuture(reply));
     }
 
     private List<String> others(List<String> named) {
       return groups.first().replication().cluster().lastReported().stream()
-          .filter(Cluster.Member::answers)
+          .filter(Cluster.Member::responds)
           .map(Cluster.Member::address)
           .filter(address -> !named.contains(address))
           .toList();
     }
 
     /** Returns whether another node is to be asked after this reply. */
-    private boolean goesOn(ShardResponse reply) {
+    private boolean triesNextNode(ShardResponse reply) {
       Refusal why = reply.refusal();
       return reply instanceof ShardResponse.NoReplica
           || (why != null && OF_ONE_NODE.contains(why))
           || (repeatable && reply instanceof ShardResponse.NoResponse);
     }
 
-    private CompletableFuture<ShardResponse> ask(List<String> left, ShardResponse last) {
-      Duration time = patience.left();
+    private CompletableFuture<ShardResponse> send(List<String> left, ShardResponse last) {
+      Duration time = retries.left();
       if (left.isEmpty() || !time.isPositive()) {
         return CompletableFuture.completedFuture(last);
       }
       String address = left.getFirst();
-      boolean isPatient = !repeatable || left.size() == 1 || time.compareTo(ATTEMPT) < 0;
-      return askNode(address, shard, question, isPatient ? time : ATTEMPT)
+      boolean usesAllTime = !repeatable || left.size() == 1 || time.compareTo(ATTEMPT_TIMEOUT) < 0;
+      return sendToNode(address, shard, request, usesAllTime ? time : ATTEMPT_TIMEOUT)
           .thenCompose(
               reply -> {
                 if (reply instanceof ShardResponse.NoResponse lost) {
                   silentNanos.put(address, groups.nanoTime());
                   inDoubt = lost.mayBeDone() && writes() ? lost : inDoubt;
                 }
-                return goesOn(reply)
-                    ? ask(
+                return triesNextNode(reply)
+                    ? send(
                         left.subList(1, left.size()),
                         reply instanceof ShardResponse.NoReplica ? last : reply)
                     : CompletableFuture.completedFuture(reply);
@@ -210,8 +211,8 @@ public final class ShardClient {
     }
 
     private boolean writes() {
-      return question instanceof ShardRequest.Propose
-          || question instanceof ShardRequest.Execute(_, KvRequest.Write<?> _, _);
+      return request instanceof ShardRequest.Propose
+          || request instanceof ShardRequest.Execute(_, KvRequest.Write<?> _, _);
     }
   }
 }

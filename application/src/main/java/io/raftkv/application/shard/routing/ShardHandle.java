@@ -38,18 +38,19 @@ public sealed interface ShardHandle permits LocalShard, RemoteShard {
   }
 
   /** Reads keys. */
-  <R> CompletableFuture<ReadResult<R>> read(RequestContext sender, KvRequest.Read<R> call);
+  <R> CompletableFuture<ReadResult<R>> read(RequestContext context, KvRequest.Read<R> request);
 
   /**
    * Writes keys, once the group has copies of the leases that the write names.
    *
-   * @param nextAttempt as in {@link ShardRequest.Execute}
+   * @param nextEpoch as in {@link ShardRequest.Execute}
    */
-  <R> CompletableFuture<R> write(RequestContext sender, KvRequest.Write<R> call, long nextAttempt);
+  <R> CompletableFuture<R> write(
+      RequestContext context, KvRequest.Write<R> request, long nextEpoch);
 
   /** Makes a write that has no id, so that earlier transfers do not matter. */
-  default <R> CompletableFuture<R> write(RequestContext sender, KvRequest.Write<R> call) {
-    return write(sender, call, 0);
+  default <R> CompletableFuture<R> write(RequestContext context, KvRequest.Write<R> request) {
+    return write(context, request, 0);
   }
 
   /** Applies a command of the store itself, which does no harm if it arrives twice. */
@@ -64,19 +65,19 @@ public sealed interface ShardHandle permits LocalShard, RemoteShard {
    * Brings the group's auth state up to this revision of the first group's, by the entries that
    * differ. Returns whether the group has reached the revision.
    */
-  CompletableFuture<Boolean> amendDirectory(long revision);
+  CompletableFuture<Boolean> syncAuthState(long revision);
 
   /** Prepares a transaction over several shards. */
-  CompletableFuture<Vote> claim(ShardRequest.PrepareAndRead question);
+  CompletableFuture<Vote> prepare(ShardRequest.PrepareAndRead request);
 
   /** Returns the outcome of a request that the group has applied before. */
-  CompletableFuture<ShardResponse.StoredOutcome> recall(ShardRequest.LookupOutcome question);
+  CompletableFuture<ShardResponse.StoredOutcome> lookupOutcome(ShardRequest.LookupOutcome request);
 
   /** Returns whether the group serves the keys now. */
-  CompletableFuture<ShardResponse.Ownership> holds(KeyRange keys);
+  CompletableFuture<ShardResponse.Ownership> ownership(KeyRange keys);
 
   /** Returns keys that are attached to a lease; to any lease if the id is 0. */
-  CompletableFuture<ShardResponse.Keys> leased(long lease, KeyRanges within, int keysAtMost);
+  CompletableFuture<ShardResponse.Keys> listLeaseKeys(long lease, KeyRanges within, int keysAtMost);
 
   /** Ends the copy of the lease, and returns the number of keys that left with it. */
   CompletableFuture<Integer> endCopy(TransferredKey.LeaseCopy lease);

@@ -46,16 +46,18 @@ public final class ShardLocator {
     return group != null
             && isReady(group)
             && group.readGate().hasCaughtUp()
-            && shard.replicas().containsKey(groups.distant().nodeId())
+            && shard.replicas().containsKey(groups.shardClient().nodeId())
         ? new LocalShard(groups, shard.id(), group)
-        : new RemoteShard(groups.distant(), shard);
+        : new RemoteShard(groups.shardClient(), shard);
   }
 
   /** Returns whether this node's replica is a working member of the group. */
   public static boolean takesPart(Group group) {
-    Refusal obstacle = group.replication().router().unavailableReason();
+    Refusal unavailableReason = group.replication().log().unavailableReason();
     return group.store().isOpen()
-        && (obstacle == null || obstacle == Refusal.NO_LEADER || obstacle == Refusal.DISK_FULL);
+        && (unavailableReason == null
+            || unavailableReason == Refusal.NO_LEADER
+            || unavailableReason == Refusal.DISK_FULL);
   }
 
   /** Returns whether the replica also knows by now that the group began without keys. */

@@ -28,34 +28,34 @@ public record ShardSpan(@Nullable Shard shard, List<KeyRange> ranges) {
     if (map.live().isEmpty()) {
       return List.of(new ShardSpan(null, ranges));
     }
-    List<ShardSpan> parts = new ArrayList<>();
+    List<ShardSpan> spans = new ArrayList<>();
     for (KeyRange range : ranges) {
       Key sole = range.soleKey();
       if (sole != null) {
-        parts.add(new ShardSpan(map.shardOf(sole), List.of(range)));
+        spans.add(new ShardSpan(map.shardOf(sole), List.of(range)));
         continue;
       }
       KeyRanges rest = KeyRanges.of(List.of(range));
       for (Shard shard : map.touching(range)) {
-        parts.add(new ShardSpan(shard, List.of(shard.range().and(range))));
+        spans.add(new ShardSpan(shard, List.of(shard.range().and(range))));
         rest = rest.without(shard.range());
       }
-      rest.parts().forEach(left -> parts.add(new ShardSpan(null, List.of(left))));
+      rest.parts().forEach(left -> spans.add(new ShardSpan(null, List.of(left))));
     }
-    if (parts.stream().allMatch(part -> part.shard == null)) {
+    if (spans.stream().allMatch(span -> span.shard == null)) {
       return List.of(new ShardSpan(null, ranges));
     }
-    parts.sort(Comparator.comparing(part -> part.ranges.getFirst().from(), FIRST_TO_LAST));
-    return parts;
+    spans.sort(Comparator.comparing(span -> span.ranges.getFirst().from(), FIRST_TO_LAST));
+    return spans;
   }
 
   /** Works as {@link #of}, with all ranges of one shard, or of none, in one span. */
   public static List<ShardSpan> byShard(List<KeyRange> ranges, ShardMap map) {
-    Map<Long, ShardSpan> parts = new LinkedHashMap<>();
-    for (ShardSpan part : of(ranges, map)) {
-      parts.merge(part.group(), part, ShardSpan::with);
+    Map<Long, ShardSpan> spans = new LinkedHashMap<>();
+    for (ShardSpan span : of(ranges, map)) {
+      spans.merge(span.group(), span, ShardSpan::with);
     }
-    return List.copyOf(parts.values());
+    return List.copyOf(spans.values());
   }
 
   /** Returns the id of the shard; 0 for the first group. */

@@ -50,7 +50,7 @@ public final class ShardStatsCollector {
   private volatile Executor searching = Runnable::run;
   private volatile long replicasMax = Long.MAX_VALUE;
 
-  private record Received(StatsResponse.Report report, long askedNanos) {}
+  private record Received(StatsResponse.Report report, long sentNanos) {}
 
   /** The counters of a replica, and their growth in a second, smoothed over about five seconds. */
   private record Rates(long nanos, long read, long written, double reads, double writes) {
@@ -87,7 +87,7 @@ public final class ShardStatsCollector {
   }
 
   /** Measures this node's load, and asks the other nodes. Call this method every second. */
-  public void look() {
+  public void tick() {
 
     Map<Long, Group> own = own();
     rates.keySet().retainAll(own.keySet());
@@ -113,10 +113,10 @@ public final class ShardStatsCollector {
     own.forEach((id, group) -> bytes.put(id, group.stateMachine().bytes()));
     List<StatsResponse.Report> others = new ArrayList<>();
     reports.forEach(
-        (node, heard) -> {
-          if (!node.equals(groups.distant().nodeId())
-              && now - heard.askedNanos < LIMITING.toNanos()) {
-            others.add(heard.report);
+        (node, received) -> {
+          if (!node.equals(groups.shardClient().nodeId())
+              && now - received.sentNanos < LIMITING.toNanos()) {
+            others.add(received.report);
           }
         });
     Map<Long, Long> limits = limits(others, bytes);
@@ -161,12 +161,12 @@ public final class ShardStatsCollector {
     List<Member> members = members();
     reports.keySet().retainAll(members.stream().map(Member::id).toList());
     for (Member node : members) {
-      if (node.answers() && !node.id().equals(groups.distant().nodeId())) {
+      if (node.responds() && !node.id().equals(groups.shardClient().nodeId())) {
         asked.add(
             groups
-                .distant()
-                .neighbours()
-                .ask(node.address(), new ShardRequest(0, new StatsRequest.Describe()), DEADLINE)
+                .shardClient()
+                .transport()
+                .send(node.address(), new ShardRequest(0, new StatsRequest.Describe()), DEADLINE)
                 .thenAccept(reply -> note(node.id(), reply, now)));
       }
     }
@@ -174,23 +174,23 @@ public final class ShardStatsCollector {
         .thenRun(this::combine);
   }
 
-  private void note(String node, ShardResponse reply, long askedNanos) {
+  private void note(String node, ShardResponse reply, long sentNanos) {
     if (reply instanceof StatsResponse.Report report) {
       reports.merge(
           node,
-          new Received(report, askedNanos),
-          (old, next) -> next.askedNanos - old.askedNanos < 0 ? old : next);
+          new Received(report, sentNanos),
+          (old, next) -> next.sentNanos - old.sentNanos < 0 ? old : next);
     }
   }
 
   private synchronized void combine() {
     long now = groups.nanoTime();
-    note(groups.distant().nodeId(), report(), now);
+    note(groups.shardClient().nodeId(), report(), now);
     Map<Long, ShardStats> all = new HashMap<>();
     reports.forEach(
-        (node, heard) -> {
-          boolean isFresh = now - heard.askedNanos < STALE.toNanos();
-          for (ShardStats group : heard.report.groups()) {
+        (node, received) -> {
+          boolean isFresh = now - received.sentNanos < STALE.toNanos();
+          for (ShardStats group : received.report.groups()) {
             all.merge(
                 group.id(),
                 isFresh ? group : group.with(null, 0, 0),
@@ -212,23 +212,23 @@ public final class ShardStatsCollector {
   }
 
   /** Returns the cluster by this node's own state and the last reports of the others. */
-  public ClusterView layout() {
+  public ClusterView clusterView() {
     combine();
     List<ClusterView.Node> nodes = new ArrayList<>();
     for (Member member : members()) {
-      Received heard = reports.get(member.id());
+      Received received = reports.get(member.id());
       NodeCondition condition = member.condition();
       nodes.add(
           new ClusterView.Node(
               member.id(),
               member.address(),
-              heard == null ? "" : heard.report.zone(),
-              member.answers(),
-              member.answers()
-                  && member.obstacle() == null
+              received == null ? "" : received.report.zone(),
+              member.responds(),
+              member.responds()
+                  && member.unavailableReason() == null
                   && (condition == null || condition.alarms().isEmpty()),
-              heard == null ? Long.MAX_VALUE : heard.report.quotaBytes(),
-              heard == null ? Long.MAX_VALUE : heard.report.replicasMax()));
+              received == null ? Long.MAX_VALUE : received.report.quotaBytes(),
+              received == null ? Long.MAX_VALUE : received.report.replicasMax()));
     }
     return new ClusterView(nodes, groups.map(), descriptions);
   }
@@ -237,7 +237,7 @@ public final class ShardStatsCollector {
    * Passes on a view that has all acknowledged changes of the shard map, or the reason why there is
    * none.
    */
-  public <T> CompletableFuture<T> withFreshLayout(
+  public <T> CompletableFuture<T> withFreshView(
       Function<ClusterView, CompletableFuture<T>> then, Function<Refusal, T> otherwise) {
     return groups
         .first()
@@ -247,7 +247,7 @@ public final class ShardStatsCollector {
             reached ->
                 reached.refusal() != null
                     ? CompletableFuture.completedFuture(otherwise.apply(reached.refusal()))
-                    : refresh().thenComposeAsync(_ -> then.apply(layout()), groups.waiting()));
+                    : refresh().thenComposeAsync(_ -> then.apply(clusterView()), groups.waiting()));
   }
 
   private List<Member> members() {
@@ -255,18 +255,19 @@ public final class ShardStatsCollector {
   }
 
   /** Asks a replica of the group for a {@link StatsResponse.SplitPoint}. */
-  public CompletableFuture<ShardResponse> half(long id, boolean byWrites, int percent) {
+  public CompletableFuture<ShardResponse> findSplitPoint(long id, boolean byWrites, int percent) {
     Shard shard = groups.map().find(id);
     Group group = id == 0 ? groups.first() : groups.of(id);
     if (group != null && (id == 0 || ShardLocator.isReady(group))) {
-      return half(group, byWrites, percent);
+      return findSplitPoint(group, byWrites, percent);
     }
     return shard == null
         ? CompletableFuture.completedFuture(new ShardResponse.NoReplica())
-        : groups.distant().ask(shard, new StatsRequest.FindSplitKey(byWrites, percent), false);
+        : groups.shardClient().send(shard, new StatsRequest.FindSplitKey(byWrites, percent), false);
   }
 
-  private CompletableFuture<ShardResponse> half(Group group, boolean byWrites, int percent) {
+  private CompletableFuture<ShardResponse> findSplitPoint(
+      Group group, boolean byWrites, int percent) {
     return group
         .readGate()
         .whenReadable(ReadConsistency.LINEARIZABLE)
@@ -274,17 +275,20 @@ public final class ShardStatsCollector {
             reached ->
                 reached.refusal() != null
                     ? new ShardResponse.NoReplica()
-                    : SplitKeyFinder.half(
-                        group.stateMachine(), SplitKeyFinder.unbroken(groups), byWrites, percent),
+                    : SplitKeyFinder.findSplitPoint(
+                        group.stateMachine(),
+                        SplitKeyFinder.noSplitRanges(groups),
+                        byWrites,
+                        percent),
             searching);
   }
 
   /** Responds to another node. */
-  public CompletableFuture<ShardResponse> answer(LocalShard place, StatsRequest question) {
-    return switch (question) {
+  public CompletableFuture<ShardResponse> respond(LocalShard replica, StatsRequest request) {
+    return switch (request) {
       case StatsRequest.Describe _ -> CompletableFuture.completedFuture(report());
       case StatsRequest.FindSplitKey(boolean byWrites, int percent) ->
-          half(place.group(), byWrites, percent);
+          findSplitPoint(replica.group(), byWrites, percent);
     };
   }
 

@@ -22,10 +22,10 @@ public final class ShardedStatistics {
     }
     for (Shard shard : groups.map().live()) {
       Group group = groups.of(shard.id());
-      StatsResponse.ShardStats distant =
-          group == null ? groups.distant().survey().description(shard) : null;
-      if (distant != null) {
-        sum = sum.withMoreKeys(distant.keys());
+      StatsResponse.ShardStats remote =
+          group == null ? groups.shardClient().stats().description(shard) : null;
+      if (remote != null) {
+        sum = sum.withMoreKeys(remote.keys());
       }
       if (group != null) {
         StoreStatistics more = group.store().statistics();
@@ -53,8 +53,8 @@ public final class ShardedStatistics {
     if (group != null) {
       return group.stateMachine().bytes() + group.stateMachine().requestBytes();
     }
-    StatsResponse.ShardStats distant = groups.distant().survey().description(shard);
-    return distant == null ? 0 : distant.bytes();
+    StatsResponse.ShardStats remote = groups.shardClient().stats().description(shard);
+    return remote == null ? 0 : remote.bytes();
   }
 
   /**
@@ -76,7 +76,7 @@ public final class ShardedStatistics {
   public static long refusedForRoom(LocalReplicas groups) {
     Set<KeyRange> limited =
         groups.map().noSplitRanges().stream()
-            .filter(kept -> kept.quotaBytes() > 0)
+            .filter(noSplit -> noSplit.quotaBytes() > 0)
             .map(ShardEntry.NoSplitRange::range)
             .collect(Collectors.toSet());
     long refused = groups.first().store().refusedForRoom();

@@ -30,24 +30,24 @@ public final class SplitKeyFinder {
   private final StateMachine state;
   private final long revision;
   private final boolean byWrites;
-  private final PriorityQueue<KeyRange> unbroken =
+  private final PriorityQueue<KeyRange> noSplitRanges =
       new PriorityQueue<>(Comparator.comparing(SplitKeyFinder::start));
   private long weight; // of the keys that the current scan has passed
   private @Nullable Key previous;
   private @Nullable Key best;
   private long belowBest;
 
-  private SplitKeyFinder(StateMachine state, List<KeyRange> unbroken, boolean byWrites) {
+  private SplitKeyFinder(StateMachine state, List<KeyRange> noSplitRanges, boolean byWrites) {
     this.state = state;
     this.revision = state.view().revision();
     this.byWrites = byWrites;
-    this.unbroken.addAll(unbroken);
+    this.noSplitRanges.addAll(noSplitRanges);
   }
 
   /** Returns the ranges that no split key may cut: the no-split ranges, and the roots of users. */
-  public static List<KeyRange> unbroken(LocalReplicas groups) {
+  public static List<KeyRange> noSplitRanges(LocalReplicas groups) {
     List<KeyRange> all = new ArrayList<>();
-    groups.map().noSplitRanges().forEach(kept -> all.add(kept.range()));
+    groups.map().noSplitRanges().forEach(noSplit -> all.add(noSplit.range()));
     for (User user : groups.first().stateMachine().authState().users()) {
       Key root = user.scope().root();
       if (root != null) {
@@ -61,9 +61,9 @@ public final class SplitKeyFinder {
    * Returns the upper half of a group, or another percentage. The first group has several ranges
    * between the shards; the half then comes from the heaviest, or is all of it.
    */
-  static StatsResponse.SplitPoint half(
-      StateMachine state, List<KeyRange> unbroken, boolean byWrites, int percent) {
-    return new SplitKeyFinder(state, unbroken, byWrites).find(percent);
+  static StatsResponse.SplitPoint findSplitPoint(
+      StateMachine state, List<KeyRange> noSplitRanges, boolean byWrites, int percent) {
+    return new SplitKeyFinder(state, noSplitRanges, byWrites).find(percent);
   }
 
   private StatsResponse.SplitPoint find(int percent) {
@@ -107,7 +107,7 @@ public final class SplitKeyFinder {
     weight += weightOf(entry);
     long lease = entry.versioned().lease();
     if (lease != Command.NO_LEASE && entry.key().utf8().endsWith("/" + Long.toHexString(lease))) {
-      unbroken.add(
+      noSplitRanges.add(
           KeyRange.prefix(
               Arrays.copyOf(
                   entry.key().toByteArray(),
@@ -131,13 +131,13 @@ public final class SplitKeyFinder {
   /** Tries a split key below the key, and returns whether a later one can be better. */
   private boolean consider(KeyEntry entry, long wanted) {
     if (previous != null) {
-      Key border = between(previous, entry.key());
-      if (cuts(border)) {
-        border = entry.key();
+      Key splitKey = between(previous, entry.key());
+      if (cuts(splitKey)) {
+        splitKey = entry.key();
       }
-      if (!cuts(border)
+      if (!cuts(splitKey)
           && (best == null || Math.abs(weight - wanted) < Math.abs(belowBest - wanted))) {
-        best = border;
+        best = splitKey;
         belowBest = weight;
       }
     }
@@ -148,11 +148,11 @@ public final class SplitKeyFinder {
   }
 
   /** Returns whether the split key lies inside a no-split range. The split keys must ascend. */
-  private boolean cuts(Key border) {
-    while (!unbroken.isEmpty() && !unbroken.element().reachesUpTo(border)) {
-      unbroken.remove();
+  private boolean cuts(Key splitKey) {
+    while (!noSplitRanges.isEmpty() && !noSplitRanges.element().reachesUpTo(splitKey)) {
+      noSplitRanges.remove();
     }
-    return !unbroken.isEmpty() && start(unbroken.element()).compareTo(border) < 0;
+    return !noSplitRanges.isEmpty() && start(noSplitRanges.element()).compareTo(splitKey) < 0;
   }
 
   private static Key start(KeyRange range) {

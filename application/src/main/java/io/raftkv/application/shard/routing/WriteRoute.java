@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  * @param holders the groups that serve its keys, with their part of them, in the order of the keys
  * @param former the groups that had some of the keys lately, with the epoch in which they gave them
  *     away
- * @param nextAttempt the first transfer epoch that the shard map did not know. If a holder has
- *     taken part in it, former groups may be missing
+ * @param nextEpoch the first transfer epoch that the shard map did not know. If a holder has taken
+ *     part in it, former groups may be missing
  * @param refusal the reason why the groups are unknown; null if they are known
  */
 public record WriteRoute(
     Map<Long, List<KeyRange>> holders,
     Map<Long, Long> former,
-    long nextAttempt,
+    long nextEpoch,
     @Nullable Refusal refusal) {
   /** An epoch that no replica has reached, so that it has to catch up before it answers. */
   public static final long LATEST = Long.MAX_VALUE;
@@ -44,31 +44,31 @@ public record WriteRoute(
 
   /** Finds the groups. While keys move, only their source knows whether it still serves them. */
   public static CompletableFuture<WriteRoute> of(List<KeyRange> ranges, LocalReplicas groups) {
-    long nextAttempt = nextAttempt(groups);
+    long nextEpoch = nextEpoch(groups);
     ShardMap map = groups.map();
     Map<Long, Long> former = new HashMap<>();
-    for (ShardEntry.CompletedTransfer move : recent(map, groups)) {
-      if (ranges.stream().anyMatch(range -> !range.and(move.range()).isEmpty())) {
-        former.merge(move.source(), move.epoch(), Math::max);
+    for (ShardEntry.CompletedTransfer transfer : recent(map, groups)) {
+      if (ranges.stream().anyMatch(range -> !range.and(transfer.range()).isEmpty())) {
+        former.merge(transfer.source(), transfer.epoch(), Math::max);
       }
     }
     CompletableFuture<WriteRoute> route =
         CompletableFuture.completedFuture(
-            new WriteRoute(new LinkedHashMap<>(), former, nextAttempt, null));
-    for (ShardSpan part : ShardSpan.byShard(ranges, map)) {
-      Shard shard = part.shard();
+            new WriteRoute(new LinkedHashMap<>(), former, nextEpoch, null));
+    for (ShardSpan span : ShardSpan.byShard(ranges, map)) {
+      Shard shard = span.shard();
       route =
           shard != null && shard.isMoving()
               ? route.thenCombine(
-                  ShardLocator.byId(shard.source(), groups).holds(shard.range()),
-                  (known, holds) -> known.withMoving(shard, part, holds))
-              : route.thenApply(known -> known.with(part.group(), part));
+                  ShardLocator.byId(shard.source(), groups).ownership(shard.range()),
+                  (known, ownership) -> known.withMoving(shard, span, ownership))
+              : route.thenApply(known -> known.with(span.group(), span));
     }
     return route;
   }
 
   /** Returns the first epoch that the shard map does not know. Read it before the shard map. */
-  public static long nextAttempt(LocalReplicas groups) {
+  public static long nextEpoch(LocalReplicas groups) {
     return groups.first().stateMachine().ownership().nextEpoch();
   }
 
@@ -78,32 +78,33 @@ public record WriteRoute(
         groups.first().replication().clock().millis() - RequestLimits.STANDARD.idleMillis();
     return map.completedTransfers().stream()
         .filter(
-            move ->
-                move.atMillis() > since && (move.source() == 0 || map.find(move.source()) != null))
+            transfer ->
+                transfer.atMillis() > since
+                    && (transfer.source() == 0 || map.find(transfer.source()) != null))
         .toList();
   }
 
-  private WriteRoute with(long group, ShardSpan part) {
-    holders.computeIfAbsent(group, _ -> new ArrayList<>()).addAll(part.ranges());
+  private WriteRoute with(long group, ShardSpan span) {
+    holders.computeIfAbsent(group, _ -> new ArrayList<>()).addAll(span.ranges());
     return this;
   }
 
-  private WriteRoute withMoving(Shard shard, ShardSpan part, ShardResponse.Ownership source) {
+  private WriteRoute withMoving(Shard shard, ShardSpan span, ShardResponse.Ownership source) {
     if (source.refusal() != null) {
-      return new WriteRoute(holders, former, nextAttempt, source.refusal());
+      return new WriteRoute(holders, former, nextEpoch, source.refusal());
     }
     if (!source.all()) {
       former.put(shard.source(), LATEST);
     }
-    return with(source.all() ? shard.source() : shard.target(), part);
+    return with(source.all() ? shard.source() : shard.target(), span);
   }
 
   /**
    * Asks whether a group has applied the request before. A sole holder is not asked, because it
    * looks for itself when it gets the request.
    */
-  public CompletableFuture<ShardResponse.StoredOutcome> recall(
-      LocalReplicas groups, RequestContext sender, @Nullable RequestId id) {
+  public CompletableFuture<ShardResponse.StoredOutcome> lookupOutcome(
+      LocalReplicas groups, RequestContext context, @Nullable RequestId id) {
     if (id == null) {
       return CompletableFuture.completedFuture(UNKNOWN);
     }
@@ -113,30 +114,31 @@ public record WriteRoute(
     } else {
       holders.keySet().forEach(group -> asked.put(group, LATEST));
     }
-    return ask(asked, groups, sender, id);
+    return lookupOutcomeIn(asked, groups, context, id);
   }
 
   /** Asks these groups, each of which has to know the epoch that is given for it. */
-  public static CompletableFuture<ShardResponse.StoredOutcome> ask(
-      Map<Long, Long> asked, LocalReplicas groups, RequestContext sender, RequestId id) {
+  public static CompletableFuture<ShardResponse.StoredOutcome> lookupOutcomeIn(
+      Map<Long, Long> asked, LocalReplicas groups, RequestContext context, RequestId id) {
     CompletableFuture<ShardResponse.StoredOutcome> known =
         CompletableFuture.completedFuture(UNKNOWN);
-    String client = DedupRules.clientOf(sender.authority(), id);
+    String client = DedupRules.clientOf(context.authContext(), id);
     for (Map.Entry<Long, Long> group : asked.entrySet()) {
       known =
           known.thenCombine(
               ShardLocator.byId(group.getKey(), groups)
-                  .recall(new ShardRequest.LookupOutcome(client, id.sequence(), group.getValue())),
-              (one, other) -> worth(one) >= worth(other) ? one : other);
+                  .lookupOutcome(
+                      new ShardRequest.LookupOutcome(client, id.sequence(), group.getValue())),
+              (one, other) -> rank(one) >= rank(other) ? one : other);
     }
     return known;
   }
 
   /** Ranks responses: one group that knows the outcome is enough. */
-  private static int worth(ShardResponse.StoredOutcome answer) {
-    if (answer.outcome() != null) {
-      return answer.outcome() instanceof Outcome.RequestForgotten ? 1 : 3;
+  private static int rank(ShardResponse.StoredOutcome response) {
+    if (response.outcome() != null) {
+      return response.outcome() instanceof Outcome.RequestForgotten ? 1 : 3;
     }
-    return answer.refusal() == null ? 0 : 2;
+    return response.refusal() == null ? 0 : 2;
   }
 }

@@ -39,5 +39,5 @@ public sealed interface FeedRequest extends ShardRequest.Body {
   record Unwatch(long watch) implements FeedRequest {}
 
   /** Asks when a transfer has brought keys of the range to the group. */
-  record CheckAcquired(RangeTransfer move, KeyRange range) implements FeedRequest {}
+  record CheckAcquired(RangeTransfer transfer, KeyRange range) implements FeedRequest {}
 }

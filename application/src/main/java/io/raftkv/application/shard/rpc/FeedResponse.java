@@ -9,9 +9,9 @@ import java.util.List;
 /** The response to a {@link FeedRequest}. */
 public sealed interface FeedResponse extends ShardResponse {
   /** Passes on the next events of a watch. */
-  record Events(List<FeedEvent> notes) implements FeedResponse {
+  record Events(List<FeedEvent> events) implements FeedResponse {
     public Events {
-      notes = List.copyOf(notes);
+      events = List.copyOf(events);
     }
   }
 
@@ -25,7 +25,7 @@ public sealed interface FeedResponse extends ShardResponse {
   /** A report from the watch of one group. */
   sealed interface FeedEvent {
     /** The watch begins after this revision, at which the group served these keys of the range. */
-    record Started(long revision, KeyRanges held) implements FeedEvent {}
+    record Started(long revision, KeyRanges ownedRanges) implements FeedEvent {}
 
     /**
      * Initial keys, changes, or the end. Between nodes, changes take the form of {@link Fragment}s.
@@ -40,20 +40,21 @@ public sealed interface FeedResponse extends ShardResponse {
     record Progress(long revision, long request) implements FeedEvent {}
 
     /** Keys of the range have come to the group. */
-    record RangeAcquired(RangeTransfer move, long revision) implements FeedEvent {}
+    record RangeAcquired(RangeTransfer transfer, long revision) implements FeedEvent {}
 
     /**
      * Keys of the range have left the group.
      *
      * @param last whether none remains
      */
-    record RangeReleased(RangeTransfer move, long revision, boolean last) implements FeedEvent {}
+    record RangeReleased(RangeTransfer transfer, long revision, boolean last)
+        implements FeedEvent {}
 
     /**
      * The following events must be authorized by this revision of the auth state, or by a later
      * one.
      */
-    record AuthBarrier(long directoryRevision) implements FeedEvent {}
+    record AuthBarrier(long authRevision) implements FeedEvent {}
 
     /** Notes of this size are waiting, which is more than was asked for. */
     record Backlog(long bytes) implements FeedEvent {}

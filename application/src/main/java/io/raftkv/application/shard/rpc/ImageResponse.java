@@ -7,7 +7,8 @@ import java.util.List;
 /** The response to an {@link ImageRequest}. */
 public sealed interface ImageResponse extends ShardResponse {
   /** Describes an image that the node keeps. */
-  record Pinned(KeyRanges held, long revision, int longestKeyBytes) implements ImageResponse {}
+  record Pinned(KeyRanges ownedRanges, long revision, int longestKeyBytes)
+      implements ImageResponse {}
 
   /** Lists keys of the image, in order. */
   record Page(List<KeyEntry> entries, boolean hasMore) implements ImageResponse {

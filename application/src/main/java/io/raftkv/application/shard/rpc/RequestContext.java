@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The caller of a request, as far as a group has to know it. The caller was admitted before.
  *
- * @param authority what the caller's writes carry; null if the server requires no credentials
- * @param directoryRevision the revision of the auth state by which the caller was authorized
+ * @param authContext what the caller's writes carry; null if the server requires no credentials
+ * @param authRevision the revision of the auth state by which the caller was authorized
  */
 public record RequestContext(
-    @Nullable AuthContext authority, long directoryRevision, RequestTrace trace) {
+    @Nullable AuthContext authContext, long authRevision, RequestTrace trace) {
   /** Returns what the groups know of the caller. */
   public static RequestContext of(Caller caller) {
     return new RequestContext(
-        caller instanceof Caller.Known known ? known.authority() : null,
-        caller.directoryRevision(),
+        caller instanceof Caller.Known known ? known.authContext() : null,
+        caller.authRevision(),
         caller.origin().trace());
   }
 }

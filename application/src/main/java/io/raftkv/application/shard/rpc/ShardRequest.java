@@ -13,7 +13,7 @@ import java.util.List;
  *
  * @param shard the id of the shard
  */
-public record ShardRequest(long shard, Body question) {
+public record ShardRequest(long shard, Body body) {
   /** The operation that is requested. */
   public sealed interface Body
       permits Execute,
@@ -31,24 +31,24 @@ public record ShardRequest(long shard, Body question) {
   /**
    * Asks to execute a client's request at the group, as for one of the node's own clients.
    *
-   * @param nextAttempt the first transfer epoch that the sender's shard map does not know. A group
+   * @param nextEpoch the first transfer epoch that the sender's shard map does not know. A group
    *     that has taken part in it refuses a write with an id. 0 if the sender sends none
    */
-  public record Execute(RequestContext sender, KvRequest<?> call, long nextAttempt)
+  public record Execute(RequestContext context, KvRequest<?> request, long nextEpoch)
       implements Body {
     /** Creates a request that does not depend on the sender's shard map. */
-    public Execute(RequestContext sender, KvRequest<?> call) {
-      this(sender, call, 0);
+    public Execute(RequestContext context, KvRequest<?> request) {
+      this(context, request, 0);
     }
   }
 
   /**
    * Asks for the outcome of a client's request.
    *
-   * @param attempt the transfer epoch after which the group could no longer apply the request. A
+   * @param epoch the transfer epoch after which the group could no longer apply the request. A
    *     replica that has not come so far catches up first
    */
-  public record LookupOutcome(String client, long sequence, long attempt) implements Body {}
+  public record LookupOutcome(String client, long sequence, long epoch) implements Body {}
 
   /** Asks whether the group serves the keys. */
   public record CheckOwnership(KeyRange keys) implements Body {}
@@ -77,7 +77,7 @@ public record ShardRequest(long shard, Body question) {
    *
    * @param leases the leases of which the group needs copies for the transaction
    */
-  public record PrepareAndRead(TwoPhaseCommand.Prepare take, List<Long> leases) implements Body {
+  public record PrepareAndRead(TwoPhaseCommand.Prepare prepare, List<Long> leases) implements Body {
     public PrepareAndRead {
       leases = List.copyOf(leases);
     }

@@ -100,16 +100,16 @@ public sealed interface ShardResponse
   /**
    * Answers the read of a key.
    *
-   * @param directoryRevision the revision of the auth state that the group knew at that time
+   * @param authRevision the revision of the auth state that the group knew at that time
    */
-  record Found(ReadReply reply, long directoryRevision) implements ShardResponse {}
+  record Found(ReadReply reply, long authRevision) implements ShardResponse {}
 
   /**
    * Answers the read of a page.
    *
-   * @param directoryRevision as in {@link Found}
+   * @param authRevision as in {@link Found}
    */
-  record Listed(PageReply reply, long directoryRevision) implements ShardResponse {}
+  record Listed(PageReply reply, long authRevision) implements ShardResponse {}
 
   /** Says whether the group serves the keys; or why it cannot say it now. */
   record Ownership(boolean all, @Nullable Refusal refusal) implements ShardResponse {}
@@ -132,11 +132,11 @@ public sealed interface ShardResponse
    * Says that the keys have the transaction's intent.
    *
    * @param entries those of the keys that exist
-   * @param directoryRevision as in {@link Found}
+   * @param authRevision as in {@link Found}
    * @param roomBytes the memory that the keys of the group may still take
-   * @param attempt the epoch of the latest transfer of keys to the group or from it
+   * @param epoch the epoch of the latest transfer of keys to the group or from it
    */
-  record Prepared(List<KeyEntry> entries, long directoryRevision, long roomBytes, long attempt)
+  record Prepared(List<KeyEntry> entries, long authRevision, long roomBytes, long epoch)
       implements ShardResponse {
     public Prepared {
       entries = List.copyOf(entries);

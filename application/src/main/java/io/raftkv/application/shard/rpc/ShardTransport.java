@@ -18,5 +18,5 @@ public interface ShardTransport {
    * @param address where other nodes reach the node, {@code host:port}
    * @return the response; {@link ShardResponse.NoResponse} if none comes in time
    */
-  CompletableFuture<ShardResponse> ask(String address, ShardRequest visit, Duration deadline);
+  CompletableFuture<ShardResponse> send(String address, ShardRequest request, Duration timeout);
 }

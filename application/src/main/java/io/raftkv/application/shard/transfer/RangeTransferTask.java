@@ -43,10 +43,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RangeTransferTask {
   /** The greatest number of keys in one command. */
-  static final int KEYS_PER_STEP = 500;
+  static final int KEYS_PER_COMMAND = 500;
 
   /** The greatest size of a command with several keys. A larger key gets a command of its own. */
-  private static final long BYTES_PER_STEP = 128L << 10;
+  private static final long BYTES_PER_COMMAND = 128L << 10;
 
   /** The size of the parts of a value that no entry holds. Every group takes entries of 1 MiB. */
   private static final int PART_BYTES = 512 << 10;
@@ -62,7 +62,7 @@ final class RangeTransferTask {
   private final ShardHandle to;
   private final Shard shard;
   private final KeyRange range;
-  private final TransferEpoch attempt;
+  private final TransferEpoch epoch;
   private long copied; // the revision of the source up to which the target has all changes
 
   /** Says that the attempt cannot go on, and why. */
@@ -74,13 +74,13 @@ final class RangeTransferTask {
     }
   }
 
-  RangeTransferTask(LocalShard from, ShardHandle to, Shard shard, TransferEpoch attempt) {
+  RangeTransferTask(LocalShard from, ShardHandle to, Shard shard, TransferEpoch epoch) {
     this.from = from.group();
     this.source = from;
     this.to = to;
     this.shard = shard;
     this.range = shard.range();
-    this.attempt = attempt;
+    this.epoch = epoch;
   }
 
   void run() throws Stopped, InterruptedException {
@@ -99,14 +99,14 @@ final class RangeTransferTask {
     }
     Outcome.ShardCommandApplied release = release();
     while (release.hasMore()) { // transactions over several shards still have keys
-      awaitClaims();
+      awaitIntents();
       release = release();
     }
     long released = release.number();
     awaitApplied(from);
     follow(Math.max(released, from.stateMachine().view().revision()));
     var _ =
-        attempt.submit(
+        epoch.submit(
             to, number -> new ShardCommand.Acquire(number, shard.transfer(), range, copied));
   }
 
@@ -115,24 +115,24 @@ final class RangeTransferTask {
    * the transfer goes on without. The first group is asked first, since it knows the versions of
    * all nodes.
    */
-  private void prepare(ShardCommand step, Predicate<ShardOwnership> isTaken) throws Stopped {
-    for (ShardHandle place : List.of(LocalShard.first(source.groups()), source, to)) {
-      if (place instanceof LocalShard here
+  private void prepare(ShardCommand command, Predicate<ShardOwnership> isTaken) throws Stopped {
+    for (ShardHandle handle : List.of(LocalShard.first(source.groups()), source, to)) {
+      if (handle instanceof LocalShard here
           && isTaken.test(here.group().stateMachine().ownership())) {
         continue;
       }
-      WriteReply reply = place.submit(new Command.ShardOp(step)).join();
+      WriteReply reply = handle.submit(new Command.ShardOp(command)).join();
       if (reply.equals(new WriteReply.Refused(Refusal.UPGRADING))) {
         return;
       }
       if (!(reply instanceof WriteReply.Applied)) {
-        throw new Stopped("shard " + place.id() + " takes no writes");
+        throw new Stopped("shard " + handle.id() + " takes no writes");
       }
     }
   }
 
   private Outcome.ShardCommandApplied release() throws Stopped, InterruptedException {
-    return attempt.submit(
+    return epoch.submit(
         source, number -> new ShardCommand.Release(number, shard.transfer(), range));
   }
 
@@ -140,15 +140,15 @@ final class RangeTransferTask {
    * Waits for the transactions that have keys of the range now. One of them may wait long for a
    * shard without a quorum, and each further release would pause all transactions of the source.
    */
-  private void awaitClaims() throws Stopped, InterruptedException {
-    List<UUID> open = claims();
+  private void awaitIntents() throws Stopped, InterruptedException {
+    List<UUID> open = intents();
     do {
-      attempt.pause();
+      epoch.pause();
       follow(from.stateMachine().view().revision());
-    } while (!Collections.disjoint(open, claims()));
+    } while (!Collections.disjoint(open, intents()));
   }
 
-  private List<UUID> claims() {
+  private List<UUID> intents() {
     return from.stateMachine().ownership().intents().touching(range);
   }
 
@@ -157,12 +157,12 @@ final class RangeTransferTask {
    * got that far. A new group serves nothing from its first command on.
    */
   private boolean targetHasAll() throws Stopped, InterruptedException {
-    ShardResponse.Ownership target = to.holds(range).join();
+    ShardResponse.Ownership target = to.ownership(range).join();
     if (target.refusal() != null) {
       throw new Stopped("shard " + to.id() + " does not answer; start its nodes");
     }
     if (!target.all()) {
-      discard(to, range, attempt);
+      discard(to, range, epoch);
     }
     return target.all();
   }
@@ -170,7 +170,7 @@ final class RangeTransferTask {
   /** Waits until this node knows all changes that were made before. */
   private void awaitApplied(Group group) throws Stopped, InterruptedException {
     while (group.readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal() != null) {
-      attempt.pause();
+      epoch.pause();
     }
   }
 
@@ -179,7 +179,7 @@ final class RangeTransferTask {
     copied = from.stateMachine().view().revision();
     KeyRange left = range;
     while (!left.isEmpty()) {
-      attempt.check();
+      epoch.check();
       AppliedState view = from.stateMachine().view();
       KeySpace keySpace = from.stateMachine().keySpace();
       List<KeyEntry> page = new ArrayList<>();
@@ -191,7 +191,7 @@ final class RangeTransferTask {
           entry -> {
             page.add(entry);
             bytes[0] += entry.key().size() + entry.versioned().value().size();
-            return page.size() < KEYS_PER_STEP && bytes[0] < BYTES_PER_STEP;
+            return page.size() < KEYS_PER_COMMAND && bytes[0] < BYTES_PER_COMMAND;
           });
       if (keySpace.floor() > view.revision()) {
         continue; // versions were dropped during the scan
@@ -199,15 +199,15 @@ final class RangeTransferTask {
       if (page.isEmpty()) {
         return;
       }
-      adopt(
-          page.stream().map(entry -> arrival(entry.key(), entry.versioned())).toList(),
+      ingest(
+          page.stream().map(entry -> transferredKey(entry.key(), entry.versioned())).toList(),
           view.revision());
       follow(view.revision());
       left = left.from(page.getLast().key(), false);
     }
   }
 
-  private static TransferredKey arrival(Key key, VersionedValue versioned) {
+  private static TransferredKey transferredKey(Key key, VersionedValue versioned) {
     return new TransferredKey(key, versioned.isTombstone() ? null : versioned.content());
   }
 
@@ -227,43 +227,43 @@ final class RangeTransferTask {
       }
       for (KeyChange change : changes.changes()) {
         if (range.contains(change.key())) {
-          changed.put(change.key(), arrival(change.key(), change.now()));
+          changed.put(change.key(), transferredKey(change.key(), change.now()));
         }
       }
       copied = changes.revision();
-      if (changed.size() >= KEYS_PER_STEP) {
-        adopt(List.copyOf(changed.values()), copied);
+      if (changed.size() >= KEYS_PER_COMMAND) {
+        ingest(List.copyOf(changed.values()), copied);
         changed.clear();
       }
     }
-    adopt(List.copyOf(changed.values()), copied);
+    ingest(List.copyOf(changed.values()), copied);
   }
 
   /** Sends the keys in commands of limited size. */
-  private void adopt(List<TransferredKey> arrivals, long revision)
+  private void ingest(List<TransferredKey> transferredKeys, long revision)
       throws Stopped, InterruptedException {
-    List<TransferredKey> step = new ArrayList<>();
+    List<TransferredKey> batch = new ArrayList<>();
     long bytes = 0;
-    for (TransferredKey arrival : arrivals) {
-      if (step.size() == KEYS_PER_STEP
-          || (!step.isEmpty() && bytes + arrival.approximateBytes() > BYTES_PER_STEP)) {
-        send(step, revision);
-        step.clear();
+    for (TransferredKey transferredKey : transferredKeys) {
+      if (batch.size() == KEYS_PER_COMMAND
+          || (!batch.isEmpty() && bytes + transferredKey.approximateBytes() > BYTES_PER_COMMAND)) {
+        send(batch, revision);
+        batch.clear();
         bytes = 0;
       }
-      step.add(arrival);
-      bytes += arrival.approximateBytes();
+      batch.add(transferredKey);
+      bytes += transferredKey.approximateBytes();
     }
-    if (!step.isEmpty()) {
-      send(step, revision);
+    if (!batch.isEmpty()) {
+      send(batch, revision);
     }
   }
 
-  private void send(List<TransferredKey> arrivals, long revision)
+  private void send(List<TransferredKey> transferredKeys, long revision)
       throws Stopped, InterruptedException {
     List<TransferredKey.LeaseCopy> leases = new ArrayList<>();
-    for (TransferredKey arrival : arrivals) {
-      TransferredKey.Content content = arrival.content();
+    for (TransferredKey transferredKey : transferredKeys) {
+      TransferredKey.Content content = transferredKey.content();
       Lease lease = content == null ? null : from.stateMachine().leases().get(content.lease());
       if (lease != null && to.id() != 0) { // the first group has all leases that exist
         leases.add(LeaseCopies.copyOf(lease));
@@ -272,46 +272,47 @@ final class RangeTransferTask {
     if (!leases.isEmpty()) {
       List<Long> ids = leases.stream().map(TransferredKey.LeaseCopy::id).distinct().toList();
       var _ =
-          attempt.submit(
+          epoch.submit(
               LocalShard.first(source.groups()),
               _ -> new ShardCommand.RegisterLeases(to.id(), ids));
     }
     List<TransferredKey.LeaseCopy> copies = leases.stream().distinct().toList();
-    if (attempt.offer(to, number -> new ShardCommand.Ingest(number, copies, arrivals, revision))
+    if (epoch.offer(
+            to, number -> new ShardCommand.Ingest(number, copies, transferredKeys, revision))
         == null) {
-      for (TransferredKey arrival : arrivals) {
-        sendInParts(arrival, copies, revision);
+      for (TransferredKey transferredKey : transferredKeys) {
+        sendInParts(transferredKey, copies, revision);
       }
     }
   }
 
   /** Sends a key that fits into no entry of the target's log. Nobody reads it there meanwhile. */
   private void sendInParts(
-      TransferredKey arrival, List<TransferredKey.LeaseCopy> leases, long revision)
+      TransferredKey transferredKey, List<TransferredKey.LeaseCopy> leases, long revision)
       throws Stopped, InterruptedException {
-    Key key = arrival.key();
-    TransferredKey.Content content = arrival.content();
+    Key key = transferredKey.key();
+    TransferredKey.Content content = transferredKey.content();
     List<TransferredKey> empty =
         List.of(new TransferredKey(key, content == null ? null : content.with(Value.EMPTY)));
-    var _ = attempt.submit(to, number -> new ShardCommand.Ingest(number, leases, empty, revision));
+    var _ = epoch.submit(to, number -> new ShardCommand.Ingest(number, leases, empty, revision));
     ByteBuffer rest = (content == null ? Value.EMPTY : content.value()).asReadOnlyBuffer();
     while (rest.hasRemaining()) {
       int offset = rest.position();
       byte[] part = new byte[Math.min(PART_BYTES, rest.remaining())];
       rest.get(part);
       var _ =
-          attempt.submit(
+          epoch.submit(
               to, number -> new ShardCommand.Append(number, key, offset, Value.wrap(part)));
     }
   }
 
   /** Deletes what the group has of the range although it does not serve it. */
-  static void discard(ShardHandle group, KeyRange range, TransferEpoch attempt)
+  static void discard(ShardHandle group, KeyRange range, TransferEpoch epoch)
       throws Stopped, InterruptedException {
-    while (attempt
-        .submit(group, number -> new ShardCommand.Discard(number, range, KEYS_PER_STEP))
+    while (epoch
+        .submit(group, number -> new ShardCommand.Discard(number, range, KEYS_PER_COMMAND))
         .hasMore()) {
-      attempt.rest(Duration.ofMillis(1)); // other writes of the group come first
+      epoch.sleep(Duration.ofMillis(1)); // other writes of the group come first
     }
   }
 }

@@ -40,10 +40,10 @@ public final class RangeTransferWorker {
   private final LocalReplicas groups;
   private final Duration settling;
   private final Consumer<String> log;
-  private final TransferQueue turns;
+  private final TransferQueue queue;
   private final Map<Long, Long> formingNanos = new ConcurrentHashMap<>(); // when the wait began
   private final Map<Long, Long> pausedNanos = new ConcurrentHashMap<>();
-  private final Set<Long> moving = ConcurrentHashMap.newKeySet();
+  private final Set<Long> transferring = ConcurrentHashMap.newKeySet();
   private final Set<Long> tidying = ConcurrentHashMap.newKeySet();
 
   /** Work that blocks. */
@@ -63,11 +63,11 @@ public final class RangeTransferWorker {
     this.settling = settling;
     this.groups = groups;
     this.log = log;
-    this.turns = new TransferQueue(settling, groups.environment().scheduler());
+    this.queue = new TransferQueue(settling, groups.environment().scheduler());
   }
 
   /** Runs the transfers that are due, one shard after the other. Blocks. */
-  public void look() throws InterruptedException {
+  public void runTransfers() throws InterruptedException {
     start(Runnable::run);
     if (Thread.interrupted()) {
       throw new InterruptedException();
@@ -102,7 +102,7 @@ public final class RangeTransferWorker {
         pausedNanos.put(id, groups.nanoTime());
       }
       if (source != null && isDue(shard, source)) {
-        begin(threads, moving, id, () -> look(shard, source));
+        begin(threads, transferring, id, () -> runTransfers(shard, source));
       }
       beginToTidy(threads, id);
     }
@@ -140,15 +140,15 @@ public final class RangeTransferWorker {
     return source.group().stateMachine().ownership().owns(List.of(shard.range()));
   }
 
-  private void look(Shard shard, LocalShard source) throws InterruptedException {
+  private void runTransfers(Shard shard, LocalShard source) throws InterruptedException {
     try {
       if (serves(source, shard) && groups.map().followsAnother(shard) && !mayOvertake()) {
         pausedNanos.put(shard.id(), groups.nanoTime());
       } else if (shard.epoch() > 0 || hasFormed(shard)) {
         if (serves(source, shard)) {
-          turns.take(shard);
+          queue.take(shard);
         }
-        move(shard, source);
+        transfer(shard, source);
       }
     } catch (RangeTransferTask.Stopped | CompletionException e) {
       if (isUnderWay(shard)) {
@@ -156,7 +156,7 @@ public final class RangeTransferWorker {
         log.accept("shard " + shard.id() + " waits for another attempt: " + e.getMessage());
       }
     } finally {
-      turns.end(shard);
+      queue.end(shard);
     }
   }
 
@@ -208,7 +208,7 @@ public final class RangeTransferWorker {
 
   /** Returns whether the group of a new shard has a leader. Gives the split up if none comes. */
   private boolean hasFormed(Shard shard) {
-    if (target(shard).holds(shard.range()).join().refusal() == null) {
+    if (target(shard).ownership(shard.range()).join().refusal() == null) {
       return true;
     }
     long now = groups.nanoTime();
@@ -237,18 +237,18 @@ public final class RangeTransferWorker {
             .join();
   }
 
-  private void move(Shard shard, LocalShard source)
+  private void transfer(Shard shard, LocalShard source)
       throws RangeTransferTask.Stopped, InterruptedException {
     Map<String, String> nodes = nodesOf(shard.target());
     BooleanSupplier mayGoOn =
         () ->
             led(source.id()) != null && isUnderWay(shard) && nodesOf(shard.target()).equals(nodes);
     ShardHandle first = LocalShard.first(groups);
-    TransferEpoch ofTable = TransferEpoch.fixed(0, mayGoOn, groups.environment().scheduler());
+    TransferEpoch shardMapEpoch = TransferEpoch.fixed(0, mayGoOn, groups.environment().scheduler());
     // The next command could begin a merge again that was cancelled during the wait.
-    ofTable.check();
+    shardMapEpoch.check();
     long number =
-        ofTable
+        shardMapEpoch
             .submit(first, _ -> new ShardCommand.SetStage(shard.id(), shard.stage(), true))
             .number();
     ShardHandle target = target(shard);
@@ -256,22 +256,22 @@ public final class RangeTransferWorker {
     // The shard map is fresh afterwards, so a transfer that was cancelled before sends no command.
     if (groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal()
             != null
-        || !new AuthStatePropagator(groups).tell(target).join()) {
+        || !new AuthStatePropagator(groups).propagate(target).join()) {
       throw new RangeTransferTask.Stopped("the group does not take the users");
     }
-    TransferEpoch attempt =
+    TransferEpoch epoch =
         new TransferEpoch(
             first,
             shard.id(),
             number,
             mayGoOn,
-            () -> turns.extend(shard),
+            () -> queue.extend(shard),
             groups.environment().scheduler());
-    attempt.check();
-    new RangeTransferTask(source, target, shard, attempt).run();
+    epoch.check();
+    new RangeTransferTask(source, target, shard, epoch).run();
     boolean ends = shard.transfer().back();
     Shard.Stage next = ends ? Shard.Stage.ENDED : Shard.Stage.SERVING;
-    var _ = ofTable.submit(first, _ -> new ShardCommand.SetStage(shard.id(), next, false));
+    var _ = shardMapEpoch.submit(first, _ -> new ShardCommand.SetStage(shard.id(), next, false));
     var _ = groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join();
     log.accept(
         "shard "
@@ -287,9 +287,9 @@ public final class RangeTransferWorker {
   }
 
   private void beginToTidy(Executor threads, long id) {
-    LocalShard place = led(id);
-    if (place != null && !strays(id, place.group().stateMachine()).isEmpty()) {
-      begin(threads, tidying, id, () -> tidy(place));
+    LocalShard replica = led(id);
+    if (replica != null && !strays(id, replica.group().stateMachine()).isEmpty()) {
+      begin(threads, tidying, id, () -> tidy(replica));
     }
   }
 
@@ -298,10 +298,10 @@ public final class RangeTransferWorker {
    * shard map names the transfers that had begun before, and the group refuses the deletion once a
    * later transfer has reached it.
    */
-  private void tidy(LocalShard place) throws InterruptedException {
-    long id = place.id();
-    StateMachine state = place.group().stateMachine();
-    TransferEpoch attempt =
+  private void tidy(LocalShard replica) throws InterruptedException {
+    long id = replica.id();
+    StateMachine state = replica.group().stateMachine();
+    TransferEpoch epoch =
         TransferEpoch.fixed(
             state.ownership().epoch(), () -> led(id) != null, groups.environment().scheduler());
     if (groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal()
@@ -310,7 +310,7 @@ public final class RangeTransferWorker {
     }
     try {
       for (KeyRange range : strays(id, state)) {
-        RangeTransferTask.discard(place, range, attempt);
+        RangeTransferTask.discard(replica, range, epoch);
       }
     } catch (RangeTransferTask.Stopped e) {
       log.accept("shard " + id + " keeps copies of keys for now: " + e.getMessage());

@@ -28,7 +28,7 @@ final class TransferEpoch {
   /** The number of refusals of one command after which other transfers are no likely cause. */
   private static final int REFUSALS_MAX = 20;
 
-  private final @Nullable ShardHandle table;
+  private final @Nullable ShardHandle firstGroup;
   private final long shard;
   private final BooleanSupplier mayGoOn;
   private final Runnable progress;
@@ -38,19 +38,19 @@ final class TransferEpoch {
   /**
    * Creates the epoch for transferring the keys of a shard.
    *
-   * @param table the first group; null if the epoch keeps its number
+   * @param firstGroup the first group; null if the epoch keeps its number
    * @param mayGoOn whether this node is still the one that moves the keys
    * @param progress is called after each command
    */
   TransferEpoch(
-      @Nullable ShardHandle table,
+      @Nullable ShardHandle firstGroup,
       long shard,
       long number,
       BooleanSupplier mayGoOn,
       Runnable progress,
       Scheduler scheduler) {
     this.scheduler = scheduler;
-    this.table = table;
+    this.firstGroup = firstGroup;
     this.shard = shard;
     this.number = number;
     this.mayGoOn = mayGoOn;
@@ -63,9 +63,9 @@ final class TransferEpoch {
   }
 
   /** Submits the command for the present number until it is done. All commands can be repeated. */
-  Outcome.ShardCommandApplied submit(ShardHandle group, LongFunction<ShardCommand> step)
+  Outcome.ShardCommandApplied submit(ShardHandle group, LongFunction<ShardCommand> command)
       throws Stopped, InterruptedException {
-    Outcome.ShardCommandApplied done = offer(group, step);
+    Outcome.ShardCommandApplied done = offer(group, command);
     if (done == null) {
       throw new Stopped("a step is too large for the log");
     }
@@ -73,11 +73,11 @@ final class TransferEpoch {
   }
 
   /** Works as {@link #submit}, but returns null if the command is too large for the group's log. */
-  Outcome.@Nullable ShardCommandApplied offer(ShardHandle group, LongFunction<ShardCommand> step)
+  Outcome.@Nullable ShardCommandApplied offer(ShardHandle group, LongFunction<ShardCommand> command)
       throws Stopped, InterruptedException {
     int refusals = 0;
     while (true) {
-      ShardCommand next = step.apply(number);
+      ShardCommand next = command.apply(number);
       switch (group.submit(new Command.ShardOp(next)).join()) {
         case WriteReply.Applied(Outcome.ShardCommandApplied done) -> {
           progress.run();
@@ -95,7 +95,7 @@ final class TransferEpoch {
             throw new Stopped("some nodes are too old for a step; upgrade all, or cancel the move");
         case WriteReply.Unknown(String reason) -> {
           pause();
-          if (table != null && next.canUndoLaterSteps() && !renumber()) {
+          if (firstGroup != null && next.canUndoLaterSteps() && !renumber()) {
             throw new Stopped("the outcome of a step is unknown: " + reason);
           }
         }
@@ -106,8 +106,8 @@ final class TransferEpoch {
 
   /** Takes a higher number, and returns whether that was possible. */
   private boolean renumber() {
-    if (table != null
-        && table.submit(new Command.ShardOp(new ShardCommand.Renumber(shard, number))).join()
+    if (firstGroup != null
+        && firstGroup.submit(new Command.ShardOp(new ShardCommand.Renumber(shard, number))).join()
             instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)) {
       number = done.number();
       return true;
@@ -117,7 +117,7 @@ final class TransferEpoch {
 
   /** Waits for a moment, and stops if the transfer must not go on. */
   void pause() throws Stopped, InterruptedException {
-    rest(PAUSE);
+    sleep(PAUSE);
     check();
   }
 
@@ -128,7 +128,7 @@ final class TransferEpoch {
     }
   }
 
-  void rest(Duration time) throws InterruptedException {
+  void sleep(Duration time) throws InterruptedException {
     scheduler.sleep(time);
   }
 }

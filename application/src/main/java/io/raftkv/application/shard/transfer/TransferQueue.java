@@ -17,7 +17,7 @@ final class TransferQueue {
   private final long idleNanos;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition freed = lock.newCondition();
-  private final Map<Long, Ticket> turns = new HashMap<>(); // by group; guarded by lock
+  private final Map<Long, Ticket> tickets = new HashMap<>(); // by group; guarded by lock
 
   private record Ticket(long shard, long endNanos) {}
 
@@ -41,15 +41,15 @@ final class TransferQueue {
   }
 
   private long nanosLeft(Shard shard) {
-    Ticket turn = turns.get(shard.partner());
-    return turn == null ? 0 : turn.endNanos() - scheduler.nanoTime();
+    Ticket ticket = tickets.get(shard.partner());
+    return ticket == null ? 0 : ticket.endNanos() - scheduler.nanoTime();
   }
 
   /** Notes that the transfer has made progress. */
   void extend(Shard shard) {
     lock.lock();
     try {
-      turns.put(shard.partner(), new Ticket(shard.id(), scheduler.nanoTime() + idleNanos));
+      tickets.put(shard.partner(), new Ticket(shard.id(), scheduler.nanoTime() + idleNanos));
     } finally {
       lock.unlock();
     }
@@ -59,7 +59,7 @@ final class TransferQueue {
   void end(Shard shard) {
     lock.lock();
     try {
-      turns.values().removeIf(turn -> turn.shard() == shard.id());
+      tickets.values().removeIf(ticket -> ticket.shard() == shard.id());
       freed.signalAll();
     } finally {
       lock.unlock();

@@ -17,26 +17,28 @@ import java.util.function.ToLongFunction;
  * Replaces the revision of a dry run in the reply to a two-phase commit by the revisions at which
  * the groups have written.
  *
- * @param home the revision of the reply as a whole
+ * @param primaryRevision the revision of the reply as a whole
  * @param ofKey the revision at which the group of a key has written
  */
-record CommitRevisions(DryRun rehearsal, long home, ToLongFunction<Key> ofKey) {
-  <R> R reply(KvRequest.Write<R> call) {
-    Outcome outcome = rehearsal.outcome();
-    return switch (call) {
+record CommitRevisions(DryRun dryRun, long primaryRevision, ToLongFunction<Key> ofKey) {
+  <R> R reply(KvRequest.Write<R> request) {
+    Outcome outcome = dryRun.outcome();
+    return switch (request) {
       case KvRequest.Txn txn ->
-          call.replyOf(txn, in(KvRequests.reply(txn, outcome, rehearsal), txn.transaction()));
+          request.replyOf(txn, in(KvRequests.reply(txn, outcome, dryRun), txn.transaction()));
       case KvRequest.OrderedTxn txn ->
-          call.replyOf(txn, in(KvRequests.reply(txn, outcome, rehearsal)));
+          request.replyOf(txn, in(KvRequests.reply(txn, outcome, dryRun)));
       case KvRequest.PlainWrite _, KvRequest.DeleteRange _ ->
-          KvRequests.reply(call, outcome.at(home), rehearsal);
+          KvRequests.reply(request, outcome.at(primaryRevision), dryRun);
     };
   }
 
   private OrderedTxnReply in(OrderedTxnReply reply) {
     return switch (reply) {
-      case OrderedTxnReply.Done(_, var chosen) -> new OrderedTxnReply.Done(home, in(chosen));
-      case OrderedTxnReply.Unread(_, String why) -> new OrderedTxnReply.Unread(home, why);
+      case OrderedTxnReply.Done(_, var chosen) ->
+          new OrderedTxnReply.Done(primaryRevision, in(chosen));
+      case OrderedTxnReply.Unread(_, String why) ->
+          new OrderedTxnReply.Unread(primaryRevision, why);
       default -> reply;
     };
   }
@@ -44,7 +46,7 @@ record CommitRevisions(DryRun rehearsal, long home, ToLongFunction<Key> ofKey) {
   private TxnReply in(TxnReply reply, Transaction transaction) {
     if (!(reply instanceof TxnReply.Done done)) {
       return reply instanceof TxnReply.Unread(_, String why)
-          ? new TxnReply.Unread(home, why)
+          ? new TxnReply.Unread(primaryRevision, why)
           : reply;
     }
     List<TxnReply.Result> results = new ArrayList<>(done.results());
@@ -55,7 +57,7 @@ record CommitRevisions(DryRun rehearsal, long home, ToLongFunction<Key> ofKey) {
             new TxnReply.Result.Read(in(transaction.chosen(done.succeeded()).get(i).key(), found)));
       }
     }
-    return new TxnReply.Done(home, done.succeeded(), results);
+    return new TxnReply.Done(primaryRevision, done.succeeded(), results);
   }
 
   private OrderedTxnReply.Chosen in(OrderedTxnReply.Chosen chosen) {
@@ -78,14 +80,14 @@ record CommitRevisions(DryRun rehearsal, long home, ToLongFunction<Key> ofKey) {
   }
 
   private VersionedValue in(Key key, VersionedValue found) {
-    if (!rehearsal.isOwn(found.modRevision())) {
+    if (!dryRun.isOwn(found.modRevision())) {
       return found;
     }
     long revision = ofKey.applyAsLong(key);
     return VersionedValue.copy(
         found.value(),
         found.version(),
-        rehearsal.isOwn(found.createRevision()) ? revision : found.createRevision(),
+        dryRun.isOwn(found.createRevision()) ? revision : found.createRevision(),
         revision,
         found.deadlineMillis(),
         found.lease());

@@ -34,10 +34,10 @@ public final class IntentResolver {
 
   private final LocalReplicas groups;
   private final LongSupplier nanoTime;
-  private Map<Held, Long> seenNanos = Map.of();
-  private final Set<Held> ending = ConcurrentHashMap.newKeySet();
+  private Map<GroupIntent, Long> seenNanos = Map.of();
+  private final Set<GroupIntent> resolving = ConcurrentHashMap.newKeySet();
 
-  private record Held(long group, UUID id) {}
+  private record GroupIntent(long group, UUID id) {}
 
   /**
    * Creates the resolver for the groups of this node.
@@ -50,30 +50,30 @@ public final class IntentResolver {
   }
 
   /** Begins to resolve the abandoned intents. Does not block. */
-  public void look() {
-    Map<Held, Long> seen = new HashMap<>();
-    look(LocalShard.first(groups), seen);
+  public void tick() {
+    Map<GroupIntent, Long> seen = new HashMap<>();
+    tick(LocalShard.first(groups), seen);
     for (Shard shard : groups.map().live()) {
       Group group = groups.of(shard.id());
       if (group != null) {
-        look(new LocalShard(groups, shard.id(), group), seen);
+        tick(new LocalShard(groups, shard.id(), group), seen);
       }
     }
     seenNanos = seen;
   }
 
-  private void look(LocalShard place, Map<Held, Long> seen) {
+  private void tick(LocalShard replica, Map<GroupIntent, Long> seen) {
     long now = nanoTime.getAsLong();
-    for (TxnIntent claim : place.group().stateMachine().ownership().intents().open()) {
-      Held held = new Held(place.id(), claim.id());
+    for (TxnIntent intent : replica.group().stateMachine().ownership().intents().open()) {
+      GroupIntent held = new GroupIntent(replica.id(), intent.id());
       long since = seenNanos.getOrDefault(held, now);
       seen.put(held, since);
       if (now - since >= ABANDONED.toNanos()
-          && place.group().replication().cluster().leadership().isLeader()
-          && ending.add(held)) {
+          && replica.group().replication().cluster().leadership().isLeader()
+          && resolving.add(held)) {
         CompletableFuture<?> end =
-            claim.isCommitted() ? complete(groups, claim) : abort(place, claim);
-        var _ = end.whenComplete((_, _) -> ending.remove(held));
+            intent.isCommitted() ? complete(groups, intent) : abort(replica, intent);
+        var _ = end.whenComplete((_, _) -> resolving.remove(held));
       }
     }
   }
@@ -82,14 +82,14 @@ public final class IntentResolver {
    * Aborts the transaction at its primary, and then here. The primary refuses that if it has
    * committed, and brings the mutations itself.
    */
-  private CompletableFuture<?> abort(ShardHandle place, TxnIntent claim) {
-    TwoPhaseCommand abort = new TwoPhaseCommand.Resolve(claim.id(), List.of());
-    return step(groups, claim.primary(), abort)
+  private CompletableFuture<?> abort(ShardHandle handle, TxnIntent intent) {
+    TwoPhaseCommand abort = new TwoPhaseCommand.Resolve(intent.id(), List.of());
+    return step(groups, intent.primary(), abort)
         .thenCompose(
             reply ->
                 reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied _)
-                        && place.id() != claim.primary()
-                    ? place.submit(abort)
+                        && handle.id() != intent.primary()
+                    ? handle.submit(abort)
                     : CompletableFuture.completedFuture(reply));
   }
 
@@ -118,7 +118,7 @@ public final class IntentResolver {
    *     before
    */
   static CompletableFuture<Map<Long, Long>> complete(LocalReplicas groups, TxnIntent committed) {
-    Map<Long, Long> settled = new ConcurrentHashMap<>();
+    Map<Long, Long> resolved = new ConcurrentHashMap<>();
     List<CompletableFuture<?>> steps = new ArrayList<>();
     for (TxnIntent.ShardWrites share : committed.secondaryWrites()) {
       steps.add(
@@ -129,18 +129,18 @@ public final class IntentResolver {
               .thenAccept(
                   reply -> {
                     if (reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)) {
-                      settled.put(share.group(), done.number());
+                      resolved.put(share.group(), done.number());
                     }
                   }));
     }
     return CompletableFuture.allOf(steps.toArray(CompletableFuture[]::new))
         .thenApply(
             _ -> {
-              if (settled.size() == steps.size()) {
+              if (resolved.size() == steps.size()) {
                 var _ =
                     step(groups, committed.primary(), new TwoPhaseCommand.Forget(committed.id()));
               }
-              return settled;
+              return resolved;
             });
   }
 }

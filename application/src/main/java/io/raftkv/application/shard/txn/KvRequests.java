@@ -27,8 +27,8 @@ public final class KvRequests {
   private KvRequests() {}
 
   /** Returns the command of the write. A time to live is left out, since a group measures it. */
-  public static Command command(KvRequest.Write<?> call) {
-    return switch (call) {
+  public static Command command(KvRequest.Write<?> request) {
+    return switch (request) {
       case KvRequest.Put(var put, _) -> put;
       case KvRequest.Delete(var key, var precondition, _) -> new Command.Delete(key, precondition);
       case KvRequest.SetTimeToLive set -> new Command.SetDeadline(set.key(), Command.NO_DEADLINE);
@@ -44,12 +44,12 @@ public final class KvRequests {
   }
 
   /** Returns the reply to a write that must not be applied again; null if it is new. */
-  public static <R> @Nullable R recalled(
-      KvRequest.Write<R> call, ShardResponse.StoredOutcome known) {
+  public static <R> @Nullable R replyToRetry(
+      KvRequest.Write<R> request, ShardResponse.StoredOutcome known) {
     if (known.outcome() != null) {
-      return reply(call, DedupRules.outcomeOfRetry(command(call), known.outcome()), null);
+      return reply(request, DedupRules.outcomeOfRetry(command(request), known.outcome()), null);
     }
-    return known.refusal() == null ? null : call.refused(known.refusal());
+    return known.refusal() == null ? null : request.refused(known.refusal());
   }
 
   /**
@@ -57,17 +57,17 @@ public final class KvRequests {
    *
    * @param keys the keys before and after the write; null if they are no longer known
    */
-  static <R> R reply(KvRequest.Write<R> call, Outcome outcome, @Nullable DryRun keys) {
+  static <R> R reply(KvRequest.Write<R> request, Outcome outcome, @Nullable DryRun keys) {
     KeySpace keySpace = keys == null ? null : keys.keySpace();
-    return switch (call) {
+    return switch (request) {
       case KvRequest.Txn txn when outcome instanceof Outcome.TxnApplied applied ->
-          call.replyOf(txn, TxnReplies.reply(txn.transaction(), applied, keySpace));
+          request.replyOf(txn, TxnReplies.reply(txn.transaction(), applied, keySpace));
       case KvRequest.OrderedTxn txn when outcome instanceof Outcome.OrderedTxnApplied applied ->
-          call.replyOf(txn, TxnReplies.reply(txn.transaction(), applied, keySpace));
+          request.replyOf(txn, TxnReplies.reply(txn.transaction(), applied, keySpace));
       case KvRequest.DeleteRange delete when outcome instanceof Outcome.RangeDeleted deleted ->
-          call.replyOf(
+          request.replyOf(
               delete, done(delete.deletion(), deleted, keys == null ? List.of() : keys.changes()));
-      default -> call.failed(new WriteReply.Applied(outcome));
+      default -> request.failed(new WriteReply.Applied(outcome));
     };
   }
 

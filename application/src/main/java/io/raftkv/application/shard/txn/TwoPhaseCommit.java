@@ -59,38 +59,38 @@ import org.jspecify.annotations.Nullable;
 public final class TwoPhaseCommit<R> {
   private final UUID id;
   private final LocalReplicas groups;
-  private final RequestContext sender;
+  private final RequestContext context;
   private final TransactionCounts counts;
-  private final RetryBudget patience;
+  private final RetryBudget retries;
   private final WriteRoute route;
-  private final KvRequest.Write<R> call;
-  private final long home;
+  private final KvRequest.Write<R> request;
+  private final long primary;
   private final Map<Long, KeyRanges> keys = new LinkedHashMap<>();
   private final Map<Long, ShardHandle.Vote> votes = new ConcurrentHashMap<>();
   private List<Long> leases;
 
   public TwoPhaseCommit(
       LocalReplicas groups,
-      RequestContext sender,
+      RequestContext context,
       TransactionCounts counts,
       WriteRoute route,
-      KvRequest.Write<R> call) {
+      KvRequest.Write<R> request) {
     this.id = groups.environment().newId();
     this.groups = groups;
-    this.sender = sender;
+    this.context = context;
     this.counts = counts;
-    this.patience = new RetryBudget(groups);
+    this.retries = new RetryBudget(groups);
     this.route = route;
-    this.call = call;
+    this.request = request;
     route.holders().forEach((group, ranges) -> keys.put(group, KeyRanges.of(ranges)));
-    this.home = keys.keySet().iterator().next();
-    this.leases = call.leases().distinct().toList();
+    this.primary = keys.keySet().iterator().next();
+    this.leases = request.leases().distinct().toList();
   }
 
   /** Makes the attempt. The reply says {@link Refusal#MOVED} if another one may succeed. */
   public CompletableFuture<R> run() {
     if (leases.isEmpty()) {
-      return claimAll();
+      return prepareAll();
     }
     return groups
         .first()
@@ -101,8 +101,8 @@ public final class TwoPhaseCommit<R> {
               LeaseTable existing = groups.first().stateMachine().leases();
               leases = leases.stream().filter(lease -> existing.get(lease) != null).toList();
               return reached.refusal() == null
-                  ? claimAll()
-                  : abort(call.refused(reached.refusal()));
+                  ? prepareAll()
+                  : abort(request.refused(reached.refusal()));
             });
   }
 
@@ -114,40 +114,40 @@ public final class TwoPhaseCommit<R> {
     return Objects.requireNonNull(keys.get(group));
   }
 
-  private CompletableFuture<R> claimAll() {
-    return claim(Stream.of(home))
-        .thenCompose(_ -> claim(obstacle() == null ? others() : Stream.of()))
+  private CompletableFuture<R> prepareAll() {
+    return prepare(Stream.of(primary))
+        .thenCompose(_ -> prepare(prepareFailure() == null ? others() : Stream.of()))
         .thenCompose(
             _ -> {
-              WriteReply why = obstacle();
-              return why == null ? judge() : abort(call.failed(why));
+              WriteReply why = prepareFailure();
+              return why == null ? authorizeAndDecide() : abort(request.failed(why));
             });
   }
 
-  private CompletableFuture<?> claim(Stream<Long> from) {
+  private CompletableFuture<?> prepare(Stream<Long> from) {
     return CompletableFuture.allOf(
         from.map(
                 group ->
                     ShardLocator.byId(group, groups)
-                        .claim(
+                        .prepare(
                             new ShardRequest.PrepareAndRead(
-                                new TwoPhaseCommand.Prepare(id, home, keysOf(group)), leases))
+                                new TwoPhaseCommand.Prepare(id, primary, keysOf(group)), leases))
                         .thenAccept(vote -> votes.put(group, vote)))
             .toArray(CompletableFuture[]::new));
   }
 
   /** Returns why a group has not prepared its intent; null if all have that were asked. */
-  private @Nullable WriteReply obstacle() {
+  private @Nullable WriteReply prepareFailure() {
     for (ShardHandle.Vote vote : votes.values()) {
       if (vote instanceof ShardHandle.Vote.No(WriteReply why)) {
-        return isPassing(why) ? new WriteReply.Refused(Refusal.MOVED) : why;
+        return isTransient(why) ? new WriteReply.Refused(Refusal.MOVED) : why;
       }
     }
     return null;
   }
 
   /** Returns whether the next attempt may get further than one that has failed like this. */
-  private static boolean isPassing(WriteReply why) {
+  private static boolean isTransient(WriteReply why) {
     return switch (why) {
       case WriteReply.Unknown _, WriteReply.Applied(Outcome.ShardCommandRejected _) -> true;
 
@@ -156,7 +156,7 @@ public final class TwoPhaseCommit<R> {
     };
   }
 
-  private ShardResponse.Prepared claimed(long group) {
+  private ShardResponse.Prepared prepared(long group) {
     return ((ShardHandle.Vote.Yes) Objects.requireNonNull(votes.get(group))).keys();
   }
 
@@ -165,32 +165,29 @@ public final class TwoPhaseCommit<R> {
    * for an earlier outcome. No other attempt of the same request can run while this one has the
    * keys.
    */
-  private CompletableFuture<R> judge() {
-    if (call.id() != null
-        && keys.keySet().stream()
-            .anyMatch(group -> claimed(group).attempt() >= route.nextAttempt())) {
-      return abort(call.refused(Refusal.MOVED)); // the route may lack a group that has the outcome
+  private CompletableFuture<R> authorizeAndDecide() {
+    if (request.id() != null
+        && keys.keySet().stream().anyMatch(group -> prepared(group).epoch() >= route.nextEpoch())) {
+      return abort(
+          request.refused(Refusal.MOVED)); // the route may lack a group that has the outcome
     }
-    long directory =
-        keys.keySet().stream()
-            .mapToLong(group -> claimed(group).directoryRevision())
-            .max()
-            .orElse(0);
+    long authRevision =
+        keys.keySet().stream().mapToLong(group -> prepared(group).authRevision()).max().orElse(0);
     CompletableFuture<ShardResponse.StoredOutcome> earlier =
-        route.recall(groups, sender, call.id());
+        route.lookupOutcome(groups, context, request.id());
     // The dry run must not hold up a thread that applies commands.
-    return ReadRouter.knowing(groups, directory)
+    return ReadRouter.awaitAuthRevision(groups, authRevision)
         .thenCompose(
             reached ->
                 reached.refusal() == null
                     ? earlier.thenComposeAsync(this::decide, groups.waiting())
-                    : abort(call.refused(reached.refusal())));
+                    : abort(request.refused(reached.refusal())));
   }
 
   private CompletableFuture<R> decide(ShardResponse.StoredOutcome earlier) {
-    Command command = KvRequests.command(call);
-    AuthContext authority = sender.authority();
-    boolean onlyReads = call instanceof KvRequest.OrderedTxn(var txn, _) && txn.onlyReads();
+    Command command = KvRequests.command(request);
+    AuthContext authContext = context.authContext();
+    boolean onlyReads = request instanceof KvRequest.OrderedTxn(var txn, _) && txn.onlyReads();
     Denial denial =
         onlyReads
             ? null // reads are authorized when they return
@@ -198,40 +195,44 @@ public final class TwoPhaseCommit<R> {
                 .first()
                 .stateMachine()
                 .authorize(
-                    authority == null ? command : new Command.Authenticated(authority, command));
+                    authContext == null
+                        ? command
+                        : new Command.Authenticated(authContext, command));
     if (denial != null) {
-      return abort(call.failed(new WriteReply.Denied(denial)));
+      return abort(request.failed(new WriteReply.Denied(denial)));
     }
-    R known = KvRequests.recalled(call, earlier);
+    R known = KvRequests.replyToRetry(request, earlier);
     if (known != null) {
       return abort(known);
     }
     List<KeyEntry> entries =
-        keys.keySet().stream().flatMap(group -> claimed(group).entries().stream()).toList();
-    DryRun rehearsal = new DryRun(command, entries, leases);
+        keys.keySet().stream().flatMap(group -> prepared(group).entries().stream()).toList();
+    DryRun dryRun = new DryRun(command, entries, leases);
     for (long group : keys.keySet()) {
-      if (rehearsal.addedBytes(keysOf(group)) > claimed(group).roomBytes()) {
-        return abort(call.refused(groups.distant().survey().whyFull(group)));
+      if (dryRun.addedBytes(keysOf(group)) > prepared(group).roomBytes()) {
+        return abort(request.refused(groups.shardClient().stats().whyFull(group)));
       }
     }
-    if (home == 0 && others().anyMatch(group -> isTooLarge(rehearsal.mutations(keysOf(group))))) {
-      return abort(call.refused(Refusal.TOO_LARGE));
+    if (primary == 0 && others().anyMatch(group -> isTooLarge(dryRun.mutations(keysOf(group))))) {
+      return abort(request.refused(Refusal.TOO_LARGE));
     }
-    if (readsTooMuch(rehearsal)) {
-      return abort(call.failed(new WriteReply.Applied(new Outcome.TooManyKeys())));
+    if (readsTooMuch(dryRun)) {
+      return abort(request.failed(new WriteReply.Applied(new Outcome.TooManyKeys())));
     }
-    RequestId request = call.id();
+    RequestId requestId = request.id();
     return commit(
-        rehearsal,
-        request == null || onlyReads || !DedupRules.isFinal(rehearsal.outcome())
+        dryRun,
+        requestId == null || onlyReads || !DedupRules.isFinal(dryRun.outcome())
             ? null
             : new TwoPhaseCommand.RecordedOutcome(
-                DedupRules.clientOf(authority, request), request.sequence(), rehearsal.outcome()));
+                DedupRules.clientOf(authContext, requestId),
+                requestId.sequence(),
+                dryRun.outcome()));
   }
 
   /** Returns whether the results of the dry run do not fit into a reply. */
   private boolean readsTooMuch(DryRun dryRun) {
-    R reply = KvRequests.reply(call, dryRun.outcome(), dryRun);
+    R reply = KvRequests.reply(request, dryRun.outcome(), dryRun);
     return reply instanceof TxnReply.Unread || reply instanceof OrderedTxnReply.Unread;
   }
 
@@ -239,32 +240,39 @@ public final class TwoPhaseCommit<R> {
    * Returns whether a shard could not log these mutations. The first group takes larger entries,
    * and a transaction that it has committed must not fail in a shard.
    */
-  private boolean isTooLarge(List<Mutation> edits) {
-    return new TwoPhaseCommand.Resolve(id, edits).approximateBytes() > groups.entryBytesMax();
+  private boolean isTooLarge(List<Mutation> mutations) {
+    return new TwoPhaseCommand.Resolve(id, mutations).approximateBytes() > groups.entryBytesMax();
   }
 
   /** Commits even if there are no mutations: that proves that all intents have held at one time. */
   private CompletableFuture<R> commit(
-      DryRun rehearsal, TwoPhaseCommand.@Nullable RecordedOutcome answer) {
-    List<TxnIntent.ShardWrites> owed =
+      DryRun dryRun, TwoPhaseCommand.@Nullable RecordedOutcome recorded) {
+    List<TxnIntent.ShardWrites> secondaryWrites =
         others()
-            .map(group -> new TxnIntent.ShardWrites(group, rehearsal.mutations(keysOf(group))))
+            .map(group -> new TxnIntent.ShardWrites(group, dryRun.mutations(keysOf(group))))
             .toList();
-    return ShardLocator.byId(home, groups)
-        .submit(new TwoPhaseCommand.Commit(id, rehearsal.mutations(keysOf(home)), owed, answer))
+    return ShardLocator.byId(primary, groups)
+        .submit(
+            new TwoPhaseCommand.Commit(
+                id, dryRun.mutations(keysOf(primary)), secondaryWrites, recorded))
         .thenCompose(
             reply ->
                 switch (reply) {
                   case WriteReply.Applied(Outcome.ShardCommandApplied(long revision, _)) -> {
                     counts.committed.increment();
-                    yield new TxnCompletion(
-                            new ReadRouter(groups, sender), keys, rehearsal, revision)
-                        .run(new TxnIntent(id, home, keysOf(home), owed), call, patience);
+                    yield new TxnCompletion(new ReadRouter(groups, context), keys, dryRun, revision)
+                        .run(
+                            new TxnIntent(id, primary, keysOf(primary), secondaryWrites),
+                            request,
+                            retries);
                   }
                   case WriteReply.Unknown _ ->
-                      CompletableFuture.completedFuture(call.failed(reply));
+                      CompletableFuture.completedFuture(request.failed(reply));
                   default ->
-                      abort(isPassing(reply) ? call.refused(Refusal.MOVED) : call.failed(reply));
+                      abort(
+                          isTransient(reply)
+                              ? request.refused(Refusal.MOVED)
+                              : request.failed(reply));
                 });
   }
 

@@ -26,16 +26,16 @@ final class TxnCompletion {
   /** The most later versions of a key to pass in the search for that of the transaction. */
   private static final int VERSIONS_MAX = 100;
 
-  private final ReadRouter lookup;
+  private final ReadRouter reader;
   private final Map<Long, KeyRanges> keys;
-  private final DryRun rehearsal;
+  private final DryRun dryRun;
   private final long revision;
 
   /**
    * The revisions of the groups that have resolved their intents; 0 if a group did so at another
    * request.
    */
-  private final Map<Long, Long> settled = new ConcurrentHashMap<>();
+  private final Map<Long, Long> resolved = new ConcurrentHashMap<>();
 
   /**
    * Creates the completion of one transaction.
@@ -43,29 +43,30 @@ final class TxnCompletion {
    * @param keys the keys of each group
    * @param revision the revision at which the primary has committed
    */
-  TxnCompletion(ReadRouter lookup, Map<Long, KeyRanges> keys, DryRun rehearsal, long revision) {
-    this.lookup = lookup;
+  TxnCompletion(ReadRouter reader, Map<Long, KeyRanges> keys, DryRun dryRun, long revision) {
+    this.reader = reader;
     this.keys = keys;
-    this.rehearsal = rehearsal;
+    this.dryRun = dryRun;
     this.revision = revision;
   }
 
   /**
    * Returns the reply. A group that has not resolved its intent by then lets nobody read its keys.
    */
-  <R> CompletableFuture<R> run(TxnIntent committed, KvRequest.Write<R> call, RetryBudget patience) {
-    settled.put(committed.primary(), revision);
-    return patience
+  <R> CompletableFuture<R> run(
+      TxnIntent committed, KvRequest.Write<R> request, RetryBudget retries) {
+    resolved.put(committed.primary(), revision);
+    return retries
         .repeat(
             () ->
-                IntentResolver.complete(lookup.groups(), committed)
+                IntentResolver.complete(reader.groups(), committed)
                     .thenApply(
                         now -> {
-                          now.forEach(settled::putIfAbsent);
-                          return draft(call);
+                          now.forEach(resolved::putIfAbsent);
+                          return draft(request);
                         }),
-            draft -> !settled.keySet().containsAll(draft.lacking()))
-        .thenCompose(draft -> draft.lacking().isEmpty() ? draft.done() : searched(draft, call));
+            draft -> !resolved.keySet().containsAll(draft.lacking()))
+        .thenCompose(draft -> draft.lacking().isEmpty() ? draft.done() : searched(draft, request));
   }
 
   /** A reply that is right if it lacks the revision of no group. */
@@ -75,21 +76,21 @@ final class TxnCompletion {
     }
   }
 
-  private <R> Draft<R> draft(KvRequest.Write<R> call) {
+  private <R> Draft<R> draft(KvRequest.Write<R> request) {
     Set<Long> lacking = new HashSet<>();
     CommitRevisions revisions =
         new CommitRevisions(
-            rehearsal,
+            dryRun,
             revision,
             key -> {
               long group = groupOf(key);
-              long known = settled.getOrDefault(group, 0L);
+              long known = resolved.getOrDefault(group, 0L);
               if (known == 0) {
                 lacking.add(group);
               }
               return known;
             });
-    return new Draft<>(revisions.reply(call), lacking);
+    return new Draft<>(revisions.reply(request), lacking);
   }
 
   private long groupOf(Key key) {
@@ -101,18 +102,18 @@ final class TxnCompletion {
   }
 
   /** Returns the reply with revisions from history, or one without reads if it lacks some. */
-  private <R> CompletableFuture<R> searched(Draft<R> first, KvRequest.Write<R> call) {
+  private <R> CompletableFuture<R> searched(Draft<R> first, KvRequest.Write<R> request) {
     return CompletableFuture.allOf(
             first.lacking().stream()
-                .filter(settled::containsKey)
-                .map(group -> search(group).thenAccept(found -> settled.put(group, found)))
+                .filter(resolved::containsKey)
+                .map(group -> search(group).thenAccept(found -> resolved.put(group, found)))
                 .toArray(CompletableFuture[]::new))
         .thenApply(
             _ -> {
-              Draft<R> last = draft(call);
+              Draft<R> last = draft(request);
               return last.lacking().isEmpty()
                   ? last.reply()
-                  : KvRequests.reply(call, rehearsal.outcome().at(revision), null);
+                  : KvRequests.reply(request, dryRun.outcome().at(revision), null);
             });
   }
 
@@ -122,13 +123,13 @@ final class TxnCompletion {
    * and created it again.
    */
   private CompletableFuture<Long> search(long group) {
-    for (KeyChange change : rehearsal.changes()) {
-      VersionedValue claimed = change.before();
-      if (claimed != null
-          && !rehearsal.isOwn(claimed.modRevision())
+    for (KeyChange change : dryRun.changes()) {
+      VersionedValue before = change.before();
+      if (before != null
+          && !dryRun.isOwn(before.modRevision())
           && !change.now().isTombstone()
           && groupOf(change.key()) == group) {
-        return successor(change.key(), claimed.modRevision(), 0, VERSIONS_MAX);
+        return successor(change.key(), before.modRevision(), 0, VERSIONS_MAX);
       }
     }
     return CompletableFuture.completedFuture(0L);
@@ -138,19 +139,19 @@ final class TxnCompletion {
    * Goes back from the version {@code later}, or with 0 from now, to the version read under the
    * intent.
    */
-  private CompletableFuture<Long> successor(Key key, long claimed, long later, int versions) {
+  private CompletableFuture<Long> successor(Key key, long before, long later, int versions) {
     long at = later == 0 ? KvRequest.Get.NOW : later - 1;
-    return lookup
+    return reader
         .read(
-            lookup.groups().map().shardOf(key),
+            reader.groups().map().shardOf(key),
             new KvRequest.Get(key, at, ReadConsistency.LINEARIZABLE))
         .thenCompose(
             reply -> {
               long found =
                   reply instanceof ReadReply.Found(var version, _) ? version.modRevision() : 0;
-              return found > claimed && versions > 0
-                  ? successor(key, claimed, found, versions - 1)
-                  : CompletableFuture.completedFuture(found == claimed ? later : 0L);
+              return found > before && versions > 0
+                  ? successor(key, before, found, versions - 1)
+                  : CompletableFuture.completedFuture(found == before ? later : 0L);
             });
   }
 }

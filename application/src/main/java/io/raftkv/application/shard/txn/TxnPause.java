@@ -26,13 +26,13 @@ public final class TxnPause {
   /** The time for open transactions to end. */
   private static final Duration DRAINING = Duration.ofSeconds(1);
 
-  private final List<ShardHandle> places = new ArrayList<>();
+  private final List<ShardHandle> handles = new ArrayList<>();
   private final List<WriteReply> atStart;
 
   /** Pauses the first group and these shards, and waits for their open transactions. */
   public TxnPause(LocalReplicas groups, List<Shard> shards) {
-    places.add(LocalShard.first(groups));
-    shards.forEach(shard -> places.add(ShardLocator.ownGroup(shard, groups)));
+    handles.add(LocalShard.first(groups));
+    shards.forEach(shard -> handles.add(ShardLocator.ownGroup(shard, groups)));
     long end = groups.nanoTime() + DRAINING.toNanos();
     atStart =
         new RetryBudget(groups)
@@ -55,8 +55,8 @@ public final class TxnPause {
 
   private CompletableFuture<List<WriteReply>> pause(Duration time) {
     List<CompletableFuture<WriteReply>> replies =
-        places.stream()
-            .map(place -> place.submit(new TwoPhaseCommand.PausePrepares(time.toMillis())))
+        handles.stream()
+            .map(handle -> handle.submit(new TwoPhaseCommand.PausePrepares(time.toMillis())))
             .toList();
     return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
         .thenApply(_ -> replies.stream().map(CompletableFuture::join).toList());

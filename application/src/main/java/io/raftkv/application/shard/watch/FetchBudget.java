@@ -52,7 +52,7 @@ final class FetchBudget {
   }
 
   /** Asks for memory, for a holder that has none. */
-  void ask(Holder holder, long bytes) {
+  void request(Holder holder, long bytes) {
     waiting.put(holder, bytes);
     grant();
   }

@@ -33,7 +33,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   /** The time without a leader after which another replica of a shard may know more. */
   private static final Duration CUT_OFF = Duration.ofSeconds(5);
 
-  private final LocalShard place;
+  private final LocalShard replica;
   private final StateMachine state;
   private final Executor watching;
   private final WatchQuery query;
@@ -42,11 +42,11 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   private final Reader reader;
   private TransferJournal journal;
   private @Nullable Watch watch;
-  private KeyRanges held = KeyRanges.NONE;
-  private boolean holdsAll;
+  private KeyRanges owned = KeyRanges.NONE;
+  private boolean ownsAll;
   private long passed = Long.MAX_VALUE; // the transfers up to this revision have been reported
   private long request;
-  private long directoryRevision;
+  private long authRevision;
   private long ledNanos; // when the replica last had a leader
   private boolean ended;
 
@@ -56,15 +56,15 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
    * @param needsAll as in {@link FeedRequest.Open}
    */
   LocalRangeFeed(
-      LocalShard place,
+      LocalShard replica,
       Executor watching,
       WatchQuery query,
       boolean needsAll,
       WatchPermit permit,
       Reader reader) {
-    this.place = place;
-    this.ledNanos = place.groups().nanoTime();
-    this.state = place.group().stateMachine();
+    this.replica = replica;
+    this.ledNanos = replica.groups().nanoTime();
+    this.state = replica.group().stateMachine();
     this.journal = state.ownership().journal();
     this.watching = watching;
     this.query = query;
@@ -77,8 +77,8 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
    * Begins the feed. A replica that is behind the start does not know yet which keys it had then.
    */
   void open() {
-    Runnable begin = () -> watch = place.group().watches().open(query, this, this);
-    if (query.startRevision() - 1 <= state.view().revision() || (needsAll && place.id() == 0)) {
+    Runnable begin = () -> watch = replica.group().watches().open(query, this, this);
+    if (query.startRevision() - 1 <= state.view().revision() || (needsAll && replica.id() == 0)) {
       begin.run();
     } else {
       whenCaughtUp(begin);
@@ -87,13 +87,13 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
 
   private void whenCaughtUp(Runnable step) {
     var _ =
-        place
+        replica
             .group()
             .readGate()
             .whenReadable(ReadConsistency.LINEARIZABLE)
             .whenCompleteAsync(
-                (reached, fault) -> {
-                  Refusal why = fault == null ? reached.refusal() : Refusal.NO_LEADER;
+                (reached, error) -> {
+                  Refusal why = error == null ? reached.refusal() : Refusal.NO_LEADER;
                   if (why != null) {
                     end(new WatchSignal.Refused(why));
                   } else if (!ended) {
@@ -111,20 +111,20 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
     switch (signal) {
       case WatchSignal.Opened(long revision) -> begin(revision);
       case WatchSignal.Initial(long revision, List<KeyEntry> entries, boolean last) ->
-          tell(
-              holdsAll
+          emitSignal(
+              ownsAll
                   ? signal
                   : new WatchSignal.Initial(revision, own(entries, KeyEntry::key), last));
       case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> {
         pass(of.revision());
-        List<KeyChange> own = holdsAll ? shown : own(shown, KeyChange::key);
+        List<KeyChange> own = ownsAll ? shown : own(shown, KeyChange::key);
         if (!own.isEmpty()) {
-          tell(holdsAll ? signal : new WatchSignal.Changed(of, own));
+          emitSignal(ownsAll ? signal : new WatchSignal.Changed(of, own));
         }
       }
       case WatchSignal.Progress(long revision) -> {
         pass(revision);
-        note(new FeedEvent.Progress(revision, request));
+        emit(new FeedEvent.Progress(revision, request));
       }
       case WatchSignal.Compacted compacted -> endCompacted(compacted.resumeRevision());
       case WatchSignal.Ended why -> end(why);
@@ -133,39 +133,39 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
 
   /** Leaves out the copies of keys that another group serves. */
   private <T> List<T> own(List<T> all, Function<T, Key> key) {
-    return all.stream().filter(one -> held.contains(key.apply(one))).toList();
+    return all.stream().filter(one -> owned.contains(key.apply(one))).toList();
   }
 
   private void begin(long revision) {
     passed = Math.min(revision, state.view().revision());
-    ShardOwnership territory = state.ownership();
-    journal = territory.journal();
-    hold(journal.ownedAt(passed, territory.ownedRanges()));
+    ShardOwnership ownership = state.ownership();
+    journal = ownership.journal();
+    setOwned(journal.ownedAt(passed, ownership.ownedRanges()));
     KeyRanges own = watched();
     boolean fits =
-        holdsAll
+        ownsAll
             || (!needsAll
                 && (!own.isEmpty()
-                    || moves().stream().anyMatch(move -> move.revision() == revision + 1)));
+                    || transfers().stream().anyMatch(entry -> entry.revision() == revision + 1)));
     if (query.startRevision() > 0
         && (!fits || revision < journal.forgotten() || (passed < revision && !needsAll))) {
       endCompacted(query.startRevision());
     } else {
-      note(new FeedEvent.Started(revision, own));
-      lookForMoves();
+      emit(new FeedEvent.Started(revision, own));
+      checkTransfers();
     }
   }
 
-  private void hold(KeyRanges keys) {
-    held = keys;
-    holdsAll = keys.covers(query.range());
+  private void setOwned(KeyRanges keys) {
+    owned = keys;
+    ownsAll = keys.covers(query.range());
   }
 
   private KeyRanges watched() {
-    return KeyRanges.of(held.intersect(query.range()));
+    return KeyRanges.of(owned.intersect(query.range()));
   }
 
-  private List<TransferJournal.Entry> moves() {
+  private List<TransferJournal.Entry> transfers() {
     return journal.after(passed, query.range());
   }
 
@@ -174,17 +174,18 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
     if (journal.forgotten() > passed) {
       endCompacted(passed + 1);
     }
-    for (TransferJournal.Entry move : moves()) {
-      if (move.revision() > revision) {
+    for (TransferJournal.Entry entry : transfers()) {
+      if (entry.revision() > revision) {
         passed = revision;
         return;
       }
-      checkStart(move);
-      hold(move.after(held));
-      note(
-          move.incoming()
-              ? new FeedEvent.RangeAcquired(move.transfer(), move.revision())
-              : new FeedEvent.RangeReleased(move.transfer(), move.revision(), watched().isEmpty()));
+      checkStart(entry);
+      setOwned(entry.after(owned));
+      emit(
+          entry.incoming()
+              ? new FeedEvent.RangeAcquired(entry.transfer(), entry.revision())
+              : new FeedEvent.RangeReleased(
+                  entry.transfer(), entry.revision(), watched().isEmpty()));
     }
     TransferJournal newest = state.ownership().journal();
     if (!newest.equals(journal)) { // a snapshot; the hub ends the watch if that skipped revisions
@@ -195,43 +196,44 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   }
 
   /** Ends a watch that starts in the future, if its keys move before that. */
-  private void checkStart(TransferJournal.Entry move) {
-    if (move.revision() < query.startRevision()) {
+  private void checkStart(TransferJournal.Entry entry) {
+    if (entry.revision() < query.startRevision()) {
       end(new WatchSignal.Refused(Refusal.MOVED));
     }
   }
 
   /** Makes the hub report its progress if keys have moved, since no change may follow. */
-  private void lookForMoves() {
-    List<TransferJournal.Entry> moves = state.ownership().journal().after(passed, query.range());
-    if (!moves.isEmpty() && watch != null) {
-      watch.askProgress();
-      checkStart(moves.getFirst());
+  private void checkTransfers() {
+    List<TransferJournal.Entry> transfers =
+        state.ownership().journal().after(passed, query.range());
+    if (!transfers.isEmpty() && watch != null) {
+      watch.requestProgress();
+      checkStart(transfers.getFirst());
     }
   }
 
-  private void tell(WatchSignal signal) {
-    if (place.id() != 0 && state.authState().revision() > directoryRevision) {
-      directoryRevision = state.authState().revision();
-      note(new FeedEvent.AuthBarrier(directoryRevision));
+  private void emitSignal(WatchSignal signal) {
+    if (replica.id() != 0 && state.authState().revision() > authRevision) {
+      authRevision = state.authState().revision();
+      emit(new FeedEvent.AuthBarrier(authRevision));
     }
-    note(new FeedEvent.Signal(signal));
+    emit(new FeedEvent.Signal(signal));
   }
 
-  private void note(FeedEvent note) {
+  private void emit(FeedEvent event) {
     if (!ended) {
-      reader.take(note);
+      reader.take(event);
     }
   }
 
   private void endCompacted(long resumeRevision) {
-    ShardOwnership territory = state.ownership();
-    long floor = Math.max(state.history().floor(), territory.journal().forgotten());
-    List<TransferJournal.Entry> moves = territory.journal().after(floor, query.range());
+    ShardOwnership ownership = state.ownership();
+    long floor = Math.max(state.history().floor(), ownership.journal().forgotten());
+    List<TransferJournal.Entry> transfers = ownership.journal().after(floor, query.range());
     end(
-        territory.ownedRanges().covers(query.range())
+        ownership.ownedRanges().covers(query.range())
             ? new WatchSignal.Compacted(
-                resumeRevision, (moves.isEmpty() ? floor : moves.getLast().revision()) + 1)
+                resumeRevision, (transfers.isEmpty() ? floor : transfers.getLast().revision()) + 1)
             : WatchSignal.Compacted.OVER_SHARDS);
   }
 
@@ -249,19 +251,19 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
 
   /** Authorizes the caller. The hub also asks for that whenever keys have come or gone. */
   @Override
-  public Verdict judge(KeyRange asked) {
-    lookForMoves();
-    if (place.id() != 0) {
+  public Verdict authorize(KeyRange asked) {
+    checkTransfers();
+    if (replica.id() != 0) {
       checkLeader();
     }
-    return permit.judge(asked);
+    return permit.authorize(asked);
   }
 
   private void checkLeader() {
-    if (ShardLocator.takesPart(place.group())
-        && place.group().replication().router().unavailableReason() != Refusal.NO_LEADER) {
-      ledNanos = place.groups().nanoTime();
-    } else if (place.groups().nanoTime() - ledNanos > CUT_OFF.toNanos()) {
+    if (ShardLocator.takesPart(replica.group())
+        && replica.group().replication().log().unavailableReason() != Refusal.NO_LEADER) {
+      ledNanos = replica.groups().nanoTime();
+    } else if (replica.groups().nanoTime() - ledNanos > CUT_OFF.toNanos()) {
       end(new WatchSignal.Refused(Refusal.NO_LEADER));
     }
   }
@@ -287,7 +289,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   public void askProgress(long number) {
     request = Math.max(request, number);
     if (watch != null) {
-      watch.askProgress();
+      watch.requestProgress();
     }
   }
 

@@ -21,7 +21,7 @@ interface RangeFeed {
     /** Returns whether the reader wants more keys and changes. Other events come anyway. */
     boolean hasRoom();
 
-    void take(FeedEvent note);
+    void take(FeedEvent event);
 
     /** Notes that nothing more is due for now. */
     void pause();

@@ -59,19 +59,19 @@ public final class RangeFeedServer {
     this.watching = watching;
   }
 
-  public CompletableFuture<ShardResponse> answer(long shard, FeedRequest question) {
+  public CompletableFuture<ShardResponse> respond(long shard, FeedRequest request) {
     Group group = groups.of(shard);
     return group == null || watching.isShutdown()
         ? CompletableFuture.completedFuture(ABSENT)
         : CompletableFuture.completedFuture(new LocalShard(groups, shard, group))
-            .thenComposeAsync(place -> answer(place, question), watching);
+            .thenComposeAsync(replica -> respond(replica, request), watching);
   }
 
-  private CompletableFuture<ShardResponse> answer(LocalShard place, FeedRequest question) {
-    return switch (question) {
-      case FeedRequest.CheckAcquired asked -> WatchHandoff.answer(place, asked);
+  private CompletableFuture<ShardResponse> respond(LocalShard replica, FeedRequest request) {
+    return switch (request) {
+      case FeedRequest.CheckAcquired asked -> WatchHandoff.respond(replica, asked);
       case FeedRequest.Open open -> {
-        Hosted hosted = new Hosted(place, open);
+        Hosted hosted = new Hosted(replica, open);
         watches.put(open.watch(), hosted);
         hosted.feed.open();
         checkLater();
@@ -81,8 +81,8 @@ public final class RangeFeedServer {
         Hosted hosted = watches.get(id);
         yield hosted == null ? CompletableFuture.completedFuture(ABSENT) : hosted.listen(bytes);
       }
-      case FeedRequest.RequestProgress(long id, long request) ->
-          with(watches.get(id), hosted -> hosted.feed.askLatestProgress(request));
+      case FeedRequest.RequestProgress(long id, long progressRequest) ->
+          with(watches.get(id), hosted -> hosted.feed.askLatestProgress(progressRequest));
       case FeedRequest.Unwatch(long id) -> with(watches.remove(id), Hosted::end);
     };
   }
@@ -116,8 +116,8 @@ public final class RangeFeedServer {
     watches.values().removeIf(hosted -> hosted.checks >= CHECKS_ABANDONED);
   }
 
-  private static long bytes(FeedEvent note) {
-    return switch (note) {
+  private static long bytes(FeedEvent event) {
+    return switch (event) {
       case FeedEvent.Fragment(KeyChange change, _) ->
           bytes(change.key(), change.now()) + bytes(change.key(), change.before());
       case FeedEvent.Signal(WatchSignal.Initial part) ->
@@ -136,16 +136,16 @@ public final class RangeFeedServer {
   /** A watch, and the events that the other node has not fetched yet. */
   private final class Hosted implements RangeFeed.Reader {
     private final LocalRangeFeed feed;
-    private final Deque<FeedEvent> notes = new ArrayDeque<>();
+    private final Deque<FeedEvent> events = new ArrayDeque<>();
     private @Nullable CompletableFuture<ShardResponse> listener;
     private long waitingBytes;
     private int roomBytes;
     private int checks; // since the last poll
 
-    Hosted(LocalShard place, FeedRequest.Open open) {
+    Hosted(LocalShard replica, FeedRequest.Open open) {
       feed =
           new LocalRangeFeed(
-              place, watching, open.query(), open.needsAll(), WatchPermit.FULL, this);
+              replica, watching, open.query(), open.needsAll(), WatchPermit.FULL, this);
     }
 
     CompletableFuture<ShardResponse> listen(int bytes) {
@@ -167,10 +167,10 @@ public final class RangeFeedServer {
       boolean isBacklog =
           roomBytes == FeedRequest.Poll.SMALL_BYTES
               && waitingBytes > roomBytes
-              && !(notes.peek() instanceof FeedEvent.RangeAcquired);
+              && !(events.peek() instanceof FeedEvent.RangeAcquired);
       waiting.complete(
           new FeedResponse.Events(
-              isBacklog ? List.of(new FeedEvent.Backlog(waitingBytes)) : takeNotes()));
+              isBacklog ? List.of(new FeedEvent.Backlog(waitingBytes)) : takeEvents()));
     }
 
     /**
@@ -178,25 +178,25 @@ public final class RangeFeedServer {
      * arrival of keys, and what follows the initial keys, is left for the next response: it waits
      * for other groups, and must not keep the memory that they need.
      */
-    private List<FeedEvent> takeNotes() {
+    private List<FeedEvent> takeEvents() {
       int fitting = 0;
       int whole = 0; // the events up to the last end of a revision
       long sum = 0;
-      for (FeedEvent note : notes) {
-        sum += bytes(note);
-        boolean isTooLarge = sum > roomBytes && !(note instanceof FeedEvent.EndOfRevision);
-        if (fitting > 0 && (isTooLarge || note instanceof FeedEvent.RangeAcquired)) {
+      for (FeedEvent event : events) {
+        sum += bytes(event);
+        boolean isTooLarge = sum > roomBytes && !(event instanceof FeedEvent.EndOfRevision);
+        if (fitting > 0 && (isTooLarge || event instanceof FeedEvent.RangeAcquired)) {
           break;
         }
         fitting++;
-        whole = note instanceof FeedEvent.Fragment ? whole : fitting;
-        if (note instanceof FeedEvent.Signal(WatchSignal.Initial part) && part.last()) {
+        whole = event instanceof FeedEvent.Fragment ? whole : fitting;
+        if (event instanceof FeedEvent.Signal(WatchSignal.Initial part) && part.last()) {
           break;
         }
       }
       List<FeedEvent> sent = new ArrayList<>();
       while (sent.size() < (whole > 0 ? whole : fitting)) {
-        sent.add(notes.remove());
+        sent.add(events.remove());
         waitingBytes -= bytes(sent.getLast());
       }
       return sent;
@@ -204,7 +204,7 @@ public final class RangeFeedServer {
 
     void end() {
       feed.cancel();
-      notes.clear();
+      events.clear();
       send();
     }
 
@@ -214,24 +214,24 @@ public final class RangeFeedServer {
     }
 
     @Override
-    public void take(FeedEvent note) {
-      switch (note) {
+    public void take(FeedEvent event) {
+      switch (event) {
         case FeedEvent.Signal(WatchSignal.Changed(Changes of, List<KeyChange> shown)) ->
-            addPieces(of, shown);
+            addFragments(of, shown);
         case FeedEvent.Signal(WatchSignal.Ended _) -> {
-          add(note);
+          add(event);
           send();
         }
-        case FeedEvent.Progress _ when notes.peekLast() instanceof FeedEvent.Progress -> {
-          notes.removeLast();
-          notes.add(note);
+        case FeedEvent.Progress _ when events.peekLast() instanceof FeedEvent.Progress -> {
+          events.removeLast();
+          events.add(event);
         }
-        default -> add(note);
+        default -> add(event);
       }
     }
 
     /** Adds all changes, since positions within a revision count those that are not shown, too. */
-    private void addPieces(Changes of, List<KeyChange> shown) {
+    private void addFragments(Changes of, List<KeyChange> shown) {
       int next = 0;
       for (KeyChange change : of.changes()) {
         if (next < shown.size() && shown.get(next).equals(change)) {
@@ -246,14 +246,14 @@ public final class RangeFeedServer {
       add(new FeedEvent.EndOfRevision(of.revision(), of.index(), of.term(), of.atMillis()));
     }
 
-    private void add(FeedEvent note) {
-      notes.add(note);
-      waitingBytes += bytes(note);
+    private void add(FeedEvent event) {
+      events.add(event);
+      waitingBytes += bytes(event);
     }
 
     @Override
     public void pause() {
-      if (!notes.isEmpty()) {
+      if (!events.isEmpty()) {
         send();
       }
     }

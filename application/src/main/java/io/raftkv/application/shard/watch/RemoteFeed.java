@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemoteFeed implements RangeFeed, FetchBudget.Holder {
   private final long id;
-  private final ShardedWatch whole;
+  private final ShardedWatch watch;
   private final Function<FeedRequest, CompletableFuture<ShardResponse>> host;
   private final Reader reader;
-  private final List<FeedEvent.Fragment> pieces = new ArrayList<>();
+  private final List<FeedEvent.Fragment> fragments = new ArrayList<>();
   private long backlogBytes; // of the events that the host has announced
   private boolean isListing;
   private boolean hasMemory;
@@ -32,11 +32,11 @@ final class RemoteFeed implements RangeFeed, FetchBudget.Holder {
   private boolean ended;
 
   RemoteFeed(
-      ShardedWatch whole,
+      ShardedWatch watch,
       Function<FeedRequest, CompletableFuture<ShardResponse>> host,
       Reader reader) {
-    this.id = whole.groups.environment().random().nextLong();
-    this.whole = whole;
+    this.id = watch.groups.environment().random().nextLong();
+    this.watch = watch;
     this.host = host;
     this.reader = reader;
   }
@@ -46,14 +46,14 @@ final class RemoteFeed implements RangeFeed, FetchBudget.Holder {
     fetch(new FeedRequest.Open(id, query, needsAll));
   }
 
-  private void fetch(FeedRequest question) {
+  private void fetch(FeedRequest request) {
     fetching = true;
-    var _ = host.apply(question).whenComplete((reply, _) -> whole.execute(() -> take(reply)));
+    var _ = host.apply(request).whenComplete((reply, _) -> watch.execute(() -> take(reply)));
   }
 
   private void take(@Nullable ShardResponse reply) {
-    if (reply instanceof FeedResponse.Events(List<FeedEvent> notes)) {
-      notes.forEach(this::pass);
+    if (reply instanceof FeedResponse.Events(List<FeedEvent> events)) {
+      events.forEach(this::pass);
       fetching = false;
       ready();
     } else {
@@ -65,30 +65,30 @@ final class RemoteFeed implements RangeFeed, FetchBudget.Holder {
     pass(new FeedEvent.Signal(new WatchSignal.Refused(Refusal.NO_LEADER)));
   }
 
-  private void pass(FeedEvent note) {
+  private void pass(FeedEvent event) {
     if (ended) {
       return;
     }
-    switch (note) {
+    switch (event) {
       case FeedEvent.Backlog(long bytes) -> backlogBytes = bytes;
-      case FeedEvent.Fragment piece -> pieces.add(piece);
+      case FeedEvent.Fragment fragment -> fragments.add(fragment);
       case FeedEvent.EndOfRevision(long revision, long index, long term, long atMillis) -> {
-        List<KeyChange> all = pieces.stream().map(FeedEvent.Fragment::change).toList();
+        List<KeyChange> all = fragments.stream().map(FeedEvent.Fragment::change).toList();
         List<KeyChange> shown =
-            pieces.stream()
+            fragments.stream()
                 .filter(FeedEvent.Fragment::shown)
                 .map(FeedEvent.Fragment::change)
                 .toList();
-        pieces.clear();
+        fragments.clear();
         reader.take(
             new FeedEvent.Signal(
                 new WatchSignal.Changed(new Changes(revision, index, term, atMillis, all), shown)));
       }
       case FeedEvent.Signal(WatchSignal.Initial part) -> {
         isListing = !part.last();
-        reader.take(note);
+        reader.take(event);
       }
-      default -> reader.take(note);
+      default -> reader.take(event);
     }
   }
 
@@ -97,20 +97,20 @@ final class RemoteFeed implements RangeFeed, FetchBudget.Holder {
     if (ended || fetching || !reader.hasRoom()) {
       return;
     }
-    if (hasMemory && !pieces.isEmpty()) {
-      fetch(new FeedRequest.Poll(id, whole.bytesPerGroup())); // the rest of the revision
+    if (hasMemory && !fragments.isEmpty()) {
+      fetch(new FeedRequest.Poll(id, watch.bytesPerGroup())); // the rest of the revision
       return;
     }
-    if ((hasMemory || backlogBytes > 0) && !whole.isReady()) {
+    if ((hasMemory || backlogBytes > 0) && !watch.isReady()) {
       return; // the watcher may still hold the last change, and needs no further one
     }
     hasMemory = false;
-    whole.fetches.release(this);
+    watch.fetches.release(this);
     if (backlogBytes == 0) {
       fetch(new FeedRequest.Poll(id, FeedRequest.Poll.SMALL_BYTES));
-    } else if (isListing || !whole.isListing()) { // changes wait for the initial keys of all groups
+    } else if (isListing || !watch.isListing()) { // changes wait for the initial keys of all groups
       fetching = true;
-      whole.fetches.ask(this, backlogBytes + whole.bytesPerGroup());
+      watch.fetches.request(this, backlogBytes + watch.bytesPerGroup());
     }
   }
 
@@ -118,17 +118,17 @@ final class RemoteFeed implements RangeFeed, FetchBudget.Holder {
   public void granted() {
     hasMemory = true;
     backlogBytes = 0;
-    whole.execute(
+    watch.execute(
         () -> {
           if (!ended) {
-            fetch(new FeedRequest.Poll(id, whole.bytesPerGroup()));
+            fetch(new FeedRequest.Poll(id, watch.bytesPerGroup()));
           }
         });
   }
 
   @Override
   public void evicted() {
-    whole.execute(() -> whole.end(new WatchSignal.Refused(Refusal.OVERLOADED)));
+    watch.execute(() -> watch.end(new WatchSignal.Refused(Refusal.OVERLOADED)));
   }
 
   @Override
@@ -138,7 +138,7 @@ final class RemoteFeed implements RangeFeed, FetchBudget.Holder {
             .whenComplete(
                 (reply, _) -> {
                   if (!(reply instanceof FeedResponse.Events)) {
-                    whole.execute(this::lose);
+                    watch.execute(this::lose);
                   }
                 });
   }
@@ -147,7 +147,7 @@ final class RemoteFeed implements RangeFeed, FetchBudget.Holder {
   public void cancel() {
     if (!ended) {
       ended = true;
-      whole.fetches.release(this);
+      watch.fetches.release(this);
       var _ = host.apply(new FeedRequest.Unwatch(id));
     }
   }

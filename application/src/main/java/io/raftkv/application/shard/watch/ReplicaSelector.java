@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * all are asked before the watch gives up.
  */
 final class ReplicaSelector {
-  private static final Duration ANSWER = RangeFeedServer.CHECKS.multipliedBy(3);
+  private static final Duration RESPONSE_TIMEOUT = RangeFeedServer.CHECKS.multipliedBy(3);
   private static final Duration PAUSE = Duration.ofMillis(5);
   private static final int DOUBLINGS_MAX = 6;
   private static final String HERE = "";
 
-  private final ShardedWatch whole;
+  private final ShardedWatch watch;
   private final long id;
-  private final Listener seeker;
+  private final Listener listener;
   private final Set<String> asked = new HashSet<>(); // in this round
   private String last = HERE;
   private int rounds;
@@ -40,39 +40,40 @@ final class ReplicaSelector {
   /** The part of a watch that needs the replica. */
   interface Listener {
     /** Returns whether the search is to go on. */
-    boolean seeks();
+    boolean needsReplica();
 
-    void askHere(LocalShard place);
+    void tryLocal(LocalShard replica);
 
-    void askThere(Function<FeedRequest, CompletableFuture<ShardResponse>> node);
+    void tryRemote(Function<FeedRequest, CompletableFuture<ShardResponse>> node);
 
     void giveUp(WatchSignal.Ended why);
   }
 
-  ReplicaSelector(ShardedWatch whole, long id, Listener seeker) {
-    this.whole = whole;
-    this.beganNanos = whole.groups.nanoTime();
+  ReplicaSelector(ShardedWatch watch, long id, Listener listener) {
+    this.watch = watch;
+    this.beganNanos = watch.groups.nanoTime();
     this.id = id;
-    this.seeker = seeker;
+    this.listener = listener;
   }
 
   /** Asks the next replica, that of this node first. */
   void next() {
-    if (!seeker.seeks()) {
+    if (!listener.needsReplica()) {
       return;
     }
-    if (ShardLocator.byId(id, whole.groups) instanceof LocalShard place && asked.add(HERE)) {
+    if (ShardLocator.byId(id, watch.groups) instanceof LocalShard replica && asked.add(HERE)) {
       last = HERE;
-      seeker.askHere(place);
+      listener.tryLocal(replica);
       return;
     }
-    Shard shard = whole.groups.map().find(id);
+    Shard shard = watch.groups.map().find(id);
     if (shard != null) {
-      ShardClient others = whole.groups.distant();
+      ShardClient others = watch.groups.shardClient();
       for (String address : others.addresses(shard)) {
         if (asked.add(address)) {
           last = address;
-          seeker.askThere(question -> others.askNode(address, shard, question, ANSWER));
+          listener.tryRemote(
+              request -> others.sendToNode(address, shard, request, RESPONSE_TIMEOUT));
           return;
         }
       }
@@ -82,20 +83,20 @@ final class ReplicaSelector {
 
   private void endRound(boolean isMissing) {
     if (compacted != null && (refusal == null || rounds > 0)) {
-      seeker.giveUp(compacted);
+      listener.giveUp(compacted);
     } else if (isMissing && wasMissing) {
-      seeker.giveUp(WatchSignal.Compacted.OVER_SHARDS);
-    } else if (whole.groups.nanoTime() - beganNanos > whole.patience().toNanos()) {
-      seeker.giveUp(
+      listener.giveUp(WatchSignal.Compacted.OVER_SHARDS);
+    } else if (watch.groups.nanoTime() - beganNanos > watch.timeout().toNanos()) {
+      listener.giveUp(
           new WatchSignal.Refused(
               refusal == Refusal.OVERLOADED ? Refusal.OVERLOADED : Refusal.NO_LEADER));
     } else {
       wasMissing = isMissing;
       forgetRound();
       if (isMissing) {
-        whole.withNewestTable(this::next);
+        watch.withNewestShardMap(this::next);
       } else {
-        whole.after(pause(rounds++), this::next);
+        watch.after(pause(rounds++), this::next);
       }
     }
   }
@@ -125,14 +126,14 @@ final class ReplicaSelector {
       case WatchSignal.Compacted gone -> compacted = gone;
       case WatchSignal.Refused(Refusal reason) -> refusal = reason;
       default -> {
-        seeker.giveUp(why);
+        listener.giveUp(why);
         return;
       }
     }
     if (hasFound) {
       hasFound = false;
-      beganNanos = whole.groups.nanoTime();
+      beganNanos = watch.groups.nanoTime();
     }
-    whole.after(PAUSE, this::next);
+    watch.after(PAUSE, this::next);
   }
 }

@@ -29,13 +29,13 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
   private static final Duration FRESH = Duration.ofSeconds(2);
 
   final long group;
-  private final ShardedWatch whole;
-  private final ReplicaSelector search;
-  private final Deque<FeedEvent> notes = new ArrayDeque<>();
+  private final ShardedWatch watch;
+  private final ReplicaSelector selector;
+  private final Deque<FeedEvent> events = new ArrayDeque<>();
   private @Nullable RangeFeed feed;
-  private @Nullable KeyRanges firstHeld;
+  private @Nullable KeyRanges firstOwned;
   private long position; // the watcher has everything up to this revision
-  private int told; // and so many changes of the next one
+  private int delivered; // and so many changes of the next one
   private boolean isUnproven;
   private boolean isListing;
   private boolean isFed;
@@ -47,30 +47,30 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
    *
    * @param isUnproven whether the position is a plain revision, which may be that of another group
    */
-  ShardSubscription(ShardedWatch whole, ResumeToken.ShardPosition start, boolean isUnproven) {
-    this.whole = whole;
+  ShardSubscription(ShardedWatch watch, ResumeToken.ShardPosition start, boolean isUnproven) {
+    this.watch = watch;
     this.group = start.shard();
     this.position = start.revision();
-    this.told = start.told();
+    this.delivered = start.delivered();
     this.isUnproven = isUnproven;
-    this.isListing = position == NOW && whole.query.initial();
-    this.search = new ReplicaSelector(whole, group, this);
+    this.isListing = position == NOW && watch.query.initial();
+    this.selector = new ReplicaSelector(watch, group, this);
   }
 
   void begin() {
-    search.next();
+    selector.next();
   }
 
-  ResumeToken.ShardPosition mark() {
-    return new ResumeToken.ShardPosition(group, position, told);
+  ResumeToken.ShardPosition shardPosition() {
+    return new ResumeToken.ShardPosition(group, position, delivered);
   }
 
   /**
    * Returns the watched keys that the group had at the start; null until the subscription has
    * begun.
    */
-  @Nullable KeyRanges firstHeld() {
-    return firstHeld;
+  @Nullable KeyRanges firstOwned() {
+    return firstOwned;
   }
 
   boolean isListing() {
@@ -84,7 +84,7 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
 
   /** Returns whether keys have come whose earlier changes the watcher lacks. */
   boolean awaitsKeys() {
-    return notes.peek() instanceof FeedEvent.RangeAcquired;
+    return events.peek() instanceof FeedEvent.RangeAcquired;
   }
 
   /** Returns the last request for progress that the subscription has answered. */
@@ -93,65 +93,66 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
   }
 
   private WatchQuery query() {
-    WatchQuery asked = whole.query;
+    WatchQuery asked = watch.query;
     Duration interval = asked.progressInterval();
     return new WatchQuery(
         asked.range(),
         asked.kinds(),
         position + 1,
-        told,
+        delivered,
         isListing,
-        whole.isDivided() && interval.compareTo(FRESH) > 0 ? FRESH : interval);
+        watch.isDivided() && interval.compareTo(FRESH) > 0 ? FRESH : interval);
   }
 
   @Override
-  public boolean seeks() {
+  public boolean needsReplica() {
     return !ended;
   }
 
   @Override
-  public void askHere(LocalShard place) {
-    WatchPermit permit = group == 0 ? whole.sight.permit() : WatchPermit.FULL;
-    LocalRangeFeed local = new LocalRangeFeed(place, whole, query(), isUnproven, permit, this);
-    feed = local;
-    local.open();
+  public void tryLocal(LocalShard replica) {
+    WatchPermit permit = group == 0 ? watch.authFilter.permit() : WatchPermit.FULL;
+    LocalRangeFeed localFeed =
+        new LocalRangeFeed(replica, watch, query(), isUnproven, permit, this);
+    feed = localFeed;
+    localFeed.open();
   }
 
   @Override
-  public void askThere(Function<FeedRequest, CompletableFuture<ShardResponse>> node) {
-    RemoteFeed distant = new RemoteFeed(whole, node, this);
-    feed = distant;
-    distant.open(query(), isUnproven);
+  public void tryRemote(Function<FeedRequest, CompletableFuture<ShardResponse>> node) {
+    RemoteFeed remoteFeed = new RemoteFeed(watch, node, this);
+    feed = remoteFeed;
+    remoteFeed.open(query(), isUnproven);
   }
 
   @Override
   public void giveUp(WatchSignal.Ended why) {
-    whole.failed(
+    watch.failed(
         why instanceof WatchSignal.Compacted(long resume, long oldest)
                 && resume > 0
-                && whole.isDivided()
+                && watch.isDivided()
             ? new WatchSignal.Compacted(position + 1, oldest)
             : why);
   }
 
   @Override
   public boolean hasRoom() {
-    return notes.isEmpty() && (whole.isDivided() || whole.isReady());
+    return events.isEmpty() && (watch.isDivided() || watch.isReady());
   }
 
   @Override
-  public void take(FeedEvent note) {
-    switch (note) {
-      case FeedEvent.Started(long revision, KeyRanges held) -> {
-        search.found();
+  public void take(FeedEvent event) {
+    switch (event) {
+      case FeedEvent.Started(long revision, KeyRanges owned) -> {
+        selector.found();
         isFed = true;
         if (position == NOW) { // any other start is the client's own figure
           show(revision);
         }
         position = revision;
-        firstHeld = held;
+        firstOwned = owned;
         askProgress();
-        whole.began();
+        watch.began();
       }
       case FeedEvent.Signal(WatchSignal.Ended why) -> {
         dropFeed();
@@ -159,73 +160,74 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
         if (group == 0 || (isListing && position != NOW)) {
           giveUp(why);
         } else {
-          search.failed(why);
+          selector.failed(why);
         }
       }
       default -> {
-        if (note instanceof FeedEvent.Progress && notes.peekLast() instanceof FeedEvent.Progress) {
-          notes.removeLast();
+        if (event instanceof FeedEvent.Progress
+            && events.peekLast() instanceof FeedEvent.Progress) {
+          events.removeLast();
         }
-        if (!notes.isEmpty() || !pass(note)) {
-          notes.add(note);
+        if (!events.isEmpty() || !pass(event)) {
+          events.add(event);
         }
       }
     }
   }
 
   /** Passes on the first waiting event, and returns whether that was possible. */
-  boolean step() {
-    FeedEvent first = notes.peek();
+  boolean passNext() {
+    FeedEvent first = events.peek();
     if (first == null || !pass(first)) {
       return false;
     }
-    notes.poll();
+    events.poll();
     return true;
   }
 
-  private boolean pass(FeedEvent note) {
-    if (!whole.isOpen()) {
+  private boolean pass(FeedEvent event) {
+    if (!watch.isOpen()) {
       return false;
     }
-    if (note instanceof FeedEvent.AuthBarrier(long directoryRevision)) {
-      return whole.knows(directoryRevision);
+    if (event instanceof FeedEvent.AuthBarrier(long authRevision)) {
+      return watch.knowsAuthRevision(authRevision);
     }
-    if (note instanceof FeedEvent.Signal && whole.isDivided() && !whole.isReady()) {
+    if (event instanceof FeedEvent.Signal && watch.isDivided() && !watch.isReady()) {
       return false;
     }
-    if (note instanceof FeedEvent.Signal(WatchSignal.Initial part)) {
+    if (event instanceof FeedEvent.Signal(WatchSignal.Initial part)) {
       isListing = !part.last();
-      whole.list(part);
+      watch.list(part);
       return true;
     }
-    return !whole.isListing() && passChange(note);
+    return !watch.isListing() && passChange(event);
   }
 
-  private boolean passChange(FeedEvent note) {
-    switch (note) {
+  private boolean passChange(FeedEvent event) {
+    switch (event) {
       case FeedEvent.Signal(WatchSignal.Changed changed) -> {
         reach(changed.of().revision());
-        whole.changed(this, changed);
+        watch.changed(this, changed);
       }
       case FeedEvent.Progress(long revision, long request) -> {
         reach(revision);
         answered = Math.max(answered, request);
-        whole.progressed();
+        watch.progressed();
       }
-      case FeedEvent.RangeAcquired(RangeTransfer move, long revision) -> {
-        if (!whole.arrive(move)) {
+      case FeedEvent.RangeAcquired(RangeTransfer transfer, long revision) -> {
+        if (!watch.arrive(transfer)) {
           return false;
         }
         reach(revision);
       }
-      case FeedEvent.RangeReleased(RangeTransfer move, long revision, boolean last) -> {
+      case FeedEvent.RangeReleased(RangeTransfer transfer, long revision, boolean last) -> {
         reach(revision);
         if (last) {
-          whole.remove(this);
+          watch.remove(this);
         }
-        whole.depart(new ResumeToken.PendingTransfer(move, revision - 1));
+        watch.depart(new ResumeToken.PendingTransfer(transfer, revision - 1));
       }
-      default -> throw new IllegalStateException("a note out of turn: " + note.getClass());
+      default -> throw new IllegalStateException("a note out of turn: " + event.getClass());
     }
     return true;
   }
@@ -235,30 +237,30 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
     show(revision);
     if (revision > position) {
       position = revision;
-      told = 0;
+      delivered = 0;
     }
   }
 
   /** Keeps later stale reads of this node from showing less than the watch. */
   private void show(long revision) {
-    whole.groups.distant().shown().raise(group, revision);
+    watch.groups.shardClient().watermarks().raise(group, revision);
   }
 
   @Override
   public void pause() {
-    whole.pause();
+    watch.pause();
   }
 
   void ready() {
-    if (feed != null && notes.isEmpty()) {
+    if (feed != null && events.isEmpty()) {
       feed.ready();
     }
   }
 
   /** Passes on the watcher's last request for progress, unless it is answered. */
   void askProgress() {
-    if (feed != null && isFed && answered < whole.requests()) {
-      feed.askProgress(whole.requests());
+    if (feed != null && isFed && answered < watch.requests()) {
+      feed.askProgress(watch.requests());
     }
   }
 
@@ -273,6 +275,6 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
     }
     feed = null;
     isFed = false;
-    notes.clear();
+    events.clear();
   }
 }

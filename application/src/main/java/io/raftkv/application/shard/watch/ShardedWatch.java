@@ -39,7 +39,7 @@ final class ShardedWatch implements Watch, Executor {
   static final Duration TICK = Duration.ofMillis(500);
 
   /** The longest time in which no replica serves some keys of an open watch. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The size of the changes that are fetched ahead from other nodes, over all groups. */
   private static final int AHEAD_BYTES = 512 << 10;
@@ -48,19 +48,19 @@ final class ShardedWatch implements Watch, Executor {
 
   final LocalReplicas groups;
   final WatchQuery query;
-  final WatchAuthFilter sight;
+  final WatchAuthFilter authFilter;
   final FetchBudget fetches;
   private final ScheduledExecutorService watching;
   private final Watcher watcher;
-  private final List<ShardSubscription> stays = new ArrayList<>();
+  private final List<ShardSubscription> subscriptions = new ArrayList<>();
   private final Map<RangeTransfer, ResumeToken.PendingTransfer> departures = new HashMap<>();
-  private @Nullable WatchStartResolver opening;
+  private @Nullable WatchStartResolver startResolver;
   private boolean divided;
   private boolean listing;
-  private boolean awaitsDirectory;
+  private boolean awaitsAuthState;
   private long requests; // for progress
   private long answered;
-  private long toldNanos;
+  private long emittedNanos;
   private boolean owesPause;
   private boolean ended;
 
@@ -72,20 +72,20 @@ final class ShardedWatch implements Watch, Executor {
       WatchPermit permit,
       Watcher watcher) {
     this.groups = groups;
-    this.toldNanos = groups.nanoTime();
+    this.emittedNanos = groups.nanoTime();
     this.watching = watching;
     this.fetches = fetches;
     this.query = query;
     this.watcher = watcher;
     this.listing = query.initial();
-    this.sight = new WatchAuthFilter(permit, query.range(), this::end);
+    this.authFilter = new WatchAuthFilter(permit, query.range(), this::end);
   }
 
   void begin() {
     execute(
         () -> {
-          opening = new WatchStartResolver(this, query);
-          opening.begin();
+          startResolver = new WatchStartResolver(this, query);
+          startResolver.begin();
         });
   }
 
@@ -110,8 +110,8 @@ final class ShardedWatch implements Watch, Executor {
         step.run();
         pause();
       }
-    } catch (RuntimeException fault) {
-      groups.first().watches().failed(fault);
+    } catch (RuntimeException exception) {
+      groups.first().watches().failed(exception);
       end(new WatchSignal.Failed());
     } catch (Error error) {
       UncaughtErrors.report(error);
@@ -119,46 +119,47 @@ final class ShardedWatch implements Watch, Executor {
   }
 
   /** Runs a step once this node has applied all that the first group has acknowledged. */
-  void withNewestTable(Runnable step) {
+  void withNewestShardMap(Runnable step) {
     var _ =
         groups
             .first()
             .readGate()
             .whenReadable(ReadConsistency.LINEARIZABLE)
             .whenComplete(
-                (reached, fault) -> {
-                  Refusal why = fault == null ? reached.refusal() : Refusal.NO_LEADER;
+                (reached, error) -> {
+                  Refusal why = error == null ? reached.refusal() : Refusal.NO_LEADER;
                   execute(why == null ? step : () -> end(new WatchSignal.Refused(why)));
                 });
   }
 
   /** Returns whether this node knows that revision of the auth state. If not, it catches up. */
-  boolean knows(long directoryRevision) {
-    boolean knows = groups.first().stateMachine().authState().revision() >= directoryRevision;
-    if (!knows && !awaitsDirectory) {
-      awaitsDirectory = true;
-      withNewestTable(
+  boolean knowsAuthRevision(long authRevision) {
+    boolean knowsAuthRevision =
+        groups.first().stateMachine().authState().revision() >= authRevision;
+    if (!knowsAuthRevision && !awaitsAuthState) {
+      awaitsAuthState = true;
+      withNewestShardMap(
           () ->
               after(
                   ReplicaSelector.pause(0),
                   () -> {
-                    awaitsDirectory = false;
+                    awaitsAuthState = false;
                     drain();
                   }));
     }
-    return knows;
+    return knowsAuthRevision;
   }
 
-  Duration patience() {
-    return opening == null ? PATIENCE : groups.first().commit().deadline();
+  Duration timeout() {
+    return startResolver == null ? TIMEOUT : groups.first().commit().deadline();
   }
 
   int bytesPerGroup() {
-    return Math.max(AHEAD_BYTES_PER_GROUP_LEAST, AHEAD_BYTES / Math.max(1, stays.size()));
+    return Math.max(AHEAD_BYTES_PER_GROUP_LEAST, AHEAD_BYTES / Math.max(1, subscriptions.size()));
   }
 
-  List<ShardSubscription> stays() {
-    return stays;
+  List<ShardSubscription> subscriptions() {
+    return subscriptions;
   }
 
   void add(ResumeToken.ShardPosition start, boolean isUnproven) {
@@ -166,15 +167,15 @@ final class ShardedWatch implements Watch, Executor {
       divide();
     }
     if (!ended) {
-      ShardSubscription stay = new ShardSubscription(this, start, isUnproven);
-      stays.add(stay);
-      stay.begin();
+      ShardSubscription subscription = new ShardSubscription(this, start, isUnproven);
+      subscriptions.add(subscription);
+      subscription.begin();
     }
   }
 
-  void remove(ShardSubscription stay) {
-    stay.cancel();
-    stays.remove(stay);
+  void remove(ShardSubscription subscription) {
+    subscription.cancel();
+    subscriptions.remove(subscription);
   }
 
   /** Takes over the checks that the first group's hub makes while it serves the watch alone. */
@@ -191,11 +192,11 @@ final class ShardedWatch implements Watch, Executor {
   }
 
   private void check() {
-    Refusal obstacle = groups.first().watches().obstacle();
-    if (obstacle == null) {
-      sight.judge();
+    Refusal unavailableReason = groups.first().watches().unavailableReason();
+    if (unavailableReason == null) {
+      authFilter.authorize();
     } else {
-      end(new WatchSignal.Refused(obstacle));
+      end(new WatchSignal.Refused(unavailableReason));
     }
   }
 
@@ -205,32 +206,33 @@ final class ShardedWatch implements Watch, Executor {
     if (!isOpen() || listing) {
       return;
     }
-    if (departures.isEmpty() && stays.stream().allMatch(ShardSubscription::awaitsKeys)) {
+    if (departures.isEmpty() && subscriptions.stream().allMatch(ShardSubscription::awaitsKeys)) {
       end(WatchSignal.Compacted.OVER_SHARDS); // the token has left out a group
-    } else if (Duration.ofNanos(groups.nanoTime() - toldNanos).compareTo(query.progressInterval())
+    } else if (Duration.ofNanos(groups.nanoTime() - emittedNanos)
+                .compareTo(query.progressInterval())
             >= 0
-        && stays.stream().noneMatch(ShardSubscription::isUnproven)
+        && subscriptions.stream().noneMatch(ShardSubscription::isUnproven)
         && isReady()) {
-      tell(new WatchSignal.Progress(revision()), null);
+      emit(new WatchSignal.Progress(revision()), null);
     }
   }
 
   void began() {
-    if (opening != null) {
-      opening.began();
+    if (startResolver != null) {
+      startResolver.began();
     }
   }
 
   void open() {
-    opening = null;
-    tell(new WatchSignal.Opened(revision()), null);
+    startResolver = null;
+    emit(new WatchSignal.Opened(revision()), null);
     if (divided) {
       ready();
     }
   }
 
   boolean isOpen() {
-    return opening == null && !ended;
+    return startResolver == null && !ended;
   }
 
   /** Returns whether initial keys are still missing. All changes wait for them. */
@@ -243,10 +245,11 @@ final class ShardedWatch implements Watch, Executor {
   }
 
   void list(WatchSignal.Initial part) {
-    listing = stays.stream().anyMatch(ShardSubscription::isListing);
-    List<KeyEntry> shown = divided ? sight.filter(part.entries(), KeyEntry::key) : part.entries();
+    listing = subscriptions.stream().anyMatch(ShardSubscription::isListing);
+    List<KeyEntry> shown =
+        divided ? authFilter.filter(part.entries(), KeyEntry::key) : part.entries();
     if (!listing || !shown.isEmpty()) {
-      tell(new WatchSignal.Initial(revision(), shown, !listing), null);
+      emit(new WatchSignal.Initial(revision(), shown, !listing), null);
     }
     if (!listing && divided) {
       ready();
@@ -255,9 +258,9 @@ final class ShardedWatch implements Watch, Executor {
 
   void changed(ShardSubscription from, WatchSignal.Changed changed) {
     List<KeyChange> shown =
-        divided ? sight.filter(changed.shown(), KeyChange::key) : changed.shown();
+        divided ? authFilter.filter(changed.shown(), KeyChange::key) : changed.shown();
     if (!shown.isEmpty()) {
-      tell(divided ? new WatchSignal.Changed(changed.of(), shown) : changed, from);
+      emit(divided ? new WatchSignal.Changed(changed.of(), shown) : changed, from);
     }
   }
 
@@ -269,58 +272,62 @@ final class ShardedWatch implements Watch, Executor {
   void progressed() {
     long all =
         answered < requests && departures.isEmpty()
-            ? stays.stream().mapToLong(ShardSubscription::answered).min().orElse(0)
+            ? subscriptions.stream().mapToLong(ShardSubscription::answered).min().orElse(0)
             : 0;
     if (all > answered || !divided) {
       answered = Math.max(answered, all);
-      tell(new WatchSignal.Progress(revision()), null);
+      emit(new WatchSignal.Progress(revision()), null);
     }
   }
 
   /** Returns the revision up to which the watcher has the changes of all groups. */
   private long revision() {
     return LongStream.concat(
-            stays.stream().mapToLong(stay -> stay.mark().revision()),
+            subscriptions.stream()
+                .mapToLong(subscription -> subscription.shardPosition().revision()),
             departures.values().stream().mapToLong(ResumeToken.PendingTransfer::revision))
         .min()
         .orElse(0);
   }
 
   void depart(ResumeToken.PendingTransfer departure) {
-    departures.put(departure.move(), departure);
+    departures.put(departure.transfer(), departure);
     divide();
     ready(); // the target may wait at the arrival already
-    execute(() -> WatchHandoff.begin(this, departure.move()));
+    execute(() -> WatchHandoff.begin(this, departure.transfer()));
   }
 
-  boolean awaits(RangeTransfer move) {
-    return departures.containsKey(move);
+  boolean awaits(RangeTransfer transfer) {
+    return departures.containsKey(transfer);
   }
 
   /** Ends a transfer, and returns true, if the watcher has all changes from before it. */
-  boolean arrive(RangeTransfer move) {
-    boolean hasLeft = departures.remove(move) != null;
+  boolean arrive(RangeTransfer transfer) {
+    boolean hasLeft = departures.remove(transfer) != null;
     if (hasLeft) {
       execute(this::progressed);
     }
     return hasLeft;
   }
 
-  private void tell(WatchSignal signal, @Nullable ShardSubscription from) {
+  private void emit(WatchSignal signal, @Nullable ShardSubscription from) {
     if (ended) {
       return;
     }
     owesPause = true;
     if (divided) {
-      toldNanos = groups.nanoTime();
+      emittedNanos = groups.nanoTime();
     }
-    if (stays.size() == 1 && departures.isEmpty()) {
+    if (subscriptions.size() == 1 && departures.isEmpty()) {
       watcher.next(signal);
       return;
     }
-    List<ResumeToken.ShardPosition> marks = new ArrayList<>(stays.size());
-    stays.forEach(stay -> marks.add(stay.equals(from) ? 0 : marks.size(), stay.mark()));
-    watcher.next(signal, new ResumeToken(marks, List.copyOf(departures.values())));
+    List<ResumeToken.ShardPosition> positions = new ArrayList<>(subscriptions.size());
+    subscriptions.forEach(
+        subscription ->
+            positions.add(
+                subscription.equals(from) ? 0 : positions.size(), subscription.shardPosition()));
+    watcher.next(signal, new ResumeToken(positions, List.copyOf(departures.values())));
   }
 
   void pause() {
@@ -332,22 +339,22 @@ final class ShardedWatch implements Watch, Executor {
 
   /** Passes on waiting events. The groups take turns, so that a busy one starves no other. */
   private void drain() {
-    stays.forEach(
+    subscriptions.forEach(
         ShardSubscription::ready); // large changes are fetched only while the watcher is ready
-    Collections.rotate(stays, 1);
-    List<ShardSubscription> busy = new ArrayList<>(stays);
+    Collections.rotate(subscriptions, 1);
+    List<ShardSubscription> busy = new ArrayList<>(subscriptions);
     while (!busy.isEmpty()) {
-      busy.removeIf(stay -> !stay.step());
+      busy.removeIf(subscription -> !subscription.passNext());
     }
-    stays.forEach(ShardSubscription::ready);
+    subscriptions.forEach(ShardSubscription::ready);
   }
 
   /** Handles the end of a subscription that no replica can serve. */
   void failed(WatchSignal.Ended why) {
-    if (opening == null) {
+    if (startResolver == null) {
       end(why);
     } else {
-      opening.failed(why);
+      startResolver.failed(why);
     }
   }
 
@@ -360,7 +367,7 @@ final class ShardedWatch implements Watch, Executor {
 
   private void stop() {
     ended = true;
-    List.copyOf(stays).forEach(this::remove);
+    List.copyOf(subscriptions).forEach(this::remove);
   }
 
   @Override
@@ -373,11 +380,11 @@ final class ShardedWatch implements Watch, Executor {
   }
 
   @Override
-  public void askProgress() {
+  public void requestProgress() {
     execute(
         () -> {
           requests++;
-          stays.forEach(ShardSubscription::askProgress);
+          subscriptions.forEach(ShardSubscription::askProgress);
         });
   }
 

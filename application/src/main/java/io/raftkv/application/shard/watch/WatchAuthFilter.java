@@ -38,9 +38,9 @@ final class WatchAuthFilter {
   }
 
   /** Authorizes the caller anew, and ends the watch if the caller may not go on. */
-  void judge() {
+  void authorize() {
     visible = KeyRanges.NONE;
-    switch (permit.judge(range)) {
+    switch (permit.authorize(range)) {
       case WatchPermit.Verdict.Denied(var why) -> end.accept(new WatchSignal.Denied(why));
       case WatchPermit.Verdict.Expired _ -> end.accept(new WatchSignal.TokenExpired());
       case WatchPermit.Verdict.Visible(var ranges) -> visible = KeyRanges.of(ranges);
@@ -50,7 +50,7 @@ final class WatchAuthFilter {
   /** Returns the elements whose keys the caller may see now. */
   <T> List<T> filter(List<T> all, Function<T, Key> key) {
     if (visible == null || !permit.isCurrent()) {
-      judge();
+      authorize();
     }
     KeyRanges now = Objects.requireNonNull(visible);
     return now.covers(range)

@@ -22,115 +22,116 @@ import org.jspecify.annotations.Nullable;
  * subscription of the watch reads the part of the target's history in which they arrive.
  */
 final class WatchHandoff implements ReplicaSelector.Listener {
-  private final ShardedWatch whole;
-  private final RangeTransfer move;
-  private final FeedRequest.CheckAcquired question;
+  private final ShardedWatch watch;
+  private final RangeTransfer transfer;
+  private final FeedRequest.CheckAcquired request;
   private final long target;
-  private final ReplicaSelector search;
+  private final ReplicaSelector selector;
   private boolean wasOver; // whether the transfer had ended before the last request
 
-  private WatchHandoff(ShardedWatch whole, RangeTransfer move, long target) {
-    this.whole = whole;
-    this.move = move;
-    this.question = new FeedRequest.CheckAcquired(move, whole.query.range());
+  private WatchHandoff(ShardedWatch watch, RangeTransfer transfer, long target) {
+    this.watch = watch;
+    this.transfer = transfer;
+    this.request = new FeedRequest.CheckAcquired(transfer, watch.query.range());
     this.target = target;
-    this.search = new ReplicaSelector(whole, target, this);
+    this.selector = new ReplicaSelector(watch, target, this);
   }
 
   /** Begins the search, as soon as this node knows where the keys go. */
-  static void begin(ShardedWatch whole, RangeTransfer move) {
-    if (!tryToBegin(whole, move)) {
-      whole.withNewestTable(
+  static void begin(ShardedWatch watch, RangeTransfer transfer) {
+    if (!tryToBegin(watch, transfer)) {
+      watch.withNewestShardMap(
           () -> {
-            if (!tryToBegin(whole, move)) {
-              whole.end(WatchSignal.Compacted.OVER_SHARDS);
+            if (!tryToBegin(watch, transfer)) {
+              watch.end(WatchSignal.Compacted.OVER_SHARDS);
             }
           });
     }
   }
 
-  private static boolean tryToBegin(ShardedWatch whole, RangeTransfer move) {
-    Shard shard = whole.groups.map().find(move.shard());
-    if (shard == null || (move.back() && !shard.transfer().back())) {
+  private static boolean tryToBegin(ShardedWatch watch, RangeTransfer transfer) {
+    Shard shard = watch.groups.map().find(transfer.shard());
+    if (shard == null || (transfer.back() && !shard.transfer().back())) {
       return false;
     }
-    new WatchHandoff(whole, move, move.back() ? shard.partner() : shard.id()).search.next();
+    new WatchHandoff(watch, transfer, transfer.back() ? shard.partner() : shard.id())
+        .selector.next();
     return true;
   }
 
   @Override
-  public boolean seeks() {
-    return whole.awaits(move);
+  public boolean needsReplica() {
+    return watch.awaits(transfer);
   }
 
   @Override
-  public void askHere(LocalShard place) {
-    askThere(_ -> answer(place, question));
+  public void tryLocal(LocalShard replica) {
+    tryRemote(_ -> respond(replica, request));
   }
 
   @Override
-  public void askThere(Function<FeedRequest, CompletableFuture<ShardResponse>> node) {
-    Shard shard = whole.groups.map().find(move.shard());
-    wasOver = shard == null || !shard.isMoving() || !shard.transfer().equals(move);
-    var _ = node.apply(question).whenComplete((reply, _) -> whole.execute(() -> take(reply)));
+  public void tryRemote(Function<FeedRequest, CompletableFuture<ShardResponse>> node) {
+    Shard shard = watch.groups.map().find(transfer.shard());
+    wasOver = shard == null || !shard.isMoving() || !shard.transfer().equals(transfer);
+    var _ = node.apply(request).whenComplete((reply, _) -> watch.execute(() -> take(reply)));
   }
 
   private void take(@Nullable ShardResponse reply) {
-    if (!seeks()) {
+    if (!needsReplica()) {
       return;
     }
     if (!(reply instanceof FeedResponse.Acquired(long revision, long since))
         || (revision == 0 && !wasOver)) {
-      search.failed(new WatchSignal.Refused(Refusal.MOVED));
+      selector.failed(new WatchSignal.Refused(Refusal.MOVED));
       return;
     }
     boolean isRead =
-        whole.stays().stream()
-            .map(ShardSubscription::mark)
+        watch.subscriptions().stream()
+            .map(ShardSubscription::shardPosition)
             .anyMatch(
                 at ->
                     at.shard() == target && since - 1 <= at.revision() && at.revision() < revision);
     if (since > 0) {
       if (!isRead) {
-        whole.add(new ResumeToken.ShardPosition(target, since - 1, 0), false);
+        watch.add(new ResumeToken.ShardPosition(target, since - 1, 0), false);
       }
     } else if (isRead) { // unless that subscription ends before the keys arrive
-      whole.after(ShardedWatch.TICK, () -> begin(whole, move));
+      watch.after(ShardedWatch.TICK, () -> begin(watch, transfer));
     } else {
-      search.failed(WatchSignal.Compacted.OVER_SHARDS);
+      selector.failed(WatchSignal.Compacted.OVER_SHARDS);
     }
   }
 
   @Override
   public void giveUp(WatchSignal.Ended why) {
-    whole.end(why);
+    watch.end(why);
   }
 
   /** Responds at a replica of the target, once it has applied everything that was acknowledged. */
-  static CompletableFuture<ShardResponse> answer(
-      LocalShard place, FeedRequest.CheckAcquired asked) {
-    return place
+  static CompletableFuture<ShardResponse> respond(
+      LocalShard replica, FeedRequest.CheckAcquired request) {
+    return replica
         .group()
         .readGate()
         .whenReadable(ReadConsistency.LINEARIZABLE)
         .thenApply(
             reached ->
                 reached.refusal() == null
-                    ? arrival(place.group().stateMachine().ownership(), asked)
+                    ? arrival(replica.group().stateMachine().ownership(), request)
                     : new ShardResponse.NoReplica());
   }
 
   private static FeedResponse.Acquired arrival(
-      ShardOwnership territory, FeedRequest.CheckAcquired asked) {
-    KeyRanges held =
-        territory.ownedRanges(); // read first: the journal may be ahead, but never behind
+      ShardOwnership ownership, FeedRequest.CheckAcquired request) {
+    KeyRanges owned =
+        ownership.ownedRanges(); // read first: the journal may be ahead, but never behind
     long revision = 0;
-    for (TransferJournal.Entry entry : territory.journal().after(0, asked.range()).reversed()) {
-      held = entry.before(held);
-      if (entry.incoming() && entry.transfer().equals(asked.move())) {
+    for (TransferJournal.Entry entry : ownership.journal().after(0, request.range()).reversed()) {
+      owned = entry.before(owned);
+      if (entry.incoming() && entry.transfer().equals(request.transfer())) {
         revision = entry.revision();
       }
-      if (revision > 0 && KeyRanges.of(held.intersect(asked.range())).isEmpty()) {
+      if (revision > 0 && KeyRanges.of(owned.intersect(request.range())).isEmpty()) {
         return new FeedResponse.Acquired(revision, entry.revision());
       }
     }

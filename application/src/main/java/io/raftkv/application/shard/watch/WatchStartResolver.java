@@ -29,9 +29,9 @@ import java.util.Set;
  */
 final class WatchStartResolver {
   /** The greatest number of positions in one group that a token may have. Even two are rare. */
-  private static final int STAYS_PER_GROUP_MAX = 4;
+  private static final int SUBSCRIPTIONS_PER_GROUP_MAX = 4;
 
-  private final ShardedWatch whole;
+  private final ShardedWatch watch;
   private final WatchQuery query;
   private final KeyRanges wanted;
   private final long beganNanos;
@@ -41,15 +41,15 @@ final class WatchStartResolver {
   private int attempts;
   private boolean isChecking;
 
-  WatchStartResolver(ShardedWatch whole, WatchQuery query) {
-    this.whole = whole;
-    this.beganNanos = whole.groups.nanoTime();
+  WatchStartResolver(ShardedWatch watch, WatchQuery query) {
+    this.watch = watch;
+    this.beganNanos = watch.groups.nanoTime();
     this.query = query;
     this.wanted = KeyRanges.of(List.of(query.range()));
   }
 
   void begin() {
-    map = whole.groups.map();
+    map = watch.groups.map();
     ResumeToken token = query.resume();
     if (token != null) {
       resume(token);
@@ -59,21 +59,21 @@ final class WatchStartResolver {
       holders(query.range(), attempts > 0)
           .forEach(
               group ->
-                  whole.add(new ResumeToken.ShardPosition(group, ShardSubscription.NOW, 0), false));
+                  watch.add(new ResumeToken.ShardPosition(group, ShardSubscription.NOW, 0), false));
     }
   }
 
   private void resume(ResumeToken token) {
-    Map<Long, Integer> stays = new HashMap<>();
-    for (ResumeToken.ShardPosition mark : token.marks()) {
-      if (stays.merge(mark.shard(), 1, Integer::sum) > STAYS_PER_GROUP_MAX) {
-        whole.end(WatchSignal.Compacted.OVER_SHARDS);
+    Map<Long, Integer> subscriptions = new HashMap<>();
+    for (ResumeToken.ShardPosition position : token.positions()) {
+      if (subscriptions.merge(position.shard(), 1, Integer::sum) > SUBSCRIPTIONS_PER_GROUP_MAX) {
+        watch.end(WatchSignal.Compacted.OVER_SHARDS);
         return;
       }
     }
-    whole.divide();
-    token.marks().forEach(mark -> whole.add(mark, false));
-    token.departures().forEach(whole::depart);
+    watch.divide();
+    token.positions().forEach(position -> watch.add(position, false));
+    token.pendingTransfers().forEach(watch::depart);
     began();
   }
 
@@ -85,8 +85,8 @@ final class WatchStartResolver {
    */
   private List<Long> holders(KeyRange range, boolean withTargets) {
     Set<Long> groups = new LinkedHashSet<>();
-    for (ShardSpan part : ShardSpan.of(List.of(range), map)) {
-      Shard shard = part.shard();
+    for (ShardSpan span : ShardSpan.of(List.of(range), map)) {
+      Shard shard = span.shard();
       groups.add(shard == null ? 0 : shard.isMoving() ? shard.source() : shard.id());
       if (withTargets && shard != null && shard.epoch() > 0) {
         groups.add(shard.target());
@@ -96,9 +96,10 @@ final class WatchStartResolver {
   }
 
   /** Returns the transfers of keys of the range that have ended lately, the oldest first. */
-  private static List<ShardEntry.CompletedTransfer> handovers(ShardMap table, KeyRange range) {
-    return table.completedTransfers().stream()
-        .filter(move -> !move.range().and(range).isEmpty())
+  private static List<ShardEntry.CompletedTransfer> completedTransfers(
+      ShardMap shardMap, KeyRange range) {
+    return shardMap.completedTransfers().stream()
+        .filter(transfer -> !transfer.range().and(range).isEmpty())
         .toList();
   }
 
@@ -107,68 +108,72 @@ final class WatchStartResolver {
     Key from = wanted.isEmpty() ? null : wanted.parts().getFirst().from();
     KeyRange first = KeyRange.of(from == null ? Key.wrap(new byte[1]) : from);
     List<Long> groups = new ArrayList<>(holders(first, true));
-    handovers(map, first).reversed().forEach(move -> groups.add(move.source()));
+    completedTransfers(map, first).reversed().forEach(transfer -> groups.add(transfer.source()));
     groups.add(0L);
     for (long group : groups) {
       if (asked.add(group)) {
-        whole.add(
-            new ResumeToken.ShardPosition(group, query.startRevision() - 1, query.told()), true);
+        watch.add(
+            new ResumeToken.ShardPosition(group, query.startRevision() - 1, query.delivered()),
+            true);
         return;
       }
     }
-    if (attempts++ > 0 || whole.groups.first().stateMachine().ownership().isUndivided()) {
-      whole.end(compacted);
+    if (attempts++ > 0 || watch.groups.first().stateMachine().ownership().isUndivided()) {
+      watch.end(compacted);
     } else {
       asked.remove(0L); // this node's replica may have been behind
-      whole.withNewestTable(this::begin);
+      watch.withNewestShardMap(this::begin);
     }
   }
 
   /** Opens the watch if all subscriptions have begun, and their positions fit together. */
   void began() {
-    if (isChecking || whole.stays().stream().anyMatch(stay -> stay.firstHeld() == null)) {
+    if (isChecking
+        || watch.subscriptions().stream()
+            .anyMatch(subscription -> subscription.firstOwned() == null)) {
       return;
     }
     if (query.resume() != null || query.startRevision() > 0) {
-      whole.open();
+      watch.open();
       return;
     }
     KeyRanges covered = KeyRanges.NONE;
     boolean overlaps = false;
-    for (ShardSubscription stay : List.copyOf(whole.stays())) {
-      KeyRanges held = Objects.requireNonNull(stay.firstHeld());
-      overlaps |= !held.and(covered).isEmpty();
-      covered = covered.or(held);
-      if (held.isEmpty() && whole.stays().size() > 1) {
-        whole.remove(stay);
+    for (ShardSubscription subscription : List.copyOf(watch.subscriptions())) {
+      KeyRanges owned = Objects.requireNonNull(subscription.firstOwned());
+      overlaps |= !owned.and(covered).isEmpty();
+      covered = covered.or(owned);
+      if (owned.isEmpty() && watch.subscriptions().size() > 1) {
+        watch.remove(subscription);
       }
     }
     if (overlaps || !wanted.isWithin(covered)) {
       again();
-    } else if (whole.stays().size() == 1) {
-      whole.open();
+    } else if (watch.subscriptions().size() == 1) {
+      watch.open();
     } else {
       isChecking = true;
-      whole.withNewestTable(this::check);
+      watch.withNewestShardMap(this::check);
     }
   }
 
   /** Rules out that keys have gone and returned between the starts of two subscriptions. */
   private void check() {
     isChecking = false;
-    if (handovers(whole.groups.map(), query.range()).equals(handovers(map, query.range()))) {
-      whole.open();
+    if (completedTransfers(watch.groups.map(), query.range())
+        .equals(completedTransfers(map, query.range()))) {
+      watch.open();
     } else {
       again();
     }
   }
 
   private void again() {
-    List.copyOf(whole.stays()).forEach(whole::remove);
-    if (whole.groups.nanoTime() - beganNanos > whole.patience().toNanos()) {
-      whole.end(new WatchSignal.Refused(Refusal.MOVED));
+    List.copyOf(watch.subscriptions()).forEach(watch::remove);
+    if (watch.groups.nanoTime() - beganNanos > watch.timeout().toNanos()) {
+      watch.end(new WatchSignal.Refused(Refusal.MOVED));
     } else {
-      whole.after(ReplicaSelector.pause(attempts++), () -> whole.withNewestTable(this::begin));
+      watch.after(ReplicaSelector.pause(attempts++), () -> watch.withNewestShardMap(this::begin));
     }
   }
 
@@ -176,10 +181,10 @@ final class WatchStartResolver {
   void failed(WatchSignal.Ended why) {
     if (why instanceof WatchSignal.Compacted gone && query.startRevision() > 0) {
       compacted = gone.oldestRevision() > 0 ? gone : compacted;
-      List.copyOf(whole.stays()).forEach(whole::remove);
+      List.copyOf(watch.subscriptions()).forEach(watch::remove);
       askNextGroup();
     } else {
-      whole.end(why);
+      watch.end(why);
     }
   }
 }

@@ -80,7 +80,7 @@ final class ReplicaHostTest {
 
   @Test
   void aNodeWithItsFirstDiskBootstrapsANewShard() {
-    host(1).look();
+    host(1).reconcile();
     verify(factory).create(1, MEMBERS, 1);
     assertEquals(List.of("INFO opened shard 1"), lines);
   }
@@ -88,7 +88,7 @@ final class ReplicaHostTest {
   @Test
   void aNodeThatMayHaveANewDiskOnlyJoins() {
     when(first.replication().wasAdmitted()).thenReturn(true);
-    host(1).look();
+    host(1).reconcile();
     verify(factory).create(1, Map.of(), 1);
   }
 
@@ -99,12 +99,12 @@ final class ReplicaHostTest {
     when(first.readGate().hasCaughtUp()).thenReturn(false);
     mapHas();
     ReplicaHost host = host(1);
-    host.look();
+    host.reconcile();
     verify(shard).start();
     verify(files, never()).delete(1);
     assertNull(host.of(1));
     when(first.readGate().hasCaughtUp()).thenReturn(true);
-    host.look();
+    host.reconcile();
     verify(files).delete(1);
   }
 
@@ -114,11 +114,11 @@ final class ReplicaHostTest {
         .thenThrow(new IllegalStateException())
         .thenReturn(shard);
     ReplicaHost host = host(1);
-    host.look();
-    host.look();
+    host.reconcile();
+    host.reconcile();
     assertEquals(List.of("ERROR a periodic task failed; it runs again"), lines);
     nanos += 3_000_000_000L;
-    host.look();
+    host.reconcile();
     verify(factory, times(2)).create(1, MEMBERS, 1);
     assertSame(shard, host.of(1));
   }
@@ -126,8 +126,8 @@ final class ReplicaHostTest {
   @Test
   void aFullNodeOpensNoShardAndSaysSoOnce() {
     ReplicaHost host = host(0);
-    host.look();
-    host.look();
+    host.reconcile();
+    host.reconcile();
     assertNull(host.of(1));
     assertEquals(
         List.of(
@@ -139,7 +139,7 @@ final class ReplicaHostTest {
   void historyIsSharedHalfEquallyAndHalfBySize() {
     when(first.stateMachine().bytes()).thenReturn(100L);
     when(shard.stateMachine().bytes()).thenReturn(300L);
-    host(1).look();
+    host(1).reconcile();
     verify(first).limit(new Retention(10, 300, 1_600), 700);
     verify(shard).limit(new Retention(10, 500, 1_600), 900);
   }
@@ -147,10 +147,10 @@ final class ReplicaHostTest {
   @Test
   void aStopClosesAllGroupsAndKeepsTheirFiles() throws IOException {
     ReplicaHost host = host(1);
-    host.look();
+    host.reconcile();
     host.stop();
-    verify(first.replication().router()).close();
-    verify(shard.replication().router()).close();
+    verify(first.replication().log()).close();
+    verify(shard.replication().log()).close();
     verify(files, never()).delete(1);
   }
 }

@@ -1,7 +1,7 @@
 package io.raftkv.application.shard.placement;
 
 import static io.raftkv.application.shard.placement.SimulatedCluster.MIB;
-import static io.raftkv.application.shard.placement.SimulatedCluster.rules;
+import static io.raftkv.application.shard.placement.SimulatedCluster.options;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * balance, after few moves. An operator cancels some of the splits and merges.
  */
 final class ShardSimulationTest {
-  private final SimulatedCluster cluster = new SimulatedCluster(rules(3, 64 * MIB, 0), 24, 3);
+  private final SimulatedCluster cluster = new SimulatedCluster(options(3, 64 * MIB, 0), 24, 3);
 
   @Test
   void theClusterFollowsItsDataAndItsNodes() {
@@ -37,9 +37,9 @@ final class ShardSimulationTest {
     settle("12 nodes joined");
     assertTrue(cluster.count(Kind.BALANCE) <= shards * 1.1, "a third of the replicas must move");
 
-    ReplicaAllocator before = new ReplicaAllocator(cluster.layout(), 3);
+    ReplicaAllocator before = new ReplicaAllocator(cluster.clusterView(), 3);
     List<String> dead = List.of("n1", "n4", "n7");
-    dead.forEach(node -> cluster.answer(node, false));
+    dead.forEach(node -> cluster.setReachable(node, false));
     settle("3 nodes of a zone died");
     assertEquals(dead.stream().mapToInt(before::shardsOf).sum(), cluster.count(Kind.REPAIR));
     assertTrue(cluster.count(Kind.BALANCE) < 10);
@@ -61,7 +61,7 @@ final class ShardSimulationTest {
       quiet = cluster.changes.size() == before ? quiet + 1 : 0;
       assertTrue(minutes < 120, phase + ": no end of changes");
     }
-    ClusterView layout = cluster.layout();
+    ClusterView view = cluster.clusterView();
     System.out.printf(
         "%s: %d shards after %d min, %s%n",
         phase,
@@ -69,24 +69,24 @@ final class ShardSimulationTest {
         minutes - 11,
         Arrays.stream(Kind.values()).map(kind -> kind + " " + cluster.count(kind)).toList());
     for (Shard shard : cluster.map().live()) {
-      assertTrue(layout.isCalm(shard) && layout.group(shard.id()).bytes() <= 64 * MIB);
+      assertTrue(view.isCalm(shard) && view.group(shard.id()).bytes() <= 64 * MIB);
       assertEquals(
           List.of("z0", "z1", "z2"),
           shard.replicas().keySet().stream().map(cluster::zone).sorted().toList());
     }
-    List.of("z0", "z1", "z2").forEach(zone -> assertBalanced(layout, zone));
+    List.of("z0", "z1", "z2").forEach(zone -> assertBalanced(view, zone));
   }
 
-  private void assertBalanced(ClusterView layout, String zone) {
-    ReplicaAllocator placement = new ReplicaAllocator(layout, 3);
+  private void assertBalanced(ClusterView view, String zone) {
+    ReplicaAllocator allocator = new ReplicaAllocator(view, 3);
     List<String> up =
         cluster.nodes.keySet().stream()
-            .filter(id -> layout.answers(id) && cluster.zone(id).equals(zone))
+            .filter(id -> view.answers(id) && cluster.zone(id).equals(zone))
             .toList();
-    IntSummaryStatistics counts = up.stream().mapToInt(placement::shardsOf).summaryStatistics();
-    LongSummaryStatistics sizes = up.stream().mapToLong(placement::bytesOf).summaryStatistics();
+    IntSummaryStatistics counts = up.stream().mapToInt(allocator::shardsOf).summaryStatistics();
+    LongSummaryStatistics sizes = up.stream().mapToLong(allocator::bytesOf).summaryStatistics();
     IntSummaryStatistics led =
-        up.stream().mapToInt(id -> layout.leaders().getOrDefault(id, 0)).summaryStatistics();
+        up.stream().mapToInt(id -> view.leaders().getOrDefault(id, 0)).summaryStatistics();
     String figures =
         "  %s: %d-%d replicas, %d-%d MiB, %d-%d leaders"
             .formatted(

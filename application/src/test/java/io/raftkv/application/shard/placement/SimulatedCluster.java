@@ -55,7 +55,7 @@ public final class SimulatedCluster {
   BooleanSupplier cancels = () -> false;
 
   int cancelled;
-  private final BalancerOptions rules;
+  private final BalancerOptions options;
   private final StateMachine state = new StateMachine(new Retention(10, MIB), ChangeListener.NONE);
   private final Map<Long, List<String>> members = new HashMap<>();
   private final Map<Long, String> leaders = new HashMap<>();
@@ -64,14 +64,14 @@ public final class SimulatedCluster {
   private long index;
   private long nanos;
 
-  SimulatedCluster(BalancerOptions rules, int count, int zones) {
-    this.rules = rules;
-    replicas = new RebalancePolicy(rules, 0);
-    ranges = new SplitMergePolicy(rules, 0);
+  SimulatedCluster(BalancerOptions options, int count, int zones) {
+    this.options = options;
+    replicas = new RebalancePolicy(options, 0);
+    ranges = new SplitMergePolicy(options, 0);
     join(count, zones);
   }
 
-  static BalancerOptions rules(int replicas, long splitBytes, long splitLoad) {
+  static BalancerOptions options(int replicas, long splitBytes, long splitLoad) {
     return new BalancerOptions(
         replicas,
         4,
@@ -102,7 +102,7 @@ public final class SimulatedCluster {
     }
   }
 
-  void answer(String id, boolean answers) {
+  void setReachable(String id, boolean answers) {
     put(id, zone(id), answers);
   }
 
@@ -126,9 +126,9 @@ public final class SimulatedCluster {
     return Collections.frequency(changes, kind);
   }
 
-  AdminPlanner orders() {
+  AdminPlanner planner() {
     return new AdminPlanner(
-        layout(), rules, map().noSplitRanges().stream().map(NoSplitRange::range).toList());
+        clusterView(), options, map().noSplitRanges().stream().map(NoSplitRange::range).toList());
   }
 
   void apply(ShardCommand step) {
@@ -141,10 +141,10 @@ public final class SimulatedCluster {
   }
 
   /** Applies an operator's request, and lets it end. */
-  void order(Function<AdminPlanner, AdminPlanner.AdminPlan> request) {
-    AdminPlanner.AdminPlan order = request.apply(orders());
-    assertFalse(order.steps().isEmpty(), order::toString);
-    order.steps().forEach(this::apply);
+  void execute(Function<AdminPlanner, AdminPlanner.AdminPlan> request) {
+    AdminPlanner.AdminPlan plan = request.apply(planner());
+    assertFalse(plan.commands().isEmpty(), plan::toString);
+    plan.commands().forEach(this::apply);
     for (int i = 0; i < 3; i++) {
       tick();
     }
@@ -156,7 +156,7 @@ public final class SimulatedCluster {
     }
   }
 
-  ClusterView layout() {
+  ClusterView clusterView() {
     Map<Long, ShardStats> groups = new HashMap<>();
     long restBytes = Arrays.stream(bytes).sum();
     long restLoad = Arrays.stream(load).sum();
@@ -190,29 +190,29 @@ public final class SimulatedCluster {
     nanos += 5_000_000_000L;
     List<Member> all = nodes.keySet().stream().map(this::member).toList();
     map().all().forEach(shard -> follow(shard, all));
-    ClusterView layout = layout();
-    List<BalancerAction> plans = new ArrayList<>(replicas.next(layout, nanos));
-    assertTrue(plans.isEmpty() || plans.size() + layout.changing() <= rules.movesAtOnce());
-    BalancerAction ofRanges = plans.isEmpty() ? ranges.next(layout, nanos) : null;
+    ClusterView view = clusterView();
+    List<BalancerAction> actions = new ArrayList<>(replicas.next(view, nanos));
+    assertTrue(actions.isEmpty() || actions.size() + view.changing() <= options.movesAtOnce());
+    BalancerAction ofRanges = actions.isEmpty() ? ranges.next(view, nanos) : null;
     if (ofRanges != null) {
-      plans.add(ofRanges);
+      actions.add(ofRanges);
     }
-    for (BalancerAction plan : plans) {
-      switch (plan) {
+    for (BalancerAction action : actions) {
+      switch (action) {
         case BalancerAction.Change change -> {
-          apply(change.step());
+          apply(change.command());
           changes.add(change.kind());
         }
-        case BalancerAction.SplitInHalf halving -> halve(halving.id());
+        case BalancerAction.SplitInHalf split -> splitInHalf(split.id());
       }
     }
-    for (ReplicaAllocator.ReplicaMove shift : ReplicaAllocator.ofLeaders(layout, _ -> true)) {
-      leaders.put(shift.shard().id(), shift.to().id());
+    for (ReplicaAllocator.ReplicaMove move : ReplicaAllocator.ofLeaders(view, _ -> true)) {
+      leaders.put(move.shard().id(), move.to().id());
       changes.add(Kind.LEADER);
     }
   }
 
-  private void halve(long id) {
+  private void splitInHalf(long id) {
     Shard shard = map().find(id);
     KeyRange range =
         shard != null
@@ -228,12 +228,12 @@ public final class SimulatedCluster {
       changes.add(Kind.SPLIT_FAILED);
       return;
     }
-    orders()
-        .halve(
+    planner()
+        .splitInHalf(
             id,
             new StatsResponse.SplitPoint(range.from(key(cells[cells.length / 2]), true), 50),
             true)
-        .steps()
+        .commands()
         .forEach(this::apply);
     changes.add(Kind.SPLIT);
   }
@@ -267,10 +267,10 @@ public final class SimulatedCluster {
 
   /** Takes the steps of {@code TransferCancellation} for a transfer that has begun. */
   private void cancel(Shard shard) {
-    long attempt = state.ownership().nextEpoch();
+    long epoch = state.ownership().nextEpoch();
     apply(new ShardCommand.SetStage(shard.id(), shard.stage(), true));
     map().dependents(shard).forEach(split -> apply(new ShardCommand.Remove(split.id())));
-    apply(new ShardCommand.Cancel(shard.id(), attempt));
+    apply(new ShardCommand.Cancel(shard.id(), epoch));
     cancelled++;
   }
 

@@ -39,30 +39,30 @@ final class SplitKeyFinderTest {
     return KeyRange.prefix(Key.of(text).toByteArray());
   }
 
-  private void assertBorder(String key, boolean byWrites, KeyRange... unbroken) {
+  private void assertSplitKey(String key, boolean byWrites, KeyRange... noSplitRanges) {
     assertEquals(
         KeyRange.ALL.from(Key.of(key), true),
-        SplitKeyFinder.half(state, List.of(unbroken), byWrites, 50).range());
+        SplitKeyFinder.findSplitPoint(state, List.of(noSplitRanges), byWrites, 50).range());
   }
 
   @Test
   void halvesTheMemoryOrTheWritesAtAShortKey() {
     put(0, "", "alpha", "beta", "ägypten", "österreich");
-    assertBorder("ä", false);
+    assertSplitKey("ä", false);
     assertEquals(
         KeyRange.ALL.from(Key.of("ö"), true),
-        SplitKeyFinder.half(state, List.of(), false, 25).range());
+        SplitKeyFinder.findSplitPoint(state, List.of(), false, 25).range());
     put(0, "x".repeat(500), "österreich");
-    assertBorder("ö", false);
+    assertSplitKey("ö", false);
     put(0, "", "alpha", "alpha", "alpha", "alpha");
-    assertBorder("b", true);
+    assertSplitKey("b", true);
   }
 
   @Test
   void goesAroundNoSplitRanges() {
     put(0, "", "a", "t1a", "t1b", "t1c", "t1d", "t2a", "t2b");
-    assertBorder("t2", false, prefix("t2"), prefix("t1"), prefix("t1b"));
-    assertNull(SplitKeyFinder.half(state, List.of(KeyRange.ALL), false, 50).range());
+    assertSplitKey("t2", false, prefix("t2"), prefix("t1"), prefix("t1b"));
+    assertNull(SplitKeyFinder.findSplitPoint(state, List.of(KeyRange.ALL), false, 50).range());
   }
 
   @Test
@@ -72,14 +72,14 @@ final class SplitKeyFinderTest {
       apply(new Command.GrantLease(lease, 60_000));
       put(lease, "", "lock/" + Long.toHexString(lease));
     }
-    assertBorder("l", false);
+    assertSplitKey("l", false);
   }
 
   @Test
   void needsTwoKeys() {
-    assertNull(SplitKeyFinder.half(state, List.of(), false, 50).range());
+    assertNull(SplitKeyFinder.findSplitPoint(state, List.of(), false, 50).range());
     put(0, "", "a");
-    assertNull(SplitKeyFinder.half(state, List.of(), false, 50).range());
+    assertNull(SplitKeyFinder.findSplitPoint(state, List.of(), false, 50).range());
   }
 
   @Test
@@ -87,6 +87,6 @@ final class SplitKeyFinderTest {
     put(0, "", "a", "b", "m", "xx", "yy");
     apply(
         new Command.ShardOp(new ShardCommand.Release(1, new RangeTransfer(1, false), prefix("m"))));
-    assertBorder("n", false);
+    assertSplitKey("n", false);
   }
 }

@@ -28,7 +28,7 @@ final class FetchBudgetTest {
             events.add(name + " evicted");
           }
         };
-    budget.ask(holder, bytes);
+    budget.request(holder, bytes);
     return holder;
   }
 

@@ -44,7 +44,7 @@ public final class AccessUseCases {
   private final Sessions sessions;
   private final Accounts accounts;
   private final Roles roles;
-  private final ApiKeyUsage keyUse;
+  private final ApiKeyUsage keyUsage;
   private final StateMachine machine;
   private final GroupCommit groupCommit;
   private final ReadGate readGate;
@@ -68,7 +68,7 @@ public final class AccessUseCases {
     this.readGate = readGate;
     this.clock = clock;
     NumberedTokens tokens = new NumberedTokens();
-    keyUse = new ApiKeyUsage(machine::authState, groupCommit);
+    keyUsage = new ApiKeyUsage(machine::authState, groupCommit);
     StoreProvider stores = store::forCaller;
     TenantQuotas tenants = new TenantQuotas(machine, _ -> 0);
     access =
@@ -76,7 +76,7 @@ public final class AccessUseCases {
             always,
             machine::authState,
             tokens,
-            keyUse,
+            keyUsage,
             stores.in(() -> machine.ownership().map()),
             tenants,
             readGate,
@@ -84,7 +84,7 @@ public final class AccessUseCases {
             audit,
             AuthObserver.NONE,
             RealTime.environment(clock));
-    AuthStore directory =
+    AuthStore authStore =
         new AuthStore(
             always,
             machine::authState,
@@ -95,7 +95,7 @@ public final class AccessUseCases {
             clock);
     sessions =
         new SessionService(
-            directory,
+            authStore,
             passwords,
             tokens,
             new CountedAttempts(FAILURES_MAX),
@@ -103,8 +103,8 @@ public final class AccessUseCases {
             Duration.ofHours(1),
             RealTime.environment(clock));
     accounts =
-        new AccountService(directory, passwords, keyUse, tenants, RealTime.environment(clock));
-    roles = new RoleService(directory, RealTime.environment(clock));
+        new AccountService(authStore, passwords, keyUsage, tenants, RealTime.environment(clock));
+    roles = new RoleService(authStore, RealTime.environment(clock));
   }
 
   /** Creates the first admin with {@link #ADMIN_PASSWORD} and {@link #ADMIN_KEY}. */
@@ -150,7 +150,7 @@ public final class AccessUseCases {
     return passwords;
   }
 
-  public ApiKeyUsage keyUse() {
-    return keyUse;
+  public ApiKeyUsage keyUsage() {
+    return keyUsage;
   }
 }

@@ -29,61 +29,61 @@ public abstract class BackupStoreContract {
     return bytes;
   }
 
-  private static byte[] read(BackupStore place, String name) throws IOException {
-    try (InputStream in = place.read(name)) {
+  private static byte[] read(BackupStore store, String name) throws IOException {
+    try (InputStream in = store.read(name)) {
       return in.readAllBytes();
     }
   }
 
-  private static List<Stored> listed(BackupStore place) throws IOException {
-    return place.list().stream().sorted(Comparator.comparing(Stored::name)).toList();
+  private static List<Stored> listed(BackupStore store) throws IOException {
+    return store.list().stream().sorted(Comparator.comparing(Stored::name)).toList();
   }
 
   @Test
   void filesCanBeListedReadReplacedAndRemoved() throws IOException {
-    BackupStore place = create();
-    assertEquals(List.of(), place.list());
-    place.write(NAME, out -> out.write(bytes(100_000)));
-    place.write("b", _ -> {});
-    assertEquals(List.of(new Stored("b", 0), new Stored(NAME, 100_000)), listed(place));
-    assertArrayEquals(bytes(100_000), read(place, NAME));
-    place.write(NAME, out -> out.write(bytes(7)));
-    assertArrayEquals(bytes(7), read(place, NAME));
-    place.remove(NAME);
-    place.remove(NAME);
-    assertEquals(List.of(new Stored("b", 0)), place.list());
-    assertThrows(FileNotFoundException.class, () -> place.read(NAME).close());
+    BackupStore store = create();
+    assertEquals(List.of(), store.list());
+    store.write(NAME, out -> out.write(bytes(100_000)));
+    store.write("b", _ -> {});
+    assertEquals(List.of(new Stored("b", 0), new Stored(NAME, 100_000)), listed(store));
+    assertArrayEquals(bytes(100_000), read(store, NAME));
+    store.write(NAME, out -> out.write(bytes(7)));
+    assertArrayEquals(bytes(7), read(store, NAME));
+    store.remove(NAME);
+    store.remove(NAME);
+    assertEquals(List.of(new Stored("b", 0)), store.list());
+    assertThrows(FileNotFoundException.class, () -> store.read(NAME).close());
   }
 
   /** The file is larger than one part of an upload, and is written in pieces of odd sizes. */
   @Test
   void storesALargeFile() throws IOException {
-    BackupStore place = create();
+    BackupStore store = create();
     byte[] large = bytes((17 << 20) + 1);
-    place.write(
+    store.write(
         NAME,
         out -> {
           out.write(large[0]);
           out.write(large, 1, 9_000_000);
           out.write(large, 9_000_001, large.length - 9_000_001);
         });
-    assertArrayEquals(large, read(place, NAME));
+    assertArrayEquals(large, read(store, NAME));
   }
 
   @Test
   void storesNothingIfTheSourceFails() throws IOException {
-    BackupStore place = create();
+    BackupStore store = create();
     for (int length : new int[] {10, 9 << 20}) {
       assertThrows(
           IOException.class,
           () ->
-              place.write(
+              store.write(
                   NAME,
                   out -> {
                     out.write(bytes(length));
                     throw new IOException("the source fails");
                   }));
-      assertEquals(List.of(), place.list());
+      assertEquals(List.of(), store.list());
     }
   }
 }

@@ -12,7 +12,7 @@ import java.util.UUID;
  * key, so no other instance can unwrap it. Thread-safe.
  */
 public final class MemoryMasterKeys implements MasterKeys {
-  private final String place = "memory:" + UUID.randomUUID();
+  private final String location = "memory:" + UUID.randomUUID();
   private final Map<String, Map<String, byte[]>> dataKeysByMasterKey = new HashMap<>();
   private int version;
   private boolean failing;
@@ -51,7 +51,7 @@ public final class MemoryMasterKeys implements MasterKeys {
 
   /** Returns the name of the current master key. */
   public synchronized String currentName() {
-    return place + ":v" + version;
+    return location + ":v" + version;
   }
 
   @Override
@@ -69,7 +69,7 @@ public final class MemoryMasterKeys implements MasterKeys {
     checkReachable();
     if (refusedUnwraps > 0) {
       refusedUnwraps--;
-      throw new IOException(place + " refuses to decrypt");
+      throw new IOException(location + " refuses to decrypt");
     }
     Map<String, byte[]> dataKeys = dataKeysByMasterKey.get(wrapped.masterKey());
     if (dataKeys == null) {
@@ -77,20 +77,20 @@ public final class MemoryMasterKeys implements MasterKeys {
     }
     byte[] dataKey = dataKeys.get(wrapped.ciphertext());
     if (dataKey == null) {
-      throw new IOException(place + " refuses the ciphertext");
+      throw new IOException(location + " refuses the ciphertext");
     }
     return Optional.of(dataKey.clone());
   }
 
   private void checkReachable() throws IOException {
     if (failing) {
-      throw new IOException(place + " is not reachable");
+      throw new IOException(location + " is not reachable");
     }
   }
 
   @Override
   public String describe() {
-    return place;
+    return location;
   }
 
   @Override

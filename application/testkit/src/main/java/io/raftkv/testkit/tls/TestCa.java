@@ -92,22 +92,22 @@ public final class TestCa {
   }
 
   /** Creates a key and issues a certificate for it. */
-  public TestIdentity issue(CertificateSpec wish) {
-    KeyPair pair = pair(wish.keyKind());
+  public TestIdentity issue(CertificateSpec spec) {
+    KeyPair pair = pair(spec.keyKind());
     try {
       X509v3CertificateBuilder builder =
-          builder(name, new X500Name(wish.subject()), pair, wish.begins(), wish.ends());
+          builder(name, new X500Name(spec.subject()), pair, spec.begins(), spec.ends());
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
       builder.addExtension(
           Extension.keyUsage,
           true,
           new KeyUsage(
-              wish.keyKind().equals("RSA")
+              spec.keyKind().equals("RSA")
                   ? KeyUsage.digitalSignature | KeyUsage.keyEncipherment
                   : KeyUsage.digitalSignature));
-      if (!wish.usages().isEmpty()) {
+      if (!spec.usages().isEmpty()) {
         KeyPurposeId[] purposes =
-            wish.usages().stream()
+            spec.usages().stream()
                 .map(
                     usage ->
                         switch (usage) {
@@ -117,8 +117,8 @@ public final class TestCa {
                 .toArray(KeyPurposeId[]::new);
         builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
       }
-      if (!wish.hosts().isEmpty()) {
-        GeneralName[] names = wish.hosts().stream().map(TestCa::host).toArray(GeneralName[]::new);
+      if (!spec.hosts().isEmpty()) {
+        GeneralName[] names = spec.hosts().stream().map(TestCa::host).toArray(GeneralName[]::new);
         builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
       }
       List<X509Certificate> chain = new ArrayList<>(List.of(sign(builder, key)));
@@ -182,12 +182,12 @@ public final class TestCa {
     return trust(this);
   }
 
-  private static X509ExtendedTrustManager trust(TestCa... authorities) {
+  private static X509ExtendedTrustManager trust(TestCa... cas) {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
-      for (TestCa authority : authorities) {
-        store.setCertificateEntry("authority-" + store.size(), authority.certificate);
+      for (TestCa ca : cas) {
+        store.setCertificateEntry("authority-" + store.size(), ca.certificate);
       }
       TrustManagerFactory factory =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

@@ -228,13 +228,13 @@ final class AccessOverTimeTest {
                     admin(),
                     new Accounts.NewKey("brief", Role.READ, Scope.ALL, Duration.ofMillis(10)))
                 .join());
-    useCases().keyUse().report();
+    useCases().keyUsage().report();
     millis.addAndGet(60_000);
     assertInstanceOf(
         AuthReply.Rejected.class,
         useCases().access().authenticate(new Credentials.ApiKey(brief.text()), ELSEWHERE));
     long applied = machine.view().appliedIndex();
-    useCases().keyUse().report();
+    useCases().keyUsage().report();
     assertEquals(applied, machine.view().appliedIndex());
   }
 
@@ -304,18 +304,18 @@ final class AccessOverTimeTest {
     assertEquals(applied, machine.view().appliedIndex());
     assertEquals(
         millis.get(), done(useCases().accounts().key(admin(), key.id()).join()).lastUsedMillis());
-    useCases().keyUse().report();
+    useCases().keyUsage().report();
     assertEquals(applied + 1, machine.view().appliedIndex());
-    ApiKey told = machine.authState().key(key.id());
-    assertNotNull(told);
-    assertEquals(millis.get(), told.lastUsedMillis());
+    ApiKey delivered = machine.authState().key(key.id());
+    assertNotNull(delivered);
+    assertEquals(millis.get(), delivered.lastUsedMillis());
     millis.addAndGet(59_999);
     admin();
-    useCases().keyUse().report();
+    useCases().keyUsage().report();
     assertEquals(applied + 1, machine.view().appliedIndex(), "a minute has not passed");
     millis.addAndGet(1);
     admin();
-    useCases().keyUse().report();
+    useCases().keyUsage().report();
     assertEquals(applied + 2, machine.view().appliedIndex());
   }
 

@@ -36,7 +36,7 @@ final class OptionalAuthTest {
   private final TestStore live =
       new TestStore(ScriptedLog::new, new Retention(100, 1 << 20), InstantSource.system());
   private final List<String> attempts = new ArrayList<>();
-  private final AdmissionControl entrance =
+  private final AdmissionControl admissionControl =
       new AdmissionControl(
           new OptionalAuth(
               live.access(true).access(),
@@ -56,8 +56,8 @@ final class OptionalAuthTest {
     live.close();
   }
 
-  private String answer(Credentials credentials, Action action) {
-    return switch (entrance.admit(credentials, ORIGIN, action, "test")) {
+  private String admit(Credentials credentials, Action action) {
+    return switch (admissionControl.admit(credentials, ORIGIN, action, "test")) {
       case Admission.Refused(Problem why) -> why.kind().name();
       case Admission other -> other.getClass().getSimpleName();
     };
@@ -65,17 +65,18 @@ final class OptionalAuthTest {
 
   @Test
   void anonymousCallersAreCountedAndManageNoUsers() {
-    assertEquals("Granted", answer(Credentials.NONE, Action.WRITE_KEYS));
-    assertEquals("Granted", answer(new Credentials.Certificate("no-user"), Action.READ_KEYS));
-    assertEquals("UNAUTHENTICATED", answer(Credentials.NONE, Action.MANAGE_ACCESS));
-    assertEquals("UNAUTHENTICATED", answer(Credentials.NONE, Action.OWN_ACCOUNT));
+    assertEquals("Granted", admit(Credentials.NONE, Action.WRITE_KEYS));
+    assertEquals("Granted", admit(new Credentials.Certificate("no-user"), Action.READ_KEYS));
+    assertEquals("UNAUTHENTICATED", admit(Credentials.NONE, Action.MANAGE_ACCESS));
+    assertEquals("UNAUTHENTICATED", admit(Credentials.NONE, Action.OWN_ACCOUNT));
     assertEquals(List.of("NONE SUCCESS", "NONE SUCCESS"), attempts);
   }
 
   @Test
   void aRefusedAnonymousCallerLearnsThatCredentialsAreMissing() {
-    Admission answer = entrance.admit(Credentials.NONE, ORIGIN, Action.MANAGE_ACCESS, "test");
-    String message = assertInstanceOf(Admission.Refused.class, answer).why().message();
+    Admission admit =
+        admissionControl.admit(Credentials.NONE, ORIGIN, Action.MANAGE_ACCESS, "test");
+    String message = assertInstanceOf(Admission.Refused.class, admit).why().message();
     assertTrue(message.startsWith("no credential was sent"), message);
   }
 
@@ -84,12 +85,12 @@ final class OptionalAuthTest {
     Caller admin =
         assertInstanceOf(
                 Admission.Granted.class,
-                entrance.admit(ADMIN, ORIGIN, Action.MANAGE_ACCESS, "test"))
+                admissionControl.admit(ADMIN, ORIGIN, Action.MANAGE_ACCESS, "test"))
             .caller();
     Accounts.NewUser ann = new Accounts.NewUser("ann", null, Role.READ, Scope.ALL);
     assertInstanceOf(AccountReply.Done.class, live.access().accounts().addUser(admin, ann).join());
-    assertEquals("FORBIDDEN", answer(new Credentials.Certificate("ann"), Action.WRITE_KEYS));
-    assertEquals("UNAUTHENTICATED", answer(new Credentials.ApiKey("wrong"), Action.READ_KEYS));
+    assertEquals("FORBIDDEN", admit(new Credentials.Certificate("ann"), Action.WRITE_KEYS));
+    assertEquals("UNAUTHENTICATED", admit(new Credentials.ApiKey("wrong"), Action.READ_KEYS));
     assertEquals(List.of(), attempts);
   }
 }

@@ -42,8 +42,8 @@ final class BackupScheduleTest {
   private static final Instant START = Instant.parse("2026-12-17T00:00:00Z");
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final MemoryBackupStore place = new MemoryBackupStore();
-  private final List<String> told = new ArrayList<>();
+  private final MemoryBackupStore backupStore = new MemoryBackupStore();
+  private final List<String> reported = new ArrayList<>();
   private Instant now = START;
   private long revision;
   private boolean damaged;
@@ -105,7 +105,7 @@ final class BackupScheduleTest {
 
     @Override
     public void found(Optional<Instant> newest, int count) {
-      told.add(
+      reported.add(
           "newest "
               + newest
                   .map(taken -> Duration.between(START, taken).toMinutes() + " of ")
@@ -118,27 +118,27 @@ final class BackupScheduleTest {
 
     @Override
     public void kept(String name, long bytes, Duration took) {
-      told.add("kept " + bytes);
+      reported.add("kept " + bytes);
     }
 
     @Override
     public void removed(int count) {
-      told.add("removed " + count);
+      reported.add("removed " + count);
     }
 
     @Override
     public void spared(int count) {
-      told.add("spared " + count);
+      reported.add("spared " + count);
     }
 
     @Override
     public void refused(String why) {
-      told.add("refused: " + why);
+      reported.add("refused: " + why);
     }
 
     @Override
-    public void failed(IOException fault) {
-      told.add("failed: " + fault.getMessage());
+    public void failed(IOException error) {
+      reported.add("failed: " + error.getMessage());
     }
   }
 
@@ -161,12 +161,12 @@ final class BackupScheduleTest {
 
   @Test
   void requestedBackupIsTakenThoughNoneIsDue() {
-    Node node = new Node(place, true);
+    Node node = new Node(backupStore, true);
     pass(Duration.ofMinutes(2), node);
     var first = node.schedule.takeNow();
     var second = node.schedule.takeNow();
     pass(Duration.ofMinutes(1), node);
-    assertEquals(2, place.names().size());
+    assertEquals(2, backupStore.names().size());
     assertEquals(first.join(), second.join());
     assertTrue(String.valueOf(first.join().newest()).contains("-r2-"), first.join()::toString);
     assertEquals(null, first.join().failure());
@@ -174,26 +174,26 @@ final class BackupScheduleTest {
 
   @Test
   void requestedBackupTellsWhyItFailed() {
-    Node node = new Node(place, true);
+    Node node = new Node(backupStore, true);
     var withoutQuorum = node.schedule.takeNow();
     node.schedule.takeIfDue(false);
     assertTrue(String.valueOf(withoutQuorum.join().failure()).contains("no leader"));
-    place.broken(true);
+    backupStore.broken(true);
     var broken = node.schedule.takeNow();
     pass(Duration.ofMinutes(1), node);
     assertTrue(String.valueOf(broken.join().failure()).contains("IOException"));
-    place.broken(false);
+    backupStore.broken(false);
     pass(Duration.ofMinutes(10), node);
     assertEquals(null, node.schedule.state().failure());
   }
 
   @Test
   void oneNodeTakesEachBackup() {
-    Node leader = new Node(place, true);
-    Node follower = new Node(place, false);
+    Node leader = new Node(backupStore, true);
+    Node follower = new Node(backupStore, false);
     pass(HOUR.multipliedBy(24).plusMinutes(10), follower, leader);
     assertEquals(25, revision);
-    assertEquals(3, place.names().size());
+    assertEquals(3, backupStore.names().size());
     pass(Duration.ofMinutes(50), follower);
     assertEquals(25, revision, "a follower gives the leader time");
     pass(Duration.ofMinutes(15), follower);
@@ -203,20 +203,20 @@ final class BackupScheduleTest {
   /** Nodes that start together have no leader at first. */
   @Test
   void firstLeaderOfANewClusterTakesABackupAtOnce() {
-    Node leader = new Node(place, true);
+    Node leader = new Node(backupStore, true);
     behind = Refusal.NO_LEADER;
     pass(Duration.ofMinutes(1), leader);
-    assertEquals(0, place.names().size());
+    assertEquals(0, backupStore.names().size());
     behind = null;
     pass(Duration.ofMinutes(1), leader);
-    assertEquals(1, place.names().size());
+    assertEquals(1, backupStore.names().size());
   }
 
   @Test
   void eachBackupStoreGetsItsOwnBackups() {
     MemoryBackupStore other = new MemoryBackupStore();
-    pass(HOUR, new Node(place, true), new Node(other, false));
-    assertEquals(1, place.names().size());
+    pass(HOUR, new Node(backupStore, true), new Node(other, false));
+    assertEquals(1, backupStore.names().size());
     assertEquals(1, other.names().size());
   }
 
@@ -227,75 +227,75 @@ final class BackupScheduleTest {
             "raftkv-ffffffff-20200101T000000Z-r1.rkv",
             "raftkv-0a1b2c3d-20200101T000000Z-r1.rkv.bak",
             "notes.txt");
-    others.forEach(place::plant);
-    place.plant("raftkv-0a1b2c3d-20200101T000000Z-r1.rkv.age");
-    pass(HOUR.multipliedBy(5), new Node(place, true));
-    assertTrue(place.names().containsAll(others));
-    assertEquals(others.size() + 3, place.names().size());
+    others.forEach(backupStore::plant);
+    backupStore.plant("raftkv-0a1b2c3d-20200101T000000Z-r1.rkv.age");
+    pass(HOUR.multipliedBy(5), new Node(backupStore, true));
+    assertTrue(backupStore.names().containsAll(others));
+    assertEquals(others.size() + 3, backupStore.names().size());
   }
 
   @Test
   void aFailureRemovesNothingAndIsTriedAgain() {
-    Node node = new Node(place, true);
+    Node node = new Node(backupStore, true);
     pass(HOUR.multipliedBy(3), node);
-    Set<String> before = place.names();
+    Set<String> before = backupStore.names();
     assertEquals(3, before.size());
-    told.clear();
-    place.corrupting(true);
+    reported.clear();
+    backupStore.corrupting(true);
     pass(HOUR, node);
-    assertEquals(before, place.names());
-    assertTrue(told.getLast().contains("has not kept"), told.toString());
-    place.corrupting(false);
+    assertEquals(before, backupStore.names());
+    assertTrue(reported.getLast().contains("has not kept"), reported.toString());
+    backupStore.corrupting(false);
     damaged = true;
     pass(Duration.ofMinutes(10), node);
-    assertEquals(before, place.names());
+    assertEquals(before, backupStore.names());
     assertTrue(
-        told.getLast().startsWith("refused: the snapshot s is damaged (at offset 7: a bit); "),
-        told.toString());
+        reported.getLast().startsWith("refused: the snapshot s is damaged (at offset 7: a bit); "),
+        reported.toString());
     damaged = false;
-    place.broken(true);
+    backupStore.broken(true);
     pass(Duration.ofMinutes(10), node);
-    assertEquals("failed: the place does not answer", told.getLast());
-    place.broken(false);
-    told.clear();
+    assertEquals("failed: the place does not answer", reported.getLast());
+    backupStore.broken(false);
+    reported.clear();
     pass(Duration.ofMinutes(10), node);
-    assertTrue(told.containsAll(List.of("kept 100", "removed 1")), told.toString());
+    assertTrue(reported.containsAll(List.of("kept 100", "removed 1")), reported.toString());
   }
 
   /** The file exists under its name all the same, but must not count as a backup. */
   @Test
   void removesAnUnverifiedBackup() {
-    Node node = new Node(place, true);
+    Node node = new Node(backupStore, true);
     pass(HOUR.multipliedBy(3), node);
-    Set<String> before = place.names();
-    place.unresponsive(true);
+    Set<String> before = backupStore.names();
+    backupStore.unresponsive(true);
     pass(HOUR, node);
-    assertEquals(4, place.names().size());
-    assertEquals("failed: the place does not answer", told.getLast());
-    place.unresponsive(false);
-    place.broken(false);
-    place.unreadable(true);
+    assertEquals(4, backupStore.names().size());
+    assertEquals("failed: the place does not answer", reported.getLast());
+    backupStore.unresponsive(false);
+    backupStore.broken(false);
+    backupStore.unreadable(true);
     pass(Duration.ofMinutes(10), node);
-    assertEquals(before, place.names());
-    assertEquals("failed: nothing can be read here", told.getLast());
-    place.unreadable(false);
-    told.clear();
+    assertEquals(before, backupStore.names());
+    assertEquals("failed: nothing can be read here", reported.getLast());
+    backupStore.unreadable(false);
+    reported.clear();
     pass(Duration.ofMinutes(10), node);
-    assertTrue(told.containsAll(List.of("kept 100", "removed 1")), told.toString());
+    assertTrue(reported.containsAll(List.of("kept 100", "removed 1")), reported.toString());
   }
 
   @Test
   void aClockThatIsSetBackDoesNotStopTheSchedule() {
-    Node leader = new Node(place, true);
-    Node follower = new Node(place, false);
+    Node leader = new Node(backupStore, true);
+    Node follower = new Node(backupStore, false);
     now = START.plus(Duration.ofDays(3));
     pass(HOUR.multipliedBy(2), leader, follower);
     long before = revision;
     now = START;
-    told.clear();
+    reported.clear();
     pass(Duration.ofMinutes(1), leader, follower);
     assertEquals(before + 1, revision);
-    assertEquals("newest of 2", told.getFirst());
+    assertEquals("newest of 2", reported.getFirst());
     pass(HOUR.multipliedBy(2), leader, follower);
     assertEquals(before + 3, revision);
     now = now.minus(Duration.ofDays(2));
@@ -307,22 +307,22 @@ final class BackupScheduleTest {
   @Test
   void createsAnIdentityForTheFirstBackup() {
     storeId = Command.NO_STORE_ID;
-    Node node = new Node(place, true);
+    Node node = new Node(backupStore, true);
     pass(HOUR, node);
     assertEquals(
         List.of(
             "newest of 0",
             "refused: the first backup gives the store an identity, which could not be saved: NO_LEADER"),
-        told.subList(told.size() - 2, told.size()));
-    assertEquals(Set.of(), place.names());
+        reported.subList(reported.size() - 2, reported.size()));
+    assertEquals(Set.of(), backupStore.names());
     nameReply = new WriteReply.Applied(new Outcome.KeyNotFound());
     pass(Duration.ofMinutes(10), node);
     long drawn = storeId;
-    assertEquals(1, place.names().size());
+    assertEquals(1, backupStore.names().size());
     storeId = Command.NO_STORE_ID; // another store
     pass(HOUR.multipliedBy(4), node);
     assertNotEquals(drawn, storeId);
-    assertEquals(4, place.names().size());
+    assertEquals(4, backupStore.names().size());
   }
 
   /**
@@ -331,65 +331,67 @@ final class BackupScheduleTest {
    */
   @Test
   void keepsNewBackupsAfterTheStoreWentBack() {
-    Node node = new Node(place, true);
+    Node node = new Node(backupStore, true);
     revision = 1_000;
     pass(HOUR.multipliedBy(3), node);
-    Set<String> old = place.names();
+    Set<String> old = backupStore.names();
     revision = 0;
-    told.clear();
+    reported.clear();
     pass(HOUR.multipliedBy(5), node);
     assertEquals(5, revision);
-    assertEquals(6, place.names().size());
-    assertTrue(place.names().containsAll(old));
-    assertTrue(told.contains("spared 3"), told.toString());
+    assertEquals(6, backupStore.names().size());
+    assertTrue(backupStore.names().containsAll(old));
+    assertTrue(reported.contains("spared 3"), reported.toString());
   }
 
   /** The last backup may be hours old when the quorum is lost, and these writes are elsewhere. */
   @Test
   void aNodeWithoutAQuorumTakesOneMarkedBackup() {
-    Node node = new Node(place, true);
+    Node node = new Node(backupStore, true);
     pass(HOUR.multipliedBy(3), node);
-    Set<String> before = place.names();
+    Set<String> before = backupStore.names();
     behind = Refusal.NO_LEADER;
     revision += 5;
     pass(Duration.ofMinutes(12), node);
-    assertEquals(before, place.names(), "another node may have a quorum");
-    told.clear();
-    pass(HOUR.multipliedBy(10), node, new Node(place, false));
-    Set<String> added = new HashSet<>(place.names());
+    assertEquals(before, backupStore.names(), "another node may have a quorum");
+    reported.clear();
+    pass(HOUR.multipliedBy(10), node, new Node(backupStore, false));
+    Set<String> added = new HashSet<>(backupStore.names());
     assertTrue(added.removeAll(before));
-    assertEquals(1, added.size(), place.names().toString());
+    assertEquals(1, added.size(), backupStore.names().toString());
     String marked = added.iterator().next();
     assertTrue(marked.endsWith("-noquorum.rkv"), marked);
-    assertEquals(4, place.names().size(), "no other backup is removed for it");
-    assertTrue(told.stream().noneMatch(line -> line.startsWith("refused")), told.toString());
+    assertEquals(4, backupStore.names().size(), "no other backup is removed for it");
+    assertTrue(
+        reported.stream().noneMatch(line -> line.startsWith("refused")), reported.toString());
     behind = null;
     pass(HOUR.multipliedBy(4), node);
-    assertEquals(3, place.names().size());
-    assertTrue(place.names().stream().noneMatch(name -> name.contains("noquorum")));
+    assertEquals(3, backupStore.names().size());
+    assertTrue(backupStore.names().stream().noneMatch(name -> name.contains("noquorum")));
   }
 
   @Test
   void aNodeThatLosesItsQuorumMeanwhileIsRefused() {
-    Node node = new Node(place, true);
+    Node node = new Node(backupStore, true);
     behind = Refusal.NO_LEADER;
     now = now.plus(HOUR);
     node.schedule.takeIfDue(true);
-    assertEquals(Set.of(), place.names());
-    assertTrue(told.getLast().startsWith("refused: the node cannot confirm"), told.toString());
+    assertEquals(Set.of(), backupStore.names());
+    assertTrue(
+        reported.getLast().startsWith("refused: the node cannot confirm"), reported.toString());
   }
 
   /** The shards of a restored store get their keys a moment after the node is ready. */
   @Test
   void triesAgainSoonAfterAFailureAndThenLessOften() {
-    Node node = new Node(place, true);
+    Node node = new Node(backupStore, true);
     behind = Refusal.MOVED;
     List<Integer> attempts = new ArrayList<>();
     for (int second = 0; second <= 1100; second++) {
       now = START.plusSeconds(second);
-      told.clear();
+      reported.clear();
       node.schedule.takeIfDue(true);
-      if (told.contains("refused: keys are moving between shards")) {
+      if (reported.contains("refused: keys are moving between shards")) {
         attempts.add(second);
       }
     }
@@ -398,8 +400,8 @@ final class BackupScheduleTest {
 
   @Test
   void aBackupFromTheFutureDoesNotStopTheSchedule() {
-    place.plant("raftkv-0a1b2c3d-20990101T000000Z-r1.rkv");
-    pass(HOUR.multipliedBy(2), new Node(place, true));
+    backupStore.plant("raftkv-0a1b2c3d-20990101T000000Z-r1.rkv");
+    pass(HOUR.multipliedBy(2), new Node(backupStore, true));
     assertEquals(2, revision);
   }
 }

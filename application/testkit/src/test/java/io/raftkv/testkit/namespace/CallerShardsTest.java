@@ -57,9 +57,9 @@ final class CallerShardsTest {
   @Test
   void aUserSeesTheRevisionsOfTheShardWithAllItsKeys() {
     Caller user = callers.caller("acme", Role.READ, ACME);
-    assertEquals(7, in(user, "t/").home());
+    assertEquals(7, in(user, "t/").owningGroup());
     assertEquals(7, in(user, "t/acme/").groupOf(KeyRange.ALL));
-    assertEquals(CallerShards.FIRST, in(user, "t/acme/a").home());
+    assertEquals(CallerShards.FIRST, in(user, "t/acme/a").owningGroup());
     assertEquals(CallerShards.SEVERAL, in(user, "t/acme/a").groupOf(KeyRange.ALL));
     assertEquals(CallerShards.FIRST, in(user, "u").groupOf(KeyRange.ALL));
   }

@@ -188,7 +188,9 @@ final class TenantLeasesTest {
 
     assertEquals(
         new WriteReply.Denied(Denial.SCOPE),
-        live.groupCommit().submit(new Command.Authenticated(betaUser.authority(), revoke)).join());
+        live.groupCommit()
+            .submit(new Command.Authenticated(betaUser.authContext(), revoke))
+            .join());
   }
 
   @Test

@@ -236,7 +236,7 @@ final class TenantQuotaTest {
     Admission admitted =
         new AdmissionControl(access, RateLimiter.NONE, RealTime.SCHEDULER)
             .admit(acme, Action.READ_STATUS, "stats");
-    StatusFilter figures = assertInstanceOf(Admission.Granted.class, admitted).figures();
+    StatusFilter figures = assertInstanceOf(Admission.Granted.class, admitted).statusFilter();
 
     StoreStatistics seen = figures.statistics(node, Shards.ALONE).join();
 

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
   private static final long FIRST = 0;
 
-  private final ShardClient distant;
-  private final ShardServer reception;
+  private final ShardClient shardClient;
+  private final ShardServer server;
   private final Map<Long, LaggingLog> logs = new ConcurrentHashMap<>();
   private final boolean hasShards;
   private final Map<Long, Group> groups = new ConcurrentHashMap<>();
@@ -69,24 +69,25 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
    * it reads or writes that group, and not by itself.
    */
   InMemoryGroups(InMemoryGroups other, UnaryOperator<ShardTransport> faults, int entries) {
-    this("n2", other.disks, faults.apply((_, visit, _) -> other.reception.answer(visit)), entries);
+    this(
+        "n2", other.disks, faults.apply((_, request, _) -> other.server.respond(request)), entries);
   }
 
   private InMemoryGroups(
-      String nodeId, Map<Long, List<CommandBatch>> disks, ShardTransport neighbours, int entries) {
+      String nodeId, Map<Long, List<CommandBatch>> disks, ShardTransport transport, int entries) {
     this.disks = disks;
-    this.distant = new ShardClient(this, nodeId, neighbours);
-    this.reception = new ShardServer(this, new RangeFeedServer(this, watching));
+    this.shardClient = new ShardClient(this, nodeId, transport);
+    this.server = new ShardServer(this, new RangeFeedServer(this, watching));
     this.hasShards = nodeId.equals("n1");
     groups.put(FIRST, open(FIRST, entries));
     if (entries != LaggingLog.UP_TO_DATE) {
       return;
     }
-    var _ = ticks.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.MILLISECONDS);
+    var _ = ticks.scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.MILLISECONDS);
     long period = LeaseExpirer.PERIOD.toMillis();
     var _ =
         ticks.scheduleAtFixedRate(
-            () -> groups.values().forEach(group -> group.leaseClock().tick()),
+            () -> groups.values().forEach(group -> group.leaseExpirer().tick()),
             period,
             period,
             TimeUnit.MILLISECONDS);
@@ -98,7 +99,7 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
   }
 
   /** Opens the groups of new shards, and forgets those that have ended. */
-  private void look() {
+  private void tick() {
     if (!hasShards) {
       logs.values().forEach(LaggingLog::catchUp);
       return;
@@ -183,8 +184,8 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
   }
 
   @Override
-  public ShardClient distant() {
-    return distant;
+  public ShardClient shardClient() {
+    return shardClient;
   }
 
   @Override

@@ -48,11 +48,11 @@ final class LateAttemptsTest extends ShardsTestCase {
   private static final List<String> KEYS = List.of("a", "b", "c", "d");
 
   private final AtomicLong nanos = new AtomicLong();
-  private final IntentResolver recovery =
+  private final IntentResolver resolver =
       new IntentResolver(groups, () -> nanos.addAndGet(IntentResolver.ABANDONED.toNanos()));
 
   LateAttemptsTest() {
-    mover = new RangeTransferWorker(groups, Duration.ZERO, logged::add);
+    worker = new RangeTransferWorker(groups, Duration.ZERO, logged::add);
   }
 
   private static Command.Put set(String key) {
@@ -96,28 +96,24 @@ final class LateAttemptsTest extends ShardsTestCase {
             }
             append.set(
                 () ->
-                    Objects.requireNonNull(groups.of(id))
-                        .replication()
-                        .router()
-                        .append(batch)
-                        .join());
+                    Objects.requireNonNull(groups.of(id)).replication().log().append(batch).join());
             return new AppendReply.Unknown("held back");
           });
     }
     request.get().join();
     ids().forEach(id -> groups.fail(id, _ -> null));
-    endClaims();
+    resolveIntents();
     return () -> {
       append.get().run();
-      endClaims();
+      resolveIntents();
     };
   }
 
-  private void endClaims() {
+  private void resolveIntents() {
     await(
         "no claims are open",
         () -> {
-          recovery.look();
+          resolver.tick();
           return ids().stream().allMatch(id -> state(id).ownership().intents().open().isEmpty());
         });
   }
@@ -147,15 +143,15 @@ final class LateAttemptsTest extends ShardsTestCase {
         new InMemoryGroups(
             groups,
             network ->
-                (address, visit, deadline) -> {
-                  if (visit.shard() != slow
-                      || !(visit.question() instanceof ShardRequest.Execute)) {
-                    return network.ask(address, visit, deadline);
+                (address, request, deadline) -> {
+                  if (request.shard() != slow
+                      || !(request.body() instanceof ShardRequest.Execute)) {
+                    return network.send(address, request, deadline);
                   }
-                  var answer = isBefore ? null : network.ask(address, visit, deadline);
+                  var response = isBefore ? null : network.send(address, request, deadline);
                   reached.complete(null);
                   return freed.thenCompose(
-                      _ -> answer == null ? network.ask(address, visit, deadline) : answer);
+                      _ -> response == null ? network.send(address, request, deadline) : response);
                 })) {
       var first = new ShardedStores(node).forCaller(ANYBODY).deleteRange(EVERYTHING, ID);
       reached.join();

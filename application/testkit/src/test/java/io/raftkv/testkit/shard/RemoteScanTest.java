@@ -19,20 +19,20 @@ final class RemoteScanTest extends ShardsTestCase {
     put(store(), "m/1", largest);
     put(store(), "m/2", largest);
     long revision = state(shard).view().revision();
-    try (InMemoryGroups distant =
+    try (InMemoryGroups remote =
         new InMemoryGroups(
             groups,
             network ->
-                (address, visit, deadline) ->
+                (address, request, deadline) ->
                     network
-                        .ask(address, visit, deadline)
+                        .send(address, request, deadline)
                         .whenComplete((_, _) -> put(store(), "m/0", "between the pieces")))) {
       PageQuery query =
           new PageQuery(range("m/", "m/9"), false, 9, Long.MAX_VALUE, ReadConsistency.LINEARIZABLE);
       PageReply.Page page =
           assertInstanceOf(
               PageReply.Page.class,
-              new ShardedStores(distant).forCaller(ANYBODY).scan(query).join());
+              new ShardedStores(remote).forCaller(ANYBODY).scan(query).join());
       assertEquals(2, page.entries().size());
       assertTrue(state(shard).view().revision() > revision + 1, "one piece had both keys");
       assertEquals(revision, page.currentRevision());

@@ -52,11 +52,11 @@ final class ShardBackupsTest extends ShardsTestCase {
     super(true);
   }
 
-  private record Backup(Map<String, String> keys, SnapshotShards layout, List<Lease> leases) {}
+  private record Backup(Map<String, String> keys, SnapshotShards shards, List<Lease> leases) {}
 
   /** Takes a backup. The action runs when the images are taken, and before they are written. */
   private Backup backup(Runnable meanwhile) {
-    return backup(asked, meanwhile);
+    return backup(clientNode, meanwhile);
   }
 
   private static Backup backup(InMemoryGroups node, Runnable meanwhile) {
@@ -137,16 +137,16 @@ final class ShardBackupsTest extends ShardsTestCase {
     for (String key : List.of("a", "m/1", "m/2", "m/3", "x")) {
       put(store(), key, "v".repeat(600_000));
     }
-    ShardEntry.NoSplitRange kept = new ShardEntry.NoSplitRange(range("m/1", "m/2"), 1 << 30);
-    step(new ShardCommand.KeepTogether(kept));
+    ShardEntry.NoSplitRange noSplit = new ShardEntry.NoSplitRange(range("m/1", "m/2"), 1 << 30);
+    step(new ShardCommand.KeepTogether(noSplit));
     step(new ShardCommand.Add(range("x", "y"), Map.of("n9", "host:9")));
     Backup backup = backup(() -> {});
     assertEquals(Set.of("a", "m/1", "m/2", "m/3", "x"), backup.keys().keySet());
-    assertTrue(backup.layout().ownedRanges().isAll());
-    assertEquals(List.of(kept), backup.layout().map().noSplitRanges());
+    assertTrue(backup.shards().ownedRanges().isAll());
+    assertEquals(List.of(noSplit), backup.shards().map().noSplitRanges());
     assertEquals(
         List.of(Shard.Stage.SERVING, Shard.Stage.SERVING),
-        backup.layout().map().all().stream().map(Shard::stage).toList());
+        backup.shards().map().all().stream().map(Shard::stage).toList());
   }
 
   @Test
@@ -168,7 +168,7 @@ final class ShardBackupsTest extends ShardsTestCase {
                       await(
                           "the shard drops its copies",
                           () -> {
-                            assertDoesNotThrow(mover::look);
+                            assertDoesNotThrow(worker::runTransfers);
                             return state(shard).view().keys() == 0;
                           });
                     }));
@@ -196,12 +196,12 @@ final class ShardBackupsTest extends ShardsTestCase {
         new InMemoryGroups(
             groups,
             network ->
-                (address, visit, deadline) -> {
-                  if (!(visit.question() instanceof ImageRequest.Pin)) {
-                    return network.ask(address, visit, deadline);
+                (address, request, deadline) -> {
+                  if (!(request.body() instanceof ImageRequest.Pin)) {
+                    return network.send(address, request, deadline);
                   }
                   rebind(2);
-                  var pinned = network.ask(address, visit, deadline).join();
+                  var pinned = network.send(address, request, deadline).join();
                   rebind(3);
                   return CompletableFuture.completedFuture(pinned);
                 })) {
@@ -220,12 +220,12 @@ final class ShardBackupsTest extends ShardsTestCase {
     assertInstanceOf(
         ImageResponse.Pinned.class,
         images
-            .answer(groups.first(), new ImageRequest.Pin(id, ReadConsistency.LINEARIZABLE))
+            .respond(groups.first(), new ImageRequest.Pin(id, ReadConsistency.LINEARIZABLE))
             .join());
     await(
         "the image is gone",
         () ->
-            images.answer(groups.first(), new ImageRequest.Read(id, KeyRange.ALL)).join()
+            images.respond(groups.first(), new ImageRequest.Read(id, KeyRange.ALL)).join()
                 instanceof ImageResponse.Gone);
   }
 

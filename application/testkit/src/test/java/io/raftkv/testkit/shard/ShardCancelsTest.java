@@ -61,13 +61,13 @@ final class ShardCancelsTest extends ShardsTestCase {
   private final AtomicInteger tasks = new AtomicInteger();
   private final RangeTransferWorker quick =
       new RangeTransferWorker(groups, Duration.ofMillis(1), logged::add);
-  private final ShardAdminService table =
+  private final ShardAdminService admin =
       new ShardAdminService(
           groups,
           new BalancerOptions(1, 1, Duration.ZERO, Duration.ZERO, 0, 0, Duration.ZERO),
           results::add);
 
-  private void moveUntil(String what, BooleanSupplier holds) {
+  private void transferUntil(String what, BooleanSupplier holds) {
     await(
         what + " with seed " + seed,
         () -> {
@@ -121,16 +121,17 @@ final class ShardCancelsTest extends ShardsTestCase {
   }
 
   /** Runs the transfer until it takes a random step. The group loses its quorum with that step. */
-  private void failDuring(Shard move, long failing) {
+  private void failDuring(Shard transfer, long failing) {
     Class<? extends ShardCommand> kind = STEPS.get(random.nextInt(STEPS.size()));
     boolean isLost = random.nextBoolean();
     AtomicBoolean hasFailed = new AtomicBoolean();
-    for (long id : new HashSet<>(List.of(0L, move.source(), move.target()))) {
+    for (long id : new HashSet<>(List.of(0L, transfer.source(), transfer.target()))) {
       groups.fail(
           id,
           batch -> {
             // The target is asked first, since the source never serves again after it.
-            wasServedTwice.compareAndSet(false, serves(move.target()) && serves(move.source()));
+            wasServedTwice.compareAndSet(
+                false, serves(transfer.target()) && serves(transfer.source()));
             if (hasFailed.get()
                 || !(batch.commands().getFirst() instanceof Command.ShardOp(ShardCommand step))
                 || !kind.isInstance(step)) {
@@ -141,17 +142,17 @@ final class ShardCancelsTest extends ShardsTestCase {
             return isLost ? new AppendReply.Unknown("the leader has failed") : null;
           });
     }
-    moveUntil("the failure", hasFailed::get);
+    transferUntil("the failure", hasFailed::get);
   }
 
   /** Cancels a transfer and restores the quorum, as the runbook says. Returns its outcome. */
-  private String cancel(Shard move, long failing) {
-    if (failing == move.source()) {
+  private String cancel(Shard transfer, long failing) {
+    if (failing == transfer.source()) {
       await("the former leader stops", () -> tasks.get() == 0);
     }
-    boolean isReleased = !serves(move.source());
-    Reply reply = table.change(new Shards.Cancel(move.id())).join();
-    if (reply instanceof Reply.Begun && failing == move.target()) {
+    boolean isReleased = !serves(transfer.source());
+    Reply reply = admin.change(new Shards.Cancel(transfer.id())).join();
+    if (reply instanceof Reply.Begun && failing == transfer.target()) {
       write(); // the keys do not wait for the target
     }
     groups.quorum(failing, true);
@@ -161,11 +162,11 @@ final class ShardCancelsTest extends ShardsTestCase {
       isCancelled = results.remove().endsWith(" is cancelled");
       assertEquals(!isReleased, isCancelled);
     }
-    moveUntil("the end of the move", () -> !groups.map().isBusy(move.id()));
+    transferUntil("the end of the move", () -> !groups.map().isBusy(transfer.id()));
     await("all steps have ended", () -> tasks.get() == 0);
     assertEquals(
         List.of(isCancelled, !isCancelled),
-        List.of(serves(move.source()), serves(move.target())),
+        List.of(serves(transfer.source()), serves(transfer.target())),
         reply + " with seed " + seed);
     return reply.getClass().getSimpleName() + (isCancelled ? ", cancelled" : ", moved");
   }
@@ -176,10 +177,11 @@ final class ShardCancelsTest extends ShardsTestCase {
     Set<String> ends = new HashSet<>();
     for (int round = 0; round < Integer.getInteger("raftkv.runs", 60); round++) {
       write();
-      Shard move = begin(neighbour);
-      long failing = move.partner() == 0 || random.nextBoolean() ? move.id() : move.partner();
-      failDuring(move, failing);
-      ends.add(cancel(move, failing));
+      Shard transfer = begin(neighbour);
+      long failing =
+          transfer.partner() == 0 || random.nextBoolean() ? transfer.id() : transfer.partner();
+      failDuring(transfer, failing);
+      ends.add(cancel(transfer, failing));
       assertFalse(wasServedTwice.get(), "seed " + seed);
       assertEquals(written, read(), "seed " + seed);
     }
@@ -192,18 +194,18 @@ final class ShardCancelsTest extends ShardsTestCase {
     long id = split(KEYS);
     step(new ShardCommand.Merge(id, 0));
     RangeTransferWorker elected = new RangeTransferWorker(groups, Duration.ofDays(1), logged::add);
-    List<Runnable> moves = new ArrayList<>();
+    List<Runnable> transfers = new ArrayList<>();
     groups.quorum(id, false);
-    elected.start(moves::add);
+    elected.start(transfers::add);
     groups.quorum(id, true);
     await(
         "a node that has led all the time would move the keys",
         () -> {
-          new RangeTransferWorker(groups, Duration.ofDays(1), logged::add).start(moves::add);
-          return !moves.isEmpty();
+          new RangeTransferWorker(groups, Duration.ofDays(1), logged::add).start(transfers::add);
+          return !transfers.isEmpty();
         });
-    moves.clear();
-    elected.start(moves::add);
-    assertEquals(List.of(), moves);
+    transfers.clear();
+    elected.start(transfers::add);
+    assertEquals(List.of(), transfers);
   }
 }

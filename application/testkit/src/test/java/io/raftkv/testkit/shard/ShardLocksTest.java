@@ -30,7 +30,7 @@ final class ShardLocksTest extends ShardsTestCase {
   private static final Key NAME = Key.of("n/job");
 
   private final Watches watches =
-      new ShardedWatches(asked, asked.watching(), 1 << 20).under(() -> WatchPermit.FULL);
+      new ShardedWatches(clientNode, clientNode.watching(), 1 << 20).under(() -> WatchPermit.FULL);
   private final Locks locks = new KeyLocks(store(), watches, RealTime.SCHEDULER);
 
   ShardLocksTest() {

@@ -40,7 +40,7 @@ final class ShardQuotaTest extends ShardsTestCase {
     assertRefused(Refusal.OVER_QUOTA);
 
     groups.first().store().limit(3_000);
-    groups.distant().survey().look();
+    groups.shardClient().stats().tick();
     assertRefused(Refusal.STORE_FULL);
   }
 

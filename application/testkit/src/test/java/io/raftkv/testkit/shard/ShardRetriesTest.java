@@ -58,9 +58,9 @@ final class ShardRetriesTest extends ShardsTestCase {
         new InMemoryGroups(
             groups,
             network ->
-                (address, visit, deadline) ->
+                (address, shardRequest, deadline) ->
                     network
-                        .ask(address, visit, deadline)
+                        .send(address, shardRequest, deadline)
                         .whenComplete((_, _) -> catchUp.get().run()),
             entries)) {
       catchUp.set(() -> node.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join());
@@ -91,10 +91,10 @@ final class ShardRetriesTest extends ShardsTestCase {
   @Test
   void aNodeThatHasMissedThePrimaryOfATransactionAppliesNoRetry() throws InterruptedException {
     split(range("x", "y"));
-    long home = split(range("m", "n"));
+    long primary = split(range("m", "n"));
     List<Command.Change> changes = List.of(set("m1"), set("x1"));
     WriteReply written = store().batch(changes, ID).join();
-    merge(home);
+    merge(primary);
     assertRemembered(written, store -> store.batch(changes, ID));
   }
 
@@ -129,13 +129,13 @@ final class ShardRetriesTest extends ShardsTestCase {
         new InMemoryGroups(
             groups,
             network ->
-                (address, visit, deadline) ->
-                    visit.shard() == last && visit.question() instanceof ShardRequest.Execute
+                (address, request, deadline) ->
+                    request.shard() == last && request.body() instanceof ShardRequest.Execute
                         ? CompletableFuture.<ShardResponse>completedFuture(
                             new ShardResponse.RangeDeleted(
                                 new RangeDeletionReply.Stopped(
                                     0, new WriteReply.Refused(Refusal.OVERLOADED))))
-                        : network.ask(address, visit, deadline))) {
+                        : network.send(address, request, deadline))) {
       assertEquals(
           new RangeDeletionReply.Stopped(2, new WriteReply.Refused(Refusal.OVERLOADED)),
           new ShardedStores(node).forCaller(ANYBODY).deleteRange(EVERYTHING, ID).join());

@@ -30,9 +30,9 @@ final class ShardWatchMemoryTest extends ShardsTestCase {
       write("n" + i, 500_000);
     }
     ShardWatcher watcher = new ShardWatcher(range("m", "o"));
-    watcher.shared = new ShardedWatches(asked, asked.watching(), 1);
+    watcher.shared = new ShardedWatches(clientNode, clientNode.watching(), 1);
     watcher.setReady(false);
-    var _ = watcher.open(asked, 0, true, null);
+    var _ = watcher.open(clientNode, 0, true, null);
     write("m", 20_000);
     watcher.setReady(true);
     assertEquals(1, watcher.await(1).size());
@@ -43,8 +43,8 @@ final class ShardWatchMemoryTest extends ShardsTestCase {
     long source = split(range("m", "n"));
     long target = split(range("n", "o"));
     ShardWatcher watcher = new ShardWatcher(range("m", "o"));
-    watcher.shared = new ShardedWatches(asked, asked.watching(), 1);
-    watcher.begin(asked).setReady(false);
+    watcher.shared = new ShardedWatches(clientNode, clientNode.watching(), 1);
+    watcher.begin(clientNode).setReady(false);
     write("n", 1); // waits for the watcher, so that nothing more of the target is fetched
     for (int i = 0; i < 10; i++) {
       write("m", 300_000);

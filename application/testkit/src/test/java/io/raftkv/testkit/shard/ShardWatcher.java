@@ -96,7 +96,7 @@ final class ShardWatcher {
   List<String> await(int count) {
     ShardsTestCase.await(count + " changes", () -> ended != null || changes.size() >= count);
     long before = reports();
-    watch().askProgress();
+    watch().requestProgress();
     ShardsTestCase.await("progress", () -> ended != null || reports() > before);
     assertNull(ended);
     return List.copyOf(changes);

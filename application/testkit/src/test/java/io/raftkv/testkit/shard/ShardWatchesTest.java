@@ -48,25 +48,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches over shards, mostly at a node that has none of them. */
 final class ShardWatchesTest extends ShardsTestCase {
-  private final AtomicInteger answersToLose = new AtomicInteger();
+  private final AtomicInteger responsesToLose = new AtomicInteger();
   private final AtomicLong fetchedBytes = new AtomicLong();
-  private final Queue<ShardRequest.Body> questions = new ConcurrentLinkedQueue<>();
+  private final Queue<ShardRequest.Body> requests = new ConcurrentLinkedQueue<>();
   private volatile String deadAddress = "";
-  private final InMemoryGroups distant = new InMemoryGroups(groups, this::withFaults);
+  private final InMemoryGroups remote = new InMemoryGroups(groups, this::withFaults);
 
   private ShardTransport withFaults(ShardTransport network) {
     ShardResponse lost = new ShardResponse.NoResponse(true, "by the test");
-    return (address, visit, deadline) -> {
-      questions.add(visit.question());
+    return (address, request, deadline) -> {
+      requests.add(request.body());
       return network
-          .ask(address, visit, deadline)
+          .send(address, request, deadline)
           .thenApply(
               reply -> {
                 long bytes = valueBytes(reply);
                 fetchedBytes.addAndGet(bytes);
                 return address.equals(deadAddress)
                         || (bytes > 0
-                            && answersToLose.getAndUpdate(left -> Math.max(0, left - 1)) > 0)
+                            && responsesToLose.getAndUpdate(left -> Math.max(0, left - 1)) > 0)
                     ? lost
                     : reply;
               });
@@ -74,11 +74,11 @@ final class ShardWatchesTest extends ShardsTestCase {
   }
 
   private static long valueBytes(ShardResponse reply) {
-    return reply instanceof FeedResponse.Events(var notes)
-        ? notes.stream()
+    return reply instanceof FeedResponse.Events(var events)
+        ? events.stream()
             .mapToLong(
-                note ->
-                    note instanceof FeedResponse.FeedEvent.Fragment piece
+                event ->
+                    event instanceof FeedResponse.FeedEvent.Fragment piece
                             && !piece.change().now().isTombstone()
                         ? piece.change().now().value().size()
                         : 0)
@@ -87,8 +87,8 @@ final class ShardWatchesTest extends ShardsTestCase {
   }
 
   @AfterEach
-  void closeDistant() {
-    distant.close();
+  void closeRemote() {
+    remote.close();
   }
 
   private void write(String key, String value) {
@@ -103,7 +103,7 @@ final class ShardWatchesTest extends ShardsTestCase {
   void withinOneShardRevisionsAreEnough() throws Exception {
     long id = split(range("m", "p"));
     write("m", "1");
-    ShardWatcher watcher = new ShardWatcher(range("m", "n")).begin(distant);
+    ShardWatcher watcher = new ShardWatcher(range("m", "n")).begin(remote);
     assertEquals(state(id).view().revision(), watcher.revision);
     watcher.disconnect();
     write("m", "2");
@@ -111,7 +111,7 @@ final class ShardWatchesTest extends ShardsTestCase {
     write("m", "3");
     write("n", "1");
 
-    assertEquals(List.of("m=2", "m=3"), watcher.resume(distant).await(2));
+    assertEquals(List.of("m=2", "m=3"), watcher.resume(remote).await(2));
     assertNull(watcher.token);
     assertEquals(state(next).view().revision(), watcher.revision);
   }
@@ -126,7 +126,7 @@ final class ShardWatchesTest extends ShardsTestCase {
     long plain = state(first).view().revision();
     assertEquals(
         WatchSignal.Compacted.OVER_SHARDS,
-        new ShardWatcher(KeyRange.ALL).open(distant, plain + 1, false, null).ended);
+        new ShardWatcher(KeyRange.ALL).open(remote, plain + 1, false, null).ended);
     long second = split(range("n", "p"));
     write("o", "2");
     merge(second, first);
@@ -135,29 +135,29 @@ final class ShardWatchesTest extends ShardsTestCase {
     long merged = state(0).view().revision();
     write("o", "4");
 
-    assertEquals(List.of("o=1", "o=2", "o=3", "o=4"), watcher.resume(distant).await(4));
+    assertEquals(List.of("o=1", "o=2", "o=3", "o=4"), watcher.resume(remote).await(4));
     assertNull(watcher.token);
     assertEquals(
         new WatchSignal.Compacted(plain + 1, merged + 1),
-        new ShardWatcher(KeyRange.ALL).open(distant, plain + 1, false, null).ended);
+        new ShardWatcher(KeyRange.ALL).open(remote, plain + 1, false, null).ended);
   }
 
   @Test
   void aTokenWithoutHistoryOrWithoutItsShardIsCompacted() throws Exception {
     long id = split();
-    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(distant);
+    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(remote);
     watcher.disconnect();
     state(id).retain(new Retention(2, 1 << 20));
     for (int i = 0; i < 10; i++) {
       write("m/a", "" + i);
     }
-    assertEquals(WatchSignal.Compacted.OVER_SHARDS, watcher.resume(distant).ended);
+    assertEquals(WatchSignal.Compacted.OVER_SHARDS, watcher.resume(remote).ended);
     for (long shard : List.of(id, 77L)) {
       ResumeToken foreign =
           new ResumeToken(List.of(new ResumeToken.ShardPosition(shard, 9_999, 0)), List.of());
       assertEquals(
           WatchSignal.Compacted.OVER_SHARDS,
-          new ShardWatcher(KeyRange.ALL).open(distant, 0, false, foreign).ended);
+          new ShardWatcher(KeyRange.ALL).open(remote, 0, false, foreign).ended);
     }
   }
 
@@ -168,7 +168,7 @@ final class ShardWatchesTest extends ShardsTestCase {
     long neighbour = split(range("k", "m"));
     long id = split(range("m", "p"));
     var _ = store().leases().grant(Duration.ofMinutes(5), 7).join();
-    ShardWatcher watcher = new ShardWatcher(range("m", "p")).begin(distant);
+    ShardWatcher watcher = new ShardWatcher(range("m", "p")).begin(remote);
     Command.Put put = new Command.Put(Key.of("m"), Value.of("1"), 0, Precondition.NONE, 7);
     assertInstanceOf(WriteReply.Applied.class, store().put(put, null).join());
     var _ = groups.first().store().leases().revoke(7).join();
@@ -201,7 +201,7 @@ final class ShardWatchesTest extends ShardsTestCase {
     var _ = split(); // the first group still has a copy
     ShardWatcher watcher = new ShardWatcher(KeyRange.ALL);
     watcher.setReady(false);
-    var _ = watcher.open(distant, 0, true, null);
+    var _ = watcher.open(remote, 0, true, null);
     keys.forEach(key -> write(key, "2"));
     watcher.setReady(true);
 
@@ -225,7 +225,7 @@ final class ShardWatchesTest extends ShardsTestCase {
   @Test
   void progressIsThatOfTheShardThatIsFurthestBack() throws Exception {
     long id = split();
-    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(distant);
+    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(remote);
     for (int i = 0; i < 5; i++) {
       write("a", "" + i);
     }
@@ -236,11 +236,11 @@ final class ShardWatchesTest extends ShardsTestCase {
   @Test
   void goesOnWhenResponsesAreLostOrTheHostDies() throws Exception {
     long id = split();
-    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(distant);
-    answersToLose.set(3);
+    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(remote);
+    responsesToLose.set(3);
     write("m/a", "1");
     assertEquals(List.of("m/a=1"), watcher.await(1));
-    assertEquals(0, answersToLose.get());
+    assertEquals(0, responsesToLose.get());
     assertInstanceOf(
         Outcome.ShardCommandApplied.class,
         step(new ShardCommand.SetReplicas(id, Map.of("n1", "host:1", "n3", "host:3"))));
@@ -255,7 +255,7 @@ final class ShardWatchesTest extends ShardsTestCase {
     List<ShardWatcher> watchers =
         List.of(
             new ShardWatcher(KeyRange.ALL).begin(groups),
-            new ShardWatcher(KeyRange.ALL).begin(distant));
+            new ShardWatcher(KeyRange.ALL).begin(remote));
     int entries = groups.entries(id);
     write("m/a", "1");
     watchers.forEach(watcher -> assertEquals(1, watcher.await(1).size()));
@@ -268,7 +268,7 @@ final class ShardWatchesTest extends ShardsTestCase {
   @Test
   void changesForASlowClientWaitInTheHistory() throws Exception {
     var _ = split();
-    ShardWatcher slow = new ShardWatcher(KeyRange.ALL).begin(distant);
+    ShardWatcher slow = new ShardWatcher(KeyRange.ALL).begin(remote);
     ShardWatcher fast = new ShardWatcher(KeyRange.ALL).begin(groups);
     slow.setReady(false);
     for (int i = 0; i < 50; i++) {
@@ -284,12 +284,12 @@ final class ShardWatchesTest extends ShardsTestCase {
   @Test
   void slowClientsFetchNoLargeChanges() throws Exception {
     var _ = split();
-    ShardedWatches shared = new ShardedWatches(distant, distant.watching(), 1);
+    ShardedWatches shared = new ShardedWatches(remote, remote.watching(), 1);
     List<ShardWatcher> clients =
         Stream.generate(() -> new ShardWatcher(KeyRange.ALL)).limit(20).toList();
     for (ShardWatcher client : clients) {
       client.shared = shared;
-      client.begin(distant).setReady(client.equals(clients.getFirst()));
+      client.begin(remote).setReady(client.equals(clients.getFirst()));
     }
     write("m/1", "x".repeat(900_000));
     List<String> all = clients.getFirst().await(1);
@@ -301,7 +301,7 @@ final class ShardWatchesTest extends ShardsTestCase {
   @Test
   void aBusyGroupDoesNotStarveTheLargeChangesOfAnother() throws Exception {
     var _ = split();
-    ShardWatcher slow = new ShardWatcher(KeyRange.ALL).begin(distant);
+    ShardWatcher slow = new ShardWatcher(KeyRange.ALL).begin(remote);
     slow.takesOneChange = true;
     slow.setReady(false);
     List.of("a", "b", "c", "m/1").forEach(key -> write(key, "x".repeat(100_000)));
@@ -328,11 +328,11 @@ final class ShardWatchesTest extends ShardsTestCase {
           }
 
           @Override
-          public Verdict judge(KeyRange asked) {
+          public Verdict authorize(KeyRange asked) {
             return Objects.requireNonNull(verdict.get());
           }
         };
-    assertEquals(List.of(), watcher.begin(distant).await(0));
+    assertEquals(List.of(), watcher.begin(remote).await(0));
     watcher.setReady(false);
     write("m", "secret");
     await("the change is fetched", () -> fetchedBytes.get() > 0);
@@ -349,7 +349,7 @@ final class ShardWatchesTest extends ShardsTestCase {
   @Test
   void aChangeWaitsUntilTheNodeKnowsTheRightsThatItsShardKnew() throws Exception {
     long id = split();
-    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(distant);
+    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(remote);
     ShardCommand ahead = new ShardCommand.InstallAuthState(List.of(new AuthRevision(1)));
     var _ =
         Objects.requireNonNull(groups.of(id)).commit().submit(new Command.ShardOp(ahead)).join();
@@ -379,17 +379,17 @@ final class ShardWatchesTest extends ShardsTestCase {
       hub.start();
       hub.stop();
       await("all tasks have ended", () -> thread.getTaskCount() == thread.getCompletedTaskCount());
-      assertEquals(Refusal.SHUTTING_DOWN, hub.obstacle());
+      assertEquals(Refusal.SHUTTING_DOWN, hub.unavailableReason());
     }
   }
 
   @Test
   void aRemoteWatchEndsWithItsNode() throws Exception {
     var _ = split(range("m", "p"));
-    ShardWatcher watcher = new ShardWatcher(range("m", "p")).begin(distant);
-    distant.first().watches().stop();
+    ShardWatcher watcher = new ShardWatcher(range("m", "p")).begin(remote);
+    remote.first().watches().stop();
     await("the end", () -> watcher.ended != null);
     assertEquals(new WatchSignal.Refused(Refusal.SHUTTING_DOWN), watcher.ended);
-    assertTrue(questions.stream().anyMatch(FeedRequest.Unwatch.class::isInstance));
+    assertTrue(requests.stream().anyMatch(FeedRequest.Unwatch.class::isInstance));
   }
 }

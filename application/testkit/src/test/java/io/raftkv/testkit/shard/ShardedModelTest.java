@@ -43,8 +43,8 @@ final class ShardedModelTest extends ShardsTestCase {
   private final Random random = new Random(seed);
   private long sequence;
 
-  ShardedModelTest(boolean isDistant) {
-    super(isDistant);
+  ShardedModelTest(boolean isRemote) {
+    super(isRemote);
   }
 
   @Test

@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass(name = "at a node without shards: {0}")
 @ValueSource(booleans = {false, true})
 final class ShardsTest extends ShardsTestCase {
-  ShardsTest(boolean isDistant) {
-    super(isDistant);
+  ShardsTest(boolean isRemote) {
+    super(isRemote);
   }
 
   private List<String> list(PageQuery query) {
@@ -60,7 +60,7 @@ final class ShardsTest extends ShardsTestCase {
     long id = split();
     assertEquals(2, state(id).view().keys());
     while (groups.first().stateMachine().view().keys() > 2) {
-      mover.look(); // it discards the copy of the keys that have moved
+      worker.runTransfers(); // it discards the copy of the keys that have moved
     }
     assertEquals(List.of("a", "m/1", "m/2", "z"), list(all(false, 100)));
     assertEquals(List.of("z", "m/2", "m/1"), list(all(true, 3)));
@@ -229,9 +229,9 @@ final class ShardsTest extends ShardsTestCase {
         new InMemoryGroups(
             groups,
             network ->
-                (address, visit, deadline) -> {
-                  visited.add(visit.shard());
-                  return network.ask(address, visit, deadline);
+                (address, request, deadline) -> {
+                  visited.add(request.shard());
+                  return network.send(address, request, deadline);
                 })) {
       Leases leases = new ShardedStores(node).forCaller(ANYBODY).leases();
       assertEquals(List.of(Key.of("m/1")), done(leases.show(7, 9).join()).keys());

@@ -43,10 +43,10 @@ public abstract class ShardsTestCase {
   private static final KeyRange MOVED = KeyRange.prefix("m/".getBytes(StandardCharsets.UTF_8));
 
   public final InMemoryGroups groups = new InMemoryGroups();
-  final InMemoryGroups asked; // the node that clients use
+  final InMemoryGroups clientNode; // the node that clients use
   private final ShardedStores stores;
   final Queue<String> logged = new ConcurrentLinkedQueue<>();
-  RangeTransferWorker mover = new RangeTransferWorker(groups, Duration.ofMillis(100), logged::add);
+  RangeTransferWorker worker = new RangeTransferWorker(groups, Duration.ofMillis(100), logged::add);
 
   /** Creates a case in which clients use a node that has all shards. */
   protected ShardsTestCase() {
@@ -56,16 +56,16 @@ public abstract class ShardsTestCase {
   /**
    * Creates a case.
    *
-   * @param isDistant whether clients use a node that must ask another one about shards
+   * @param isRemote whether clients use a node that must ask another one about shards
    */
-  protected ShardsTestCase(boolean isDistant) {
-    asked = isDistant ? new InMemoryGroups(groups) : groups;
-    stores = new ShardedStores(asked);
+  protected ShardsTestCase(boolean isRemote) {
+    clientNode = isRemote ? new InMemoryGroups(groups) : groups;
+    stores = new ShardedStores(clientNode);
   }
 
   @AfterEach
   void close() {
-    asked.close();
+    clientNode.close();
     groups.close();
   }
 
@@ -124,7 +124,7 @@ public abstract class ShardsTestCase {
                 step(new ShardCommand.Add(range, Map.of("n1", "host:1"))))
             .number();
     await("the group is open", () -> groups.of(id) != null);
-    awaitMove(id);
+    awaitTransfer(id);
     return id;
   }
 
@@ -134,17 +134,17 @@ public abstract class ShardsTestCase {
 
   void merge(long id, long into) throws InterruptedException {
     assertInstanceOf(Outcome.ShardCommandApplied.class, step(new ShardCommand.Merge(id, into)));
-    awaitMove(id);
+    awaitTransfer(id);
   }
 
-  private void awaitMove(long id) throws InterruptedException {
+  private void awaitTransfer(long id) throws InterruptedException {
     while (groups.map().isBusy(id)) {
-      mover.look();
+      worker.runTransfers();
       LockSupport.parkNanos(1_000_000);
     }
     await(
         "all nodes know of the move",
-        () -> !asked.map().isBusy(id) && asked.map().all().equals(groups.map().all()));
+        () -> !clientNode.map().isBusy(id) && clientNode.map().all().equals(groups.map().all()));
   }
 
   public static KeyRange range(String from, String to) {

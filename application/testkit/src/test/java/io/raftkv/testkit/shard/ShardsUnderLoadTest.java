@@ -60,7 +60,7 @@ final class ShardsUnderLoadTest extends ShardsTestCase {
             List.of(
                 restless,
                 new ShardWatcher(range).begin(groups),
-                new ShardWatcher(range).begin(asked)));
+                new ShardWatcher(range).begin(clientNode)));
       }
       repeat(
           20,
@@ -82,13 +82,14 @@ final class ShardsUnderLoadTest extends ShardsTestCase {
       }
     }
     assertEquals(List.of(), List.copyOf(problems));
-    watchers.add(new ShardWatcher(range("m", "p")).open(asked, 1, false, null)); // all from history
+    watchers.add(
+        new ShardWatcher(range("m", "p")).open(clientNode, 1, false, null)); // all from history
     watchers.forEach(this::check);
     assertEquals(6 * ROUNDS, logged.size(), logged.toString());
   }
 
   private InMemoryGroups node(int turn) {
-    return turn % 2 == 0 ? groups : asked;
+    return turn % 2 == 0 ? groups : clientNode;
   }
 
   private void moveAround(boolean joinsNeighbours) throws InterruptedException {
@@ -136,7 +137,7 @@ final class ShardsUnderLoadTest extends ShardsTestCase {
         Thread.ofPlatform()
             .daemon()
             .uncaughtExceptionHandler(
-                (_, fault) -> problems.add(fault + " at " + List.of(fault.getStackTrace())))
+                (_, error) -> problems.add(error + " at " + List.of(error.getStackTrace())))
             .start(
                 () -> {
                   for (int turn = 0; !stops; turn++) {
@@ -149,12 +150,12 @@ final class ShardsUnderLoadTest extends ShardsTestCase {
   private void check(ShardWatcher watcher) {
     Map<String, Integer> expected = new HashMap<>(counted);
     expected.keySet().removeIf(key -> !watcher.range.contains(Key.of(key)));
-    Map<String, Integer> told = new HashMap<>();
+    Map<String, Integer> delivered = new HashMap<>();
     for (String change : watcher.await(expected.values().stream().mapToInt(count -> count).sum())) {
       String key = change.substring(0, change.indexOf('='));
-      assertEquals(key + "=" + told.merge(key, 1, Integer::sum), change);
+      assertEquals(key + "=" + delivered.merge(key, 1, Integer::sum), change);
     }
-    assertEquals(expected, told);
+    assertEquals(expected, delivered);
     long claimed = 0;
     for (WatchSignal signal : watcher.signals) {
       if (signal instanceof WatchSignal.Opened(long revision)) {

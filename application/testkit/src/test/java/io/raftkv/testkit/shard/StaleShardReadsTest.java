@@ -47,7 +47,7 @@ final class StaleShardReadsTest extends ShardsTestCase {
     shard = split();
     await(
         "the asked node knows that the move has ended",
-        () -> asked.map().live().stream().anyMatch(it -> it.id() == shard && !it.isMoving()));
+        () -> clientNode.map().live().stream().anyMatch(it -> it.id() == shard && !it.isMoving()));
     put(elsewhere(), "m/a", "old");
     entriesWithOldValue = groups.entries(shard);
   }
@@ -101,7 +101,7 @@ final class StaleShardReadsTest extends ShardsTestCase {
     BlockingQueue<WatchSignal> signals = new LinkedBlockingQueue<>();
     long start = withInitialKeys ? 0 : state(shard).view().revision();
     Watch watch =
-        new ShardedWatches(asked, asked.watching(), 1 << 20)
+        new ShardedWatches(clientNode, clientNode.watching(), 1 << 20)
             .under(() -> WatchPermit.FULL)
             .open(
                 new WatchQuery(
@@ -153,13 +153,13 @@ final class StaleShardReadsTest extends ShardsTestCase {
 
   @Test
   void theListOfShardsDoesNotGoBackWithAReplica() {
-    ShardAdminService table =
+    ShardAdminService admin =
         new ShardAdminService(
             groups, new BalancerOptions(1, 1, Duration.ZERO, Duration.ZERO, 0, 0, Duration.ZERO));
     put(elsewhere(), "m/a", "new");
     long revision = state(shard).view().revision();
-    assertEquals(revision, table.list().getLast().revision());
+    assertEquals(revision, admin.list().getLast().revision());
     groups.restart(shard, entriesWithOldValue);
-    assertEquals(revision, table.list().getLast().revision());
+    assertEquals(revision, admin.list().getLast().revision());
   }
 }

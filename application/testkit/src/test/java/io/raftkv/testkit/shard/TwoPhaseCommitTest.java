@@ -58,7 +58,7 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
       KEYS.stream().<Command.Change>map(TwoPhaseCommitTest::write).toList();
 
   private final AtomicLong nanos = new AtomicLong();
-  private final IntentResolver recovery =
+  private final IntentResolver resolver =
       new IntentResolver(groups, () -> nanos.addAndGet(IntentResolver.ABANDONED.toNanos()));
 
   @BeforeEach
@@ -92,7 +92,7 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
     await(
         "no claim is left",
         () -> {
-          recovery.look();
+          resolver.tick();
           return groups.map().live().stream()
               .allMatch(shard -> state(shard.id()).ownership().intents().open().isEmpty());
         });
@@ -105,12 +105,12 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
         new InMemoryGroups(
             groups,
             network ->
-                (address, visit, deadline) -> {
-                  if (failed.get() || isFatal.test(visit)) {
+                (address, request, deadline) -> {
+                  if (failed.get() || isFatal.test(request)) {
                     failed.set(true);
                     return new CompletableFuture<>();
                   }
-                  return network.ask(address, visit, deadline);
+                  return network.send(address, request, deadline);
                 })) {
       CompletableFuture<WriteReply> reply =
           new ShardedStores(node).forCaller(ANYBODY).batch(BATCH, id);
@@ -120,8 +120,8 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
   }
 
   private static Predicate<ShardRequest> step(Class<? extends TwoPhaseCommand> kind) {
-    return visit ->
-        visit.question() instanceof ShardRequest.Propose(Command.TwoPhaseOp(var step))
+    return request ->
+        request.body() instanceof ShardRequest.Propose(Command.TwoPhaseOp(var step))
             && kind.isInstance(step);
   }
 
@@ -188,12 +188,12 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
         new InMemoryGroups(
             groups,
             network ->
-                (address, visit, deadline) -> {
-                  if (step(TwoPhaseCommand.Commit.class).test(visit) && !once.getAndSet(true)) {
+                (address, request, deadline) -> {
+                  if (step(TwoPhaseCommand.Commit.class).test(request) && !once.getAndSet(true)) {
                     recover();
                     store().batch(BATCH, null).join();
                   }
-                  return network.ask(address, visit, deadline);
+                  return network.send(address, request, deadline);
                 })) {
       assertEquals(
           3,
@@ -209,12 +209,12 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
         new InMemoryGroups(
             groups,
             network ->
-                (address, visit, deadline) ->
+                (address, request, deadline) ->
                     network
-                        .ask(address, visit, deadline)
+                        .send(address, request, deadline)
                         .thenApply(
                             reply ->
-                                step(TwoPhaseCommand.Commit.class).test(visit)
+                                step(TwoPhaseCommand.Commit.class).test(request)
                                     ? new ShardResponse.NoResponse(true, "lost")
                                     : reply))) {
       assertInstanceOf(
@@ -229,9 +229,9 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
   void resultsHaveTheRevisionsOfTheirShards() {
     IntStream.range(0, 20).forEach(_ -> put(store(), "f", "busy"));
     CompletableFuture<TxnReply> reply = store().txn(writeAndRead(List.of("g", "b"), "g"), null);
-    VersionedValue told = lastRead(reply);
-    assertEquals(found(get("g")).modRevision(), told.modRevision());
-    assertEquals(found(get("g")).createRevision(), told.createRevision());
+    VersionedValue returned = lastRead(reply);
+    assertEquals(found(get("g")).modRevision(), returned.modRevision());
+    assertEquals(found(get("g")).createRevision(), returned.createRevision());
     assertEquals(found(get("b")).modRevision(), ((TxnReply.Done) reply.join()).revision());
   }
 
@@ -277,7 +277,7 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
     await(
         "the lease ends",
         () -> {
-          recovery.look();
+          resolver.tick();
           return state(0).leases().get(7) == null;
         });
   }

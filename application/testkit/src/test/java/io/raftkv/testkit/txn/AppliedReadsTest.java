@@ -61,7 +61,7 @@ final class AppliedReadsTest extends ShardsTestCase {
   }
 
   /** Makes the shard's log lose so many steps that resolve a transaction. */
-  private void loseSettlements(long shard, int steps) {
+  private void loseResolves(long shard, int steps) {
     AtomicInteger left = new AtomicInteger(steps);
     groups.fail(
         shard,
@@ -107,14 +107,14 @@ final class AppliedReadsTest extends ShardsTestCase {
   @Test
   void aShardThatCannotResolveHoldsUpNoOtherRead() throws InterruptedException {
     put(store(), "m/2", "old");
-    loseSettlements(split(), Integer.MAX_VALUE);
+    loseResolves(split(), Integer.MAX_VALUE);
     assertEquals(Value.of("old"), lastRead(store().txn(overShards("m/2"), null).join()).value());
   }
 
   @Test
   void aLostResolveIsRepeatedForItsRevision() throws InterruptedException {
     long shard = split();
-    loseSettlements(shard, 2);
+    loseResolves(shard, 2);
     VersionedValue read = lastRead(store().txn(overShards("m/1"), null).join());
     assertEquals(state(shard).view().revision(), read.modRevision());
   }
@@ -132,18 +132,18 @@ final class AppliedReadsTest extends ShardsTestCase {
             groups,
             network ->
                 (address, visit, deadline) -> {
-                  if (visit.question() instanceof ShardRequest.Propose(Command.TwoPhaseOp(var step))
+                  if (visit.body() instanceof ShardRequest.Propose(Command.TwoPhaseOp(var step))
                       && step instanceof TwoPhaseCommand.Resolve) {
                     var _ = state(0);
                     await(
                         "the leaders settle",
                         () -> {
-                          recovery.look();
+                          recovery.tick();
                           return state(shard).view().revision() > before;
                         });
                     put(store(), "m/1", "newer");
                   }
-                  return network.ask(address, visit, deadline);
+                  return network.send(address, visit, deadline);
                 })) {
       VersionedValue read =
           lastRead(new ShardedStores(slow).forCaller(ANYBODY).txn(overShards("m/1"), null).join());

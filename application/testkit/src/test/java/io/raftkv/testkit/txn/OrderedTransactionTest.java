@@ -10,7 +10,7 @@ import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.OrderedTransaction.Operation;
 import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.application.api.kv.OrderedTxnReply.Chosen;
-import io.raftkv.application.api.kv.OrderedTxnReply.Fault;
+import io.raftkv.application.api.kv.OrderedTxnReply.InvalidReason;
 import io.raftkv.application.api.kv.OrderedTxnReply.Result;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadReply;
@@ -120,7 +120,7 @@ final class OrderedTransactionTest {
       OrderedTransaction transaction = random(random, naive.revision, 3);
       OrderedTxnReply reply = store.txn(transaction, null).join();
       if (paths(transaction).stream().anyMatch(OrderedTransactionTest::hasConflict)) {
-        assertEquals(new OrderedTxnReply.Invalid(Fault.DUPLICATE_KEY), reply);
+        assertEquals(new OrderedTxnReply.Invalid(InvalidReason.DUPLICATE_KEY), reply);
         refused++;
         continue;
       }
@@ -305,14 +305,15 @@ final class OrderedTransactionTest {
         OrderedTxnReply.Done.class,
         run(new OrderedTransaction(List.of(), Collections.nCopies(128, read), List.of())));
     assertEquals(
-        new OrderedTxnReply.Invalid(Fault.TOO_MANY_OPERATIONS),
+        new OrderedTxnReply.Invalid(InvalidReason.TOO_MANY_OPERATIONS),
         run(new OrderedTransaction(List.of(), Collections.nCopies(129, read), List.of())));
     OrderedTransaction deep = all();
     for (int i = 1; i < TxnTree.DEPTH_MAX; i++) {
       deep = all(new Operation.Nested(deep));
     }
     assertInstanceOf(OrderedTxnReply.Done.class, run(deep));
-    assertEquals(new OrderedTxnReply.Invalid(Fault.TOO_DEEP), run(all(new Operation.Nested(deep))));
+    assertEquals(
+        new OrderedTxnReply.Invalid(InvalidReason.TOO_DEEP), run(all(new Operation.Nested(deep))));
   }
 
   @Test

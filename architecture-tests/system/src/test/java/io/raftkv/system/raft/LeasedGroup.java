@@ -55,7 +55,8 @@ final class LeasedGroup implements AutoCloseable {
     group.store().open();
     long period = LeaseExpirer.PERIOD.toMillis();
     var _ =
-        ticks.scheduleAtFixedRate(group.leaseClock()::tick, period, period, TimeUnit.MILLISECONDS);
+        ticks.scheduleAtFixedRate(
+            group.leaseExpirer()::tick, period, period, TimeUnit.MILLISECONDS);
   }
 
   KeyValueStore store() {
@@ -64,7 +65,7 @@ final class LeasedGroup implements AutoCloseable {
 
   /** Registers the metrics of the leases. */
   void measure(MeterRegistry registry) {
-    LeaseMeters.bind(registry, group.stateMachine(), group.leaseClock());
+    LeaseMeters.bind(registry, group.stateMachine(), group.leaseExpirer());
   }
 
   Replication replication() {
@@ -74,6 +75,6 @@ final class LeasedGroup implements AutoCloseable {
   @Override
   public void close() throws IOException {
     ticks.shutdown();
-    group.replication().router().close();
+    group.replication().log().close();
   }
 }

@@ -75,8 +75,8 @@ public final class EtcdEndpoint {
         new RangeReads(
             responseHeaders,
             scans,
-            useCases.answers(),
-            useCases.entrance()::hasShards,
+            useCases.responseBudget(),
+            useCases.admissionControl()::hasShards,
             useCases.node()::statistics);
     GrpcServer.Api api =
         new GrpcServer.Api(
@@ -94,7 +94,8 @@ public final class EtcdEndpoint {
                 new EtcdElectionService(responseHeaders, reads),
                 new EtcdAuthService(responseHeaders, useCases)),
             List.of(
-                new EtcdAuthInterceptor(useCases.entrance(), useCases.cluster(), useCases.node())),
+                new EtcdAuthInterceptor(
+                    useCases.admissionControl(), useCases.cluster(), useCases.node())),
             (builder, services) ->
                 configure(
                     builder,

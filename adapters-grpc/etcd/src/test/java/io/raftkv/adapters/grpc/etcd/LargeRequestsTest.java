@@ -40,7 +40,7 @@ final class LargeRequestsTest {
   @BeforeEach
   void start() throws IOException {
     served = new ServedEtcd();
-    budget = served.useCases.requests();
+    budget = served.useCases.requestBudget();
     assertTrue(budget.take(TAKEN_BYTES));
   }
 

@@ -95,7 +95,7 @@ public final class AdminRoutes {
                 "invalid_revision",
                 "above is a revision, at most " + Command.BumpRevision.ABOVE_MAX);
           }
-          call.await(call.store().leapAhead(above), reply -> bumped(call, reply));
+          call.await(call.store().bumpRevision(above), reply -> bumped(call, reply));
         });
   }
 

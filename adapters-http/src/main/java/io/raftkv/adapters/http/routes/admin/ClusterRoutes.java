@@ -23,7 +23,7 @@ public final class ClusterRoutes {
 
   public void nodes(HttpCall call) {
     call.await(
-        cluster.members().thenApply(call.admission().figures()::of),
+        cluster.members().thenApply(call.admission().statusFilter()::of),
         members ->
             call.json(
                 200,
@@ -54,8 +54,8 @@ public final class ClusterRoutes {
     json.writeNumberField("lag", member.lag());
     json.writeNumberField("applied_index", member.appliedIndex());
     json.writeStringField("version", orEmpty(member.version()));
-    if (member.obstacle() != null) {
-      json.writeStringField("obstacle", member.obstacle());
+    if (member.unavailableReason() != null) {
+      json.writeStringField("obstacle", member.unavailableReason());
     }
   }
 
@@ -74,7 +74,7 @@ public final class ClusterRoutes {
   }
 
   public void leadership(HttpCall call) {
-    StatusFilter statusFilter = call.admission().figures();
+    StatusFilter statusFilter = call.admission().statusFilter();
     Leadership leadership = statusFilter.of(cluster.leadership());
     call.json(
         200,

@@ -35,7 +35,7 @@ public final class NodeRoutes {
   private final Supplier<String> metrics;
 
   public NodeRoutes(UseCases useCases, Supplier<String> metrics) {
-    this.admissionControl = useCases.entrance();
+    this.admissionControl = useCases.admissionControl();
     this.node = useCases.node();
     this.cluster = useCases.cluster();
     this.shards = useCases.shards();
@@ -67,7 +67,7 @@ public final class NodeRoutes {
   /** Answers the liveness check. It fails only for errors that a restart can repair. */
   public void health(HttpCall call) {
     NodeStatus status = node.status();
-    NodeStatus.FatalCondition fatal = status.ailment();
+    NodeStatus.FatalCondition fatal = status.fatalCondition();
     if (fatal != null) {
       refuse(call, status, fatal.code(), fatal.message());
       return;
@@ -131,12 +131,13 @@ public final class NodeRoutes {
   }
 
   public void statistics(HttpCall call) {
-    call.await(call.admission().figures().statistics(node, shards), all -> statistics(call, all));
+    call.await(
+        call.admission().statusFilter().statistics(node, shards), all -> statistics(call, all));
   }
 
   private void statistics(HttpCall call, StoreStatistics statistics) {
     StoreStatistics.Cache cache = statistics.cache();
-    Leadership leadership = call.admission().figures().of(cluster.leadership());
+    Leadership leadership = call.admission().statusFilter().of(cluster.leadership());
     call.json(
         200,
         json -> {

@@ -85,7 +85,7 @@ public final class ShardRoutes {
   }
 
   private void list(HttpCall call) {
-    StatusFilter statusFilter = call.admission().figures();
+    StatusFilter statusFilter = call.admission().statusFilter();
     List<Shards.View> all = statusFilter.shards(shards);
     call.json(
         200,
@@ -143,7 +143,7 @@ public final class ShardRoutes {
       json.writeStartObject();
       json.writeStringField("id", node.id());
       json.writeStringField("zone", node.zone());
-      json.writeBooleanField("answers", node.answers());
+      json.writeBooleanField("answers", node.responds());
       json.writeNumberField("replicas", node.replicas());
       json.writeNumberField("leaders", node.leaders());
       json.writeNumberField("memory_bytes", node.memoryBytes());
@@ -153,7 +153,7 @@ public final class ShardRoutes {
   }
 
   private void listNoSplitRanges(HttpCall call) {
-    List<Shards.NoSplitRange> all = shards.kept();
+    List<Shards.NoSplitRange> all = shards.noSplitRanges();
     call.json(
         200,
         json -> {

@@ -25,7 +25,7 @@ public final class StoredBackupRoutes {
   }
 
   private static void taken(HttpCall call, Backups.State state) {
-    if (state.place().isEmpty()) {
+    if (state.location().isEmpty()) {
       call.fail(
           new RequestException(
               409,
@@ -37,7 +37,7 @@ public final class StoredBackupRoutes {
           new RequestException(
               500,
               "backup_failed",
-              "the backup to " + state.place() + " failed: " + state.failure()));
+              "the backup to " + state.location() + " failed: " + state.failure()));
     } else {
       respond(call, 201, state);
     }
@@ -47,7 +47,7 @@ public final class StoredBackupRoutes {
     call.json(
         status,
         json -> {
-          json.writeStringField("place", state.place());
+          json.writeStringField("place", state.location());
           Backups.Stored newest = state.newest();
           if (newest != null) {
             json.writeStringField("newest", newest.name());

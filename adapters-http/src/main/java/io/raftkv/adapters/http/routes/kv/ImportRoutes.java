@@ -64,7 +64,7 @@ public final class ImportRoutes {
   private static int etcdBytes(HttpCall call) {
     HttpOptions options = call.options();
     int entryBytes = Math.max(SHARD_BATCH_BYTES, options.maxRequestBytes()) + SHARD_BATCH_BYTES;
-    return call.admission().tenancy().map().live().isEmpty()
+    return call.admission().callerShards().map().live().isEmpty()
         ? options.etcdRequestBytes()
         : Math.min(options.etcdRequestBytes(), entryBytes - FRAME_BYTES - rootBytes(call));
   }
@@ -155,10 +155,10 @@ public final class ImportRoutes {
   /** Returns the quotas of shards and nodes. A tenant does not learn what other users store. */
   private List<Quota> quotas(Admission.Granted caller, List<Cluster.Member> members) {
     StoreStatistics own = useCases.node().statistics();
-    ShardMap map = caller.tenancy().map();
-    Shard ownShard = caller.tenancy().ownShard();
-    if (caller.tenancy().isTenant()) {
-      StatusFilter.Memory memory = caller.figures().memory(own, useCases.shards());
+    ShardMap map = caller.callerShards().map();
+    Shard ownShard = caller.callerShards().ownShard();
+    if (caller.callerShards().isTenant()) {
+      StatusFilter.Memory memory = caller.statusFilter().memory(own, useCases.shards());
       List<KeyRange> all = List.of(KeyRange.ALL);
       return List.of(
           ownShard != null && map.quotaOf(ownShard) > 0
@@ -185,7 +185,7 @@ public final class ImportRoutes {
   private static Quota quotaOfNode(
       Admission.Granted caller, Cluster.Member node, List<Shards.Host> hosts, StoreStatistics own) {
     KeyRanges held = KeyRanges.ALL;
-    for (Shard shard : caller.tenancy().map().live()) {
+    for (Shard shard : caller.callerShards().map().live()) {
       held = shard.replicas().containsKey(node.id()) ? held : held.without(shard.range());
     }
     NodeCondition condition = node.condition();

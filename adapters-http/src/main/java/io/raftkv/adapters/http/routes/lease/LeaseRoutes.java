@@ -91,7 +91,7 @@ public final class LeaseRoutes {
                   json.writeNumberField("deleted", ended.keys());
                   json.writeNumberField(
                       "revision",
-                      call.admission().figures().revisionOfFirstGroup(ended.revision()));
+                      call.admission().statusFilter().revisionOfFirstGroup(ended.revision()));
                 }));
   }
 

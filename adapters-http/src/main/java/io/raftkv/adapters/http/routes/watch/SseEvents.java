@@ -123,8 +123,8 @@ final class SseEvents {
     if (after != null) {
       return ResumeTokens.text(after, query.range());
     }
-    return query.told() > 0 && revision == query.startRevision() - 1
-        ? query.startRevision() + "." + query.told()
+    return query.delivered() > 0 && revision == query.startRevision() - 1
+        ? query.startRevision() + "." + query.delivered()
         : Long.toString(revision);
   }
 

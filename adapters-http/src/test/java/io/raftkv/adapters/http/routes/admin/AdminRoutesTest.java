@@ -70,7 +70,7 @@ final class AdminRoutesTest extends HttpTestCase {
   }
 
   private void snapshotOf(ServedStore store, long announcedBytes, long actualBytes) {
-    store.log.snapshotAnswer =
+    store.log.snapshotReply =
         new SnapshotReply.Taken(
             new Snapshot(
                 "snapshot-7.rkv",
@@ -137,7 +137,7 @@ final class AdminRoutesTest extends HttpTestCase {
     "SHUTTING_DOWN,shutting_down",
   })
   void refusedSnapshotAndBackupGet503(Refusal why, String code) throws IOException {
-    server.log.snapshotAnswer = new SnapshotReply.Refused(why);
+    server.log.snapshotReply = new SnapshotReply.Refused(why);
     assertError(503, code, post("/admin/snapshot", ""));
     RawHttp.Response backup = get("/admin/backup");
     assertError(503, code, backup);
@@ -147,7 +147,7 @@ final class AdminRoutesTest extends HttpTestCase {
 
   @Test
   void failedSnapshotGets500WithAdvice() throws IOException {
-    server.log.snapshotAnswer = new SnapshotReply.Failed("Input/output error");
+    server.log.snapshotReply = new SnapshotReply.Failed("Input/output error");
     assertError(500, "snapshot_failed", post("/admin/snapshot", ""));
     assertError(500, "snapshot_failed", get("/admin/backup"));
     String text = json(get("/admin/backup")).path("error").asText();

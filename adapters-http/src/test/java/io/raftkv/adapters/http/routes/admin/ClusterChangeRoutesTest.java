@@ -32,11 +32,11 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
   private static final String TRANSFER = "/cluster/leadership/transfer";
 
   private void replyWith(ChangeReply reply) {
-    server.cluster.answer = CompletableFuture.completedFuture(reply);
+    server.cluster.reply = CompletableFuture.completedFuture(reply);
   }
 
   private List<String> requestedChanges() {
-    return List.copyOf(server.cluster.asked);
+    return List.copyOf(server.cluster.requests);
   }
 
   /** Sends every kind of change and returns the responses. */
@@ -275,8 +275,8 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
   void replyMayArriveLaterAndFromAnyThread() throws Exception {
     String long8k = " ".repeat(HttpCall.WORKER_BYTES);
     for (String padding : List.of("", long8k)) {
-      server.cluster.answer = new CompletableFuture<>();
-      server.cluster.asked.clear();
+      server.cluster.reply = new CompletableFuture<>();
+      server.cluster.requests.clear();
       String body = NEW_NODE + padding;
       http.send(
           "POST /cluster/join HTTP/1.1\r\nHost: t\r\nContent-Length: "
@@ -289,7 +289,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
         Thread.onSpinWait();
       }
       Thread.ofPlatform()
-          .start(() -> server.cluster.answer.complete(new ChangeReply.Done("n2")))
+          .start(() -> server.cluster.reply.complete(new ChangeReply.Done("n2")))
           .join();
       assertEquals(200, http.read(false).status());
     }
@@ -297,8 +297,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
 
   @Test
   void exceptionOfTheClusterGets500() throws IOException {
-    server.cluster.answer =
-        CompletableFuture.failedFuture(new IllegalStateException("by the test"));
+    server.cluster.reply = CompletableFuture.failedFuture(new IllegalStateException("by the test"));
     for (RawHttp.Response response : all()) {
       assertError(500, "internal", response);
     }
@@ -342,9 +341,9 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
       }
       assertError(
           401, "unauthenticated", client.call("POST", JOIN, "{".getBytes(StandardCharsets.UTF_8)));
-      assertEquals(List.of(), List.copyOf(guarded.cluster.asked));
+      assertEquals(List.of(), List.copyOf(guarded.cluster.requests));
       assertEquals(200, client.call("POST", JOIN, body, "x-cluster-token: " + wire).status());
-      assertEquals(List.of("join n2 node2:7000"), List.copyOf(guarded.cluster.asked));
+      assertEquals(List.of("join n2 node2:7000"), List.copyOf(guarded.cluster.requests));
       assertEquals(
           200, client.call("POST", STEP_DOWN, NO_BODY).status(), "only joining needs the token");
     }

@@ -218,7 +218,7 @@ final class ClusterRoutesTest extends HttpTestCase {
 
   @Test
   void writeWithoutALeaderGetsRetryAfter() throws IOException {
-    server.log.answer = new AppendReply.Refused(Refusal.NO_LEADER);
+    server.log.appendReply = new AppendReply.Refused(Refusal.NO_LEADER);
     RawHttp.Response response = put("/keys/a", "1");
     assertError(503, "no_leader", response);
     assertEquals("1", response.header("Retry-After"));

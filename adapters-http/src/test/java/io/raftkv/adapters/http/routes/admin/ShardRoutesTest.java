@@ -54,7 +54,7 @@ final class ShardRoutesTest extends HttpTestCase {
 
   @Test
   void aPendingCancellationIsAccepted() throws IOException {
-    server.shards.answer = new Shards.Reply.Pending(3);
+    server.shards.reply = new Shards.Reply.Pending(3);
     RawHttp.Response accepted = post(PATH + "/3/cancel", "");
     assertEquals(202, accepted.status());
     assertTrue(accepted.text().startsWith("{\"id\":3,\"pending\":true,"), accepted.text());
@@ -68,7 +68,8 @@ final class ShardRoutesTest extends HttpTestCase {
     assertEquals(202, delete(PATH + "/3").status());
     KeyRange range = new KeyRange(Key.of("a"), true, Key.of("m"), false);
     assertEquals(
-        List.of(new Shards.Split(range), new Shards.Merge(3, 0)), List.copyOf(server.shards.asked));
+        List.of(new Shards.Split(range), new Shards.Merge(3, 0)),
+        List.copyOf(server.shards.requests));
   }
 
   @ParameterizedTest
@@ -84,7 +85,7 @@ final class ShardRoutesTest extends HttpTestCase {
   void aSplitNeedsOneRange(String body) throws IOException {
     RawHttp.Response response = post(PATH, body);
     assertEquals(400, response.status(), response.text());
-    assertTrue(server.shards.asked.isEmpty());
+    assertTrue(server.shards.requests.isEmpty());
   }
 
   @ParameterizedTest
@@ -95,18 +96,18 @@ final class ShardRoutesTest extends HttpTestCase {
 
   @Test
   void failuresNameTheirCause() throws IOException {
-    server.shards.answer =
+    server.shards.reply =
         new Shards.Reply.Failed(new ChangeReply.Refused("range_taken", "choose another range"));
     RawHttp.Response taken = post(PATH, "{\"prefix\":\"a\"}");
     assertEquals(409, taken.status());
     assertEquals("{\"error\":\"choose another range\",\"code\":\"range_taken\"}\n", taken.text());
-    server.shards.answer = new Shards.Reply.Failed(new ChangeReply.Unavailable(Refusal.NO_LEADER));
+    server.shards.reply = new Shards.Reply.Failed(new ChangeReply.Unavailable(Refusal.NO_LEADER));
     assertEquals(503, post(PATH, "{\"prefix\":\"a\"}").status());
   }
 
   @Test
   void aMoveToAnUnknownNodeSaysToAddIt() throws IOException {
-    server.shards.answer =
+    server.shards.reply =
         new Shards.Reply.Failed(new ChangeReply.NotMember("n4", List.of("n1", "n2", "n3")));
     RawHttp.Response response = post(PATH + "/3/move", "{\"from\":\"n1\",\"to\":\"n4\"}");
     assertError(404, "not_a_member", response);
@@ -121,8 +122,7 @@ final class ShardRoutesTest extends HttpTestCase {
     assertEquals(202, post(PATH + "/3/move", "{\"from\":\"n1\"}").status());
     assertEquals(200, post(PATH + "/together", "{\"prefix\":\"a\",\"quota_bytes\":9}").status());
     assertEquals(200, post(PATH + "/together/remove", "{\"prefix\":\"a\"}").status());
-    server.shards.answer =
-        new Shards.Reply.Moves(List.of(new Shards.MoveReplica(3, "n1", "n2")), 1);
+    server.shards.reply = new Shards.Reply.Moves(List.of(new Shards.MoveReplica(3, "n1", "n2")), 1);
     assertEquals(
         "{\"moves\":[{\"id\":3,\"from\":\"n1\",\"to\":\"n2\"}],\"waiting\":1}\n",
         post(PATH + "/balance", "{\"drain\":\"n1\"}").text());
@@ -134,8 +134,8 @@ final class ShardRoutesTest extends HttpTestCase {
             new Shards.KeepTogether(range, 9, false),
             new Shards.AllowSplit(range),
             new Shards.Balance("n1")),
-        List.copyOf(server.shards.asked));
-    server.shards.kept = List.of(new Shards.NoSplitRange(range, 9, 3, true));
+        List.copyOf(server.shards.requests));
+    server.shards.noSplitRanges = List.of(new Shards.NoSplitRange(range, 9, 3, true));
     assertEquals(
         "{\"ranges\":[{\"prefix\":\"a\",\"quota_bytes\":9,\"shard\":3,\"own_shard\":true}],\"count\":1}\n",
         get(PATH + "/together").text());
@@ -148,6 +148,6 @@ final class ShardRoutesTest extends HttpTestCase {
     assertEquals(400, post(PATH + "/x/cancel", "").status());
     assertEquals(400, post(PATH + "/balance", "{\"drain\":\"\"}").status());
     assertEquals(400, post(PATH + "/together", "{\"prefix\":\"a\",\"quota_bytes\":-1}").status());
-    assertTrue(server.shards.asked.isEmpty());
+    assertTrue(server.shards.requests.isEmpty());
   }
 }

@@ -129,14 +129,14 @@ final class PrefixDeletionRouteTest extends LockedTestCase {
       while (json(get("/keys?consistency=stale", AS_ADMIN)).path("count").asInt() > 1) {
         Thread.onSpinWait();
       }
-      server.log.answer = new AppendReply.Refused(Refusal.NO_LEADER);
+      server.log.appendReply = new AppendReply.Refused(Refusal.NO_LEADER);
       server.log.held = null;
       gate.complete(null);
       RawHttp.Response response = other.read(false);
       assertError(503, "outcome_unknown", response);
       assertTrue(response.text().contains("after 500 keys"), response.text());
     }
-    server.log.answer = null;
+    server.log.appendReply = null;
     assertEquals("[\"k500\"]", keys());
   }
 }

@@ -62,7 +62,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
         client,
         responseHeaders.inCallerShard(
             ReadConsistency.STALE,
-            caller -> CompletableFuture.completedFuture(status(caller.figures()))));
+            caller -> CompletableFuture.completedFuture(status(caller.statusFilter()))));
   }
 
   private StatusResponse status(StatusFilter filter) {

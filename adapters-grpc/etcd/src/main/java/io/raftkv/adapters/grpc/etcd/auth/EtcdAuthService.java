@@ -93,7 +93,7 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
                     status ->
                         AuthStatusResponse.newBuilder()
                             .setHeader(responseHeaders.now())
-                            .setEnabled(status.demanded())
+                            .setEnabled(status.enabled())
                             .setAuthRevision(1 + status.revision()) // etcd begins with 1
                             .build()));
   }
@@ -148,7 +148,7 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
   public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> client) {
     respond(
         client,
-        roles::demandCredentials,
+        roles::enableAuth,
         _ -> AuthEnableResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
@@ -156,7 +156,7 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
   public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> client) {
     respond(
         client,
-        roles::endDemand,
+        roles::disableAuth,
         _ -> AuthDisableResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 

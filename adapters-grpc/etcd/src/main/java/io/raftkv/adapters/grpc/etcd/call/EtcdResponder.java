@@ -51,7 +51,8 @@ public final class EtcdResponder {
 
   /** Returns the reply of a read or write that went through a reservation, or throws its error. */
   public static <T> T granted(Optional<T> reply) {
-    return reply.orElseThrow(() -> new EtcdException(EtcdErrors.of(Problems.noMemoryForAnswer())));
+    return reply.orElseThrow(
+        () -> new EtcdException(EtcdErrors.of(Problems.noMemoryForResponse())));
   }
 
   public static <R> void send(StreamObserver<R> client, CompletableFuture<R> response) {

@@ -55,19 +55,19 @@ public final class ResponseHeaders {
 
   /** Returns the headers of the group that has the range. */
   public ResponseHeaders of(Admission.Granted caller, KeyRange range) {
-    CallerShards callerShards = caller.tenancy();
+    CallerShards callerShards = caller.callerShards();
     return of(callerShards, callerShards.groupOf(range));
   }
 
   /** Returns the headers of the group that has all keys of the transaction. */
   public ResponseHeaders of(Admission.Granted caller, OrderedTransaction transaction) {
-    CallerShards callerShards = caller.tenancy();
+    CallerShards callerShards = caller.callerShards();
     return callerShards.map().live().isEmpty()
         ? this
         : of(
             callerShards,
             transaction
-                .needs()
+                .accesses()
                 .map(KeyAccess::range)
                 .filter(range -> !range.isEmpty())
                 .mapToLong(callerShards::groupOf)
@@ -77,8 +77,8 @@ public final class ResponseHeaders {
 
   /** Returns the headers for responses to the caller that are about no key. */
   public ResponseHeaders of(Admission.Granted caller) {
-    CallerShards callerShards = caller.tenancy();
-    return of(callerShards, callerShards.home());
+    CallerShards callerShards = caller.callerShards();
+    return of(callerShards, callerShards.owningGroup());
   }
 
   private ResponseHeaders of(CallerShards callerShards, long group) {
@@ -105,7 +105,7 @@ public final class ResponseHeaders {
       ReadConsistency consistency, EtcdResponder.Work<R> work) {
     return caller -> {
       List<KeyRange> readable =
-          caller.tenancy().home() == CallerShards.FIRST
+          caller.callerShards().owningGroup() == CallerShards.FIRST
               ? List.of()
               : caller.rights().readable().parts();
       if (readable.isEmpty()) {

@@ -57,7 +57,7 @@ public final class JsonServer {
   }
 
   ByteBudget requestMemory() {
-    return useCases.requests();
+    return useCases.requestBudget();
   }
 
   ServerMethodDefinition<?, ?> handler(String fullMethod) {
@@ -68,7 +68,8 @@ public final class JsonServer {
   @Nullable Page page(String path) {
     NodeStatus status = useCases.node().status();
     String notReady = status.notReady() == null ? null : status.notReady().message();
-    String fatalCondition = status.ailment() == null ? null : status.ailment().message();
+    String fatalCondition =
+        status.fatalCondition() == null ? null : status.fatalCondition().message();
     return switch (path) {
       case "/version" -> new Page(200, JSON, VERSION);
       case "/health" -> new Page(notReady == null ? 200 : 503, JSON, health(notReady));

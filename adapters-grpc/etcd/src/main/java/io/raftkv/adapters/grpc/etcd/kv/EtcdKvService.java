@@ -182,8 +182,8 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
   /** Routes a transaction without keys to the caller's shard, by a condition that always holds. */
   private static OrderedTransaction inCallerShard(
       Admission.Granted caller, OrderedTransaction transaction) {
-    if (caller.tenancy().home() == CallerShards.FIRST
-        || transaction.needs().anyMatch(need -> !need.range().isEmpty())) {
+    if (caller.callerShards().owningGroup() == CallerShards.FIRST
+        || transaction.accesses().anyMatch(need -> !need.range().isEmpty())) {
       return transaction;
     }
     List<TxnTree.Condition> conditions = new ArrayList<>(transaction.conditions());

@@ -199,7 +199,7 @@ public final class RangeReads {
 
   /** Returns the key to read for the request; null if the request needs a scan. */
   private static @Nullable Key probe(Admission.Granted caller, RangePlan plan) {
-    if (plan.range().isEmpty() && caller.tenancy().home() != CallerShards.FIRST) {
+    if (plan.range().isEmpty() && caller.callerShards().owningGroup() != CallerShards.FIRST) {
       // The first group would serve a scan of nothing, with its own revision.
       return caller.rights().readable().parts().stream()
           .findFirst()

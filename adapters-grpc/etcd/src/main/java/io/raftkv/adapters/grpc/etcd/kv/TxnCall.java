@@ -131,7 +131,7 @@ record TxnCall(
                           reads.budget());
                   case OrderedTxnReply.Invalid(var reason) ->
                       throw new EtcdException(
-                          reason == OrderedTxnReply.Fault.DUPLICATE_KEY
+                          reason == OrderedTxnReply.InvalidReason.DUPLICATE_KEY
                               ? EtcdErrors.DUPLICATE_KEY
                               : EtcdErrors.TOO_MANY_OPERATIONS);
                   case OrderedTxnReply.Failed(WriteReply why) ->

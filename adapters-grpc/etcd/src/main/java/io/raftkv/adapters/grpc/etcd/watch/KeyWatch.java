@@ -114,7 +114,7 @@ final class KeyWatch implements Watcher {
 
   /** Returns the group that has the keys now, as {@link CallerShards#groupOf} does. */
   long group() {
-    return caller.tenancy().groupOf(range);
+    return caller.callerShards().groupOf(range);
   }
 
   EtcdWatchStream.Reply reply() {
@@ -215,9 +215,9 @@ final class KeyWatch implements Watcher {
    */
   void requestProgress(boolean awaitsWrites) {
     if (awaitsWrites) {
-      var _ = whenApplied().thenRun(() -> then(Watch::askProgress));
+      var _ = whenApplied().thenRun(() -> then(Watch::requestProgress));
     } else {
-      then(Watch::askProgress);
+      then(Watch::requestProgress);
     }
   }
 

@@ -53,7 +53,7 @@ public class ScriptedClient<Q, R> extends ServerCallStreamObserver<R> {
   private static Context context(ServedEtcd served) {
     CallContext callContext =
         new CallContext(
-            served.useCases.entrance(),
+            served.useCases.admissionControl(),
             Credentials.NONE,
             new CallOrigin(
                 InetAddress.getLoopbackAddress(), null, false, new RequestTrace("r", null, false)),
@@ -65,7 +65,7 @@ public class ScriptedClient<Q, R> extends ServerCallStreamObserver<R> {
         CallContext.CURRENT,
         callContext,
         CallMemory.RESERVATION,
-        served.useCases.answers().open(() -> {}));
+        served.useCases.responseBudget().open(() -> {}));
   }
 
   /** Sends a request, which waits if the server reads none now. */

@@ -40,7 +40,7 @@ final class JsonRequestsTest {
 
   JsonRequestsTest() throws IOException {
     served = new ServedEtcd();
-    budget = served.useCases.requests();
+    budget = served.useCases.requestBudget();
     ServerServiceDefinition puts =
         ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
             .addMethod(

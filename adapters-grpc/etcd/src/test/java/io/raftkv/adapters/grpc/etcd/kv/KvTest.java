@@ -292,9 +292,9 @@ final class KvTest {
   private void answerBeforeApplying(String key, String value) {
     long next = served.live.store().statistics().revision() + 1;
     PutRequest request = PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();
-    served.log.answer = new AppendReply.Applied(next, List.of(new Outcome.Written(next, 2)));
+    served.log.appendReply = new AppendReply.Applied(next, List.of(new Outcome.Written(next, 2)));
     assertEquals(next + 1, kv.put(request).getHeader().getRevision());
-    served.log.answer = null;
+    served.log.appendReply = null;
     served.barrier =
         () ->
             served

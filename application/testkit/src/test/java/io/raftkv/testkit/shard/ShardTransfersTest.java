@@ -54,16 +54,16 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Transfers of large values and auth states, transfers that stall, and transfers that are
  * cancelled.
  */
-final class ShardMovesTest extends ShardsTestCase {
+final class ShardTransfersTest extends ShardsTestCase {
   private static final AppendReply NO_QUORUM = new AppendReply.Refused(Refusal.NO_LEADER);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final ShardAdminService table =
+  private final ShardAdminService admin =
       new ShardAdminService(
           groups, new BalancerOptions(1, 1, Duration.ZERO, Duration.ZERO, 0, 0, Duration.ZERO));
 
   @AfterEach
-  void stopMoves() {
+  void stopTransfers() {
     threads.shutdownNow();
   }
 
@@ -91,17 +91,17 @@ final class ShardMovesTest extends ShardsTestCase {
             one -> one instanceof Command.ShardOp(ShardCommand step) && kind.isInstance(step));
   }
 
-  private void moveUntil(String what, BooleanSupplier holds) {
+  private void transferUntil(String what, BooleanSupplier holds) {
     await(
         what,
         () -> {
-          mover.start(threads);
+          worker.start(threads);
           return holds.getAsBoolean();
         });
   }
 
   private void finish(long id) {
-    moveUntil("the end of the move of shard " + id, () -> !groups.map().isBusy(id));
+    transferUntil("the end of the move of shard " + id, () -> !groups.map().isBusy(id));
   }
 
   /**
@@ -115,7 +115,7 @@ final class ShardMovesTest extends ShardsTestCase {
           isStalled.compareAndSet(false, has(batch, kind));
           return isStalled.get() ? NO_QUORUM : null;
         });
-    moveUntil("the move stalls", isStalled::get);
+    transferUntil("the move stalls", isStalled::get);
   }
 
   private Value get(String key) {
@@ -133,7 +133,7 @@ final class ShardMovesTest extends ShardsTestCase {
   }
 
   private Shards.Reply cancel(long id) {
-    return table.change(new Shards.Cancel(id)).join();
+    return admin.change(new Shards.Cancel(id)).join();
   }
 
   @ParameterizedTest
@@ -159,7 +159,7 @@ final class ShardMovesTest extends ShardsTestCase {
           hasCopied.compareAndSet(false, has(batch, ShardCommand.Release.class));
           return has(batch, ShardCommand.Release.class) ? NO_QUORUM : null;
         });
-    moveUntil("the keys are copied", hasCopied::get);
+    transferUntil("the keys are copied", hasCopied::get);
     put(store(), "m1", "small");
     put(store(), "m2", large);
     groups.fail(0, _ -> null);
@@ -181,7 +181,7 @@ final class ShardMovesTest extends ShardsTestCase {
           }
           return has(batch, ShardCommand.Acquire.class) ? NO_QUORUM : null;
         });
-    moveUntil("the release", () -> !state(0).ownership().owns(Key.of("m1")));
+    transferUntil("the release", () -> !state(0).ownership().owns(Key.of("m1")));
     var _ = Objects.requireNonNull(groups.of(id)).commit().submit(late.element()).join();
     groups.fail(id, _ -> null);
     finish(id);
@@ -220,7 +220,7 @@ final class ShardMovesTest extends ShardsTestCase {
           releases.addAndGet(has(batch, ShardCommand.Release.class) ? 1 : 0);
           return null;
         });
-    moveUntil("the first release", () -> releases.get() > 0);
+    transferUntil("the first release", () -> releases.get() > 0);
     finish(add(range("x", "y")));
     assertEquals(2, releases.get(), "each release pauses the transactions of the group");
     var _ =
@@ -235,12 +235,12 @@ final class ShardMovesTest extends ShardsTestCase {
     assertEquals(new Shards.Reply.Begun(unbegun), cancel(unbegun));
     long id = add(range("m", "n"));
     stallAt(id, ShardCommand.Ingest.class);
-    long attempt = groups.map().live().getFirst().epoch();
-    assertEquals(new Shards.Reply.Begun(id), table.change(new Shards.Merge(id, 0)).join());
+    long epoch = groups.map().live().getFirst().epoch();
+    assertEquals(new Shards.Reply.Begun(id), admin.change(new Shards.Merge(id, 0)).join());
     assertEquals(List.of(), groups.map().all());
     assertInstanceOf(
         Outcome.ShardCommandRejected.class,
-        step(new ShardCommand.Release(attempt, new RangeTransfer(id, false), range("m", "n"))));
+        step(new ShardCommand.Release(epoch, new RangeTransfer(id, false), range("m", "n"))));
     finish(add(range("m", "n")));
     assertEquals(Value.of("1"), get("m1"));
   }
@@ -265,13 +265,13 @@ final class ShardMovesTest extends ShardsTestCase {
     put(store(), "m1", "1");
     groups.fail(id, batch -> has(batch, ShardCommand.Release.class) ? NO_QUORUM : null);
     step(new ShardCommand.Merge(id, into));
-    moveUntil("the copy", () -> state(into).view().keys() == 1);
+    transferUntil("the copy", () -> state(into).view().keys() == 1);
     assertEquals(new Shards.Reply.Begun(id), cancel(id));
     groups.fail(id, _ -> null);
     assertInstanceOf(
         Outcome.ShardCommandRejected.class,
         step(new ShardCommand.SetStage(id, Shard.Stage.RETURNING, true)));
-    moveUntil("the copy is deleted", () -> state(into).view().keys() == 0);
+    transferUntil("the copy is deleted", () -> state(into).view().keys() == 0);
     put(store(), "m1", "2");
     step(new ShardCommand.Merge(id, 0));
     finish(id);
@@ -284,7 +284,7 @@ final class ShardMovesTest extends ShardsTestCase {
     await(
         "the moves are due",
         () -> {
-          mover.start(tasks::add);
+          worker.start(tasks::add);
           return tasks.size() == count;
         });
     return tasks;
@@ -315,15 +315,15 @@ final class ShardMovesTest extends ShardsTestCase {
   void withAnOldNodeNoTransferOvertakesAnother() throws InterruptedException {
     keepAnOldNode();
     List<Long> ids = List.of(split(range("m", "n")), split(range("x", "y")));
-    List<Runnable> moves = new ArrayList<>();
+    List<Runnable> transfers = new ArrayList<>();
     for (long id : ids) { // one by one, because transfers of the same age fall due in any order
       step(new ShardCommand.Merge(id, 0));
-      moves.addAll(tasks(1));
+      transfers.addAll(tasks(1));
     }
-    long attempt = state(0).ownership().epoch();
-    moves.getLast().run(); // another node may be running the first one
-    assertEquals(attempt, state(0).ownership().epoch());
-    moves.getFirst().run();
+    long epoch = state(0).ownership().epoch();
+    transfers.getLast().run(); // another node may be running the first one
+    assertEquals(epoch, state(0).ownership().epoch());
+    transfers.getFirst().run();
     finish(0);
   }
 
@@ -393,7 +393,7 @@ final class ShardMovesTest extends ShardsTestCase {
     IntStream.range(0, 300).forEach(i -> change(new AccessChange.DeleteUser(new UUID(0, i))));
     addUsers(300, 600);
     try (InMemoryGroups other = new InMemoryGroups(groups)) {
-      assertTrue(new AuthStatePropagator(other).tellAll().join());
+      assertTrue(new AuthStatePropagator(other).propagateToAll().join());
     }
     assertEquals(300, state(id).authState().users().size());
     assertEquals(state(0).authState().entries(), state(id).authState().entries());
