@@ -55,29 +55,28 @@ soak:               ## test random power losses and kills for longer; a failure 
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
 	  -Draftkv.rest -Draftkv.histories=$(HISTORIES) -Draftkv.minutes=$(MINUTES) \
 	  -Djunit.jupiter.execution.timeout.default=24h
-bench: dist         ## run all benchmarks for half an hour; writes REPORT, and DOCS if set; see docs/benchmarks.md
+bench: dist         ## measure one server for half an hour; each benchmark writes REPORT; see docs/benchmarks.md
 	DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-quick: dist   ## the same, but short, only to see that the benchmarks work
 	DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-cluster: dist ## compare three nodes with three of etcd for half an hour; writes REPORT and DOCS
-	SECTIONS="machine cluster" MARKS="cluster report" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
+bench-cluster: dist ## compare three nodes with three of etcd for half an hour
+	SECTIONS="machine cluster" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-cluster-quick: dist  ## the same in two minutes, only to see that the benchmark works
 	SECTIONS="machine cluster" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-grpc: dist    ## compare gRPC and watches with etcd for half an hour; writes REPORT and DOCS
-	SECTIONS="machine grpc watchers" MARKS="grpc report" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
+bench-grpc: dist    ## compare gRPC and watches with etcd for half an hour
+	SECTIONS="machine grpc watchers" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-grpc-quick: dist  ## the same in five minutes, only to see that the benchmark works
 	SECTIONS="machine grpc watchers" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-etcd: dist    ## run etcd's own benchmark program against both, for half an hour; writes REPORT and DOCS
-	SECTIONS="machine etcd" MARKS="etcd report" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
+bench-etcd: dist    ## compare with etcd for a quarter of an hour; DOCS=docs/benchmarks.md also updates the manual
+	SECTIONS="machine etcd size" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-etcd-quick: dist  ## the same in two minutes, only to see that the benchmark works
-	SECTIONS="machine etcd" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-shards: dist  ## measure shards on three to seven nodes for six minutes; writes REPORT and DOCS
-	SECTIONS="machine shards-growth shards-costs shards-many" MARKS="shards report" DOCS=$(DOCS) \
-	  bootstrap/benchmarks/run.sh full $(REPORT)
+	SECTIONS="machine etcd size" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
+bench-shards: dist  ## measure shards on three to seven nodes for six minutes
+	SECTIONS="machine shards-growth shards-costs shards-many" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-shards-quick: dist  ## the same, but short, only to see that the benchmark works
 	SECTIONS="machine shards-growth shards-costs shards-many" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-encryption: dist  ## compare puts with and without encryption for 15 minutes; writes REPORT and DOCS
-	SECTIONS="machine encryption" MARKS="encryption report" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
+bench-encryption: dist  ## compare puts with and without encryption for 15 minutes
+	SECTIONS="machine encryption" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 test-coverage:      ## run the tests of verify with coverage reports in each module's target/site/jacoco
 	$(MVN) -Pcoverage verify
 dist:               ## build the distribution, a folder and a tar.gz, in bootstrap/target/dist

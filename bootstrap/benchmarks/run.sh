@@ -10,18 +10,16 @@
 #                         "machine etcd" for etcd's own benchmark program,
 #                         "machine shards-growth shards-costs shards-many" for shards
 #              DOCS       a document in which the report replaces the text between two marks
-#              MARKS      the name of these marks: "report" by default, "cluster report" for three nodes,
-#                         "grpc report" for gRPC, "etcd report", "shards report"
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 effort=${1:-full}
 report=${2:-target/benchmarks.md}
 dist=${DIST:-$(echo bootstrap/target/dist/raftkv-*/ | cut -d' ' -f1)}
-folder=${BENCH_DIR:-benchmarks/target/data}
+folder=${BENCH_DIR:-bootstrap/benchmarks/target/data}
 sections=${SECTIONS:-machine jmh commit snapshots size redis}
 lib=bootstrap/benchmarks/target/lib
-begin="<!-- ${MARKS:-report}: generated -->"
-end="<!-- end of ${MARKS:-report} -->"
+begin="<!-- report: generated -->"
+end="<!-- end of report -->"
 
 fail() {
   echo "run.sh: $1" >&2
@@ -91,7 +89,7 @@ rm -rf "$folder"
     section "$name"
     echo
   done
-  echo "Made by \`bootstrap/benchmarks/run.sh $effort\` with the JVM flags \`$flags\` (JMH: and \`-Xms3g -Xmx3g\`)."
+  echo "JVM flags: \`$flags\`"
 } >"$report.part"
 mv "$report.part" "$report"
 rm -rf "$folder"

@@ -22,8 +22,7 @@ public final class EtcdToolComparison {
   }
 
   private static final Shape USUAL = new Shape(8, 64);
-  private static final List<Shape> FULL_SHAPES =
-      List.of(new Shape(1, 1), USUAL, new Shape(64, 512));
+  private static final Shape LONE = new Shape(1, 1);
   private static final int QUICK_DIVISOR = 10;
 
   private final Effort effort;
@@ -52,7 +51,7 @@ public final class EtcdToolComparison {
     ours.start();
     theirs.start();
     for (ToolLoad load : ToolLoad.values()) {
-      for (int round = 0; round < effort.choose(load == ToolLoad.PUT ? 12 : 4, 1); round++) {
+      for (int round = 0; round < effort.choose(load == ToolLoad.PUT ? 8 : 2, 1); round++) {
         var _ = sample(ours, load, USUAL);
       }
       var _ = sample(theirs, load, USUAL);
@@ -71,9 +70,10 @@ public final class EtcdToolComparison {
     }
   }
 
-  /** Returns the shapes to measure. The clients of a watch only write, so one shape is enough. */
+  /** Returns the shapes to measure. A lone client shows the latency of one write or read. */
   private List<Shape> shapes(ToolLoad load) {
-    return load.isWatch() ? List.of(USUAL) : effort.choose(FULL_SHAPES, List.of(USUAL));
+    boolean alsoAlone = load == ToolLoad.PUT || load == ToolLoad.RANGE;
+    return alsoAlone ? effort.choose(List.of(LONE, USUAL), List.of(USUAL)) : List.of(USUAL);
   }
 
   private Sample sample(Servers servers, ToolLoad load, Shape shape)

@@ -14,13 +14,7 @@ enum ToolLoad {
   RANGE_MANY("range of 100 keys, linearizable", 10_000, 1, "range", "\u0002", "~", "--limit=100"),
   /** Transactions, each with a put or with a read of 10 keys. */
   TXN_MIXED(
-      "txn-mixed",
-      20_000,
-      1,
-      "txn-mixed",
-      "--val-size=100",
-      "--key-space-size=10000",
-      "--limit=10"),
+      "txn-mixed", 4_000, 1, "txn-mixed", "--val-size=100", "--key-space-size=10000", "--limit=10"),
   /** Renewals of leases, each on a stream of its own. */
   LEASE_KEEPALIVE("lease-keepalive", 30_000, 1, "lease-keepalive"),
   /** Events for 1,000 watches of 10 keys, as fast as one connection per client can write them. */
