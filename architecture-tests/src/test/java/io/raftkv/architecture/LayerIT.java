@@ -32,6 +32,7 @@ final class LayerIT {
             .collect(Collectors.toSet());
     Set<String> product = new TreeSet<>(House.descriptors().keySet());
     product.remove("io.raftkv.testkit"); // needs JUnit
+    product.remove("io.raftkv.history"); // only for tests
     product.remove("io.raftkv.client.testing"); // for the tests of users, with libraries of its own
     assertTrue(names.containsAll(product), names.toString());
     assertTrue(names.contains("org.apache.ratis"), names.toString());

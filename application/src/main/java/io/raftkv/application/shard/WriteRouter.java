@@ -45,10 +45,12 @@ record WriteRouter(LocalReplicas groups, RequestContext context, TransactionCoun
     if (groups.map().all().isEmpty()) {
       return LocalShard.first(groups).write(context, request, nextEpoch);
     }
-    if (request instanceof KvRequest.OrderedTxn txn
-        && TxnReplies.validate(txn.transaction()) instanceof OrderedTxnReply.InvalidReason fault) {
-      return CompletableFuture.completedFuture(
-          request.replyOf(txn, new OrderedTxnReply.Invalid(fault)));
+    if (request instanceof KvRequest.OrderedTxn txn) {
+      OrderedTxnReply.InvalidReason invalid = TxnReplies.validate(txn.transaction());
+      if (invalid != null) {
+        return CompletableFuture.completedFuture(
+            request.replyOf(txn, new OrderedTxnReply.Invalid(invalid)));
+      }
     }
     return WriteRoute.of(ranges(request), groups).thenCompose(route -> sendAlong(route, request));
   }

@@ -63,7 +63,13 @@ public final class Route {
    */
   public Route on(
       HttpString method, Rule rule, String purpose, Action action, String... parameters) {
-    entries.put(method, new Entry(rule, purpose, action, Set.of(parameters)));
+    return on(method, rule, purpose, action, Set.of(parameters));
+  }
+
+  /** Adds a method whose query parameters are named in a set. */
+  public Route on(
+      HttpString method, Rule rule, String purpose, Action action, Set<String> parameters) {
+    entries.put(method, new Entry(rule, purpose, action, parameters));
     return this;
   }
 

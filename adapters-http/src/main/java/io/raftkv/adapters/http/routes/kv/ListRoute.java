@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.regex.Pattern;
@@ -30,19 +31,19 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code GET /keys}: lists keys in pages. The scan and the writing of JSON run on a worker. */
 public final class ListRoute {
-  public static final String[] PARAMETERS = {
-    "prefix",
-    "delimiter",
-    "start",
-    "end",
-    "reverse",
-    "values",
-    "limit",
-    "cursor",
-    "consistency",
-    "revision",
-    "count"
-  };
+  public static final Set<String> PARAMETERS =
+      Set.of(
+          "prefix",
+          "delimiter",
+          "start",
+          "end",
+          "reverse",
+          "values",
+          "limit",
+          "cursor",
+          "consistency",
+          "revision",
+          "count");
 
   static final int LIMIT_DEFAULT = 100;
   private static final int LIMIT_MAX = 10_000;

@@ -18,10 +18,11 @@ import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.KeyRange;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 
 /** {@code DELETE /keys}: deletes all keys with a prefix. */
 public final class PrefixDeletionRoute {
-  public static final String[] PARAMETERS = {"prefix", "all", "previous"};
+  public static final Set<String> PARAMETERS = Set.of("prefix", "all", "previous");
 
   /** The most bytes of JSON around the deleted keys. */
   private static final long FRAME_BYTES = 128;

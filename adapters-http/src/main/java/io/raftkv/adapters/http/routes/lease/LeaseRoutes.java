@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 
 /** Routes of {@code /leases}, which grant, renew, revoke and list leases. */
 public final class LeaseRoutes {
-  public static final String[] LIST_PARAMETERS = {"limit", "cursor"};
+  public static final Set<String> LIST_PARAMETERS = Set.of("limit", "cursor");
 
   private static final Set<String> BODY_FIELDS = Set.of("ttl", "id");
 

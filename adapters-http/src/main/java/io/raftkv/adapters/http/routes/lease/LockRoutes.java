@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes of {@code /locks}, which acquire, release and show locks. */
 public final class LockRoutes {
-  public static final String[] SHOW_PARAMETERS = {"seen", "wait"};
-  public static final String[] LIST_PARAMETERS = {"prefix", "limit", "cursor"};
+  public static final Set<String> SHOW_PARAMETERS = Set.of("seen", "wait");
+  public static final Set<String> LIST_PARAMETERS = Set.of("prefix", "limit", "cursor");
 
   private static final Set<String> ACQUIRE_FIELDS =
       Set.of("ttl", "lease", "wait", "keep_place", "value", "value_base64");

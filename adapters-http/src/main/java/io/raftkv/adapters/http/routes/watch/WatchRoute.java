@@ -28,16 +28,16 @@ public final class WatchRoute {
    */
   public static final String LAST_EVENT_PARAMETER = "lastEventId";
 
-  public static final String[] PARAMETERS = {
-    "prefix",
-    "key",
-    "operations",
-    "start_revision",
-    "send_initial_value",
-    "previous",
-    "progress",
-    LAST_EVENT_PARAMETER
-  };
+  public static final Set<String> PARAMETERS =
+      Set.of(
+          "prefix",
+          "key",
+          "operations",
+          "start_revision",
+          "send_initial_value",
+          "previous",
+          "progress",
+          LAST_EVENT_PARAMETER);
 
   private static final HttpString LAST_EVENT_ID = new HttpString("Last-Event-ID");
 

@@ -131,7 +131,8 @@ public final class CallContext {
    * the keys that the caller may not see, and clients of etcd would take the rest for the whole.
    */
   public static KeyValueStore store(Admission.Granted caller, Action action, KeyRange range) {
-    if (caller.denial(action, range) instanceof Denial why) {
+    Denial why = caller.denial(action, range);
+    if (why != null) {
       throw new EtcdException(EtcdErrors.of(why));
     }
     return caller.store();
