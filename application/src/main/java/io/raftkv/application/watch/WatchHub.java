@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens and manages all watches of a node. Thread-safe. All work is done on the one thread of the
+ * Opens and manages all watches of a group. Thread-safe. All work is done on the one thread of the
  * loop.
  *
  * <p>One turn of the loop reports everything that was published since the last turn. So each change

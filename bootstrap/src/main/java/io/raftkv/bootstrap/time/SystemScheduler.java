@@ -55,6 +55,7 @@ public final class SystemScheduler implements Scheduler {
   }
 
   @Override
+  @SuppressWarnings("WaitNotInLoop") // the callers have the loop
   public void await(Condition condition, Duration time) throws InterruptedException {
     var _ = condition.awaitNanos(time.toNanos());
   }
