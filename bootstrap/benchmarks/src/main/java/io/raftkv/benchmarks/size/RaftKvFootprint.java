@@ -104,7 +104,7 @@ final class RaftKvFootprint {
 
   /** Loads all keys. The server is set up to take a snapshot at the last write of the load. */
   private Loaded load() throws IOException, InterruptedException {
-    long writes = Math.ceilDiv(plan.keys(), RunningServer.KEYS_PER_WRITE);
+    long writes = plan.keys(); // the server counts each put of a batch
     try (RunningServer server = RunningServer.start(new RaftKv(distribution, writes), data)) {
       long nanos = server.load(plan.keys());
       Written snapshot = awaitSnapshot(server);
