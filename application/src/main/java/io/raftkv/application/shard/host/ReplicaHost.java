@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -204,10 +206,23 @@ public final class ReplicaHost implements LocalReplicas {
                 options.nodeId(),
                 files,
                 initialMembers -> factory.create(id, initialMembers, shards.size()),
-                factory.removalCheck(id),
+                removalCheck(id),
                 threads.slow(),
                 nanoTime,
                 log));
+  }
+
+  /**
+   * Returns a check that also asks the nodes that the shard map does not name. Only the group's
+   * leader can confirm a removal, and it may be a member that waits to be replaced by this node.
+   */
+  private Predicate<Collection<String>> removalCheck(long id) {
+    Predicate<Collection<String>> check = factory.removalCheck(id);
+    return named -> {
+      Set<String> addresses = new HashSet<>(named);
+      first.replication().cluster().lastReported().forEach(node -> addresses.add(node.address()));
+      return check.test(addresses);
+    };
   }
 
   private void hostWanted(ShardMap shardMap) {

@@ -15,6 +15,7 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.shard.rpc.ShardTransport;
@@ -104,6 +105,23 @@ final class ReplicaHostTest {
     verify(files, never()).delete(1);
     assertNull(host.of(1));
     when(first.readGate().hasCaughtUp()).thenReturn(true);
+    host.reconcile();
+    verify(files).delete(1);
+  }
+
+  /** The node was removed and named again, and the leader is the member that it is to replace. */
+  @Test
+  void aRemovalIsConfirmedByALeaderThatTheMapDoesNotName() throws IOException {
+    Cluster.Member leader =
+        new Cluster.Member(
+            "n3", "n3:7000", true, "follower", null, null, 0, 0, 0, null, null, Map.of());
+    when(first.replication().cluster().lastReported()).thenReturn(List.of(leader));
+    when(factory.removalCheck(1)).thenReturn(addresses -> addresses.contains("n3:7000"));
+    doReturn(new LogStart.Refused("this node was removed")).when(shard).start();
+    ReplicaHost host = host(1);
+    host.reconcile();
+    verify(files, never()).delete(1);
+    nanos += 3_000_000_000L;
     host.reconcile();
     verify(files).delete(1);
   }
