@@ -213,14 +213,19 @@ public final class ReplicaHost implements LocalReplicas {
   }
 
   /**
-   * Returns a check that also asks the nodes that the shard map does not name. Only the group's
-   * leader can confirm a removal, and it may be a member that waits to be replaced by this node.
+   * Returns a check that asks all nodes if the shard map names this one. Only the group's leader
+   * can confirm a removal, and it may be the member that this node is to replace. A node that is to
+   * leave asks only the named ones, because its own uncommitted change of members would contradict
+   * the leader.
    */
   private Predicate<Collection<String>> removalCheck(long id) {
     Predicate<Collection<String>> check = factory.removalCheck(id);
     return named -> {
       Set<String> addresses = new HashSet<>(named);
-      first.replication().cluster().lastReported().forEach(node -> addresses.add(node.address()));
+      Shard shard = map().find(id);
+      if (shard != null && shard.replicas().containsKey(options.nodeId())) {
+        first.replication().cluster().lastReported().forEach(node -> addresses.add(node.address()));
+      }
       return check.test(addresses);
     };
   }

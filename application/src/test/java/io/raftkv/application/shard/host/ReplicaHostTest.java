@@ -127,6 +127,21 @@ final class ReplicaHostTest {
   }
 
   @Test
+  void aNodeThatIsToLeaveDoesNotAskItself() throws IOException {
+    Cluster.Member self =
+        new Cluster.Member(
+            "n1", "n1:7000", true, "follower", null, null, 0, 0, 0, null, null, Map.of());
+    when(first.replication().cluster().lastReported()).thenReturn(List.of(self));
+    when(factory.removalCheck(1)).thenReturn(addresses -> !addresses.contains("n1:7000"));
+    ReplicaHost host = host(1);
+    host.reconcile();
+    mapHas(new Shard(1, KeyRange.ALL, Shard.Stage.FILLING, 0, 0, Map.of("n2", "n2:7000")));
+    nanos += 3_000_000_000L;
+    host.reconcile();
+    verify(files).delete(1);
+  }
+
+  @Test
   void aStepThatThrowsIsRepeatedAfterAPause() {
     when(factory.create(anyLong(), any(), anyInt()))
         .thenThrow(new IllegalStateException())
