@@ -32,8 +32,11 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * Checks the sources of all modules with Error Prone and NullAway. As plugins of Maven's compiler,
  * they would be loaded and warmed up anew for each module, which takes most of their time.
+ *
+ * <p>The modules are checked one after the other. NullAway's dataflow library has a static map that
+ * is not thread-safe, and two threads can leave it with a cycle in which a lookup never ends.
  */
-@Execution(ExecutionMode.CONCURRENT)
+@Execution(ExecutionMode.SAME_THREAD)
 final class LintTest {
   /** The checks for libraries that are not used here. */
   private static final Pattern UNUSED =
