@@ -24,7 +24,8 @@ final class DocumentsTest {
       Pattern.compile("\\b(?:class|record|interface|enum) ([A-Z]\\w+)");
 
   /** Classes of other projects that the documents for developers name. */
-  private static final Set<String> FOREIGN = Set.of("ErrorInfo", "EtcdServer", "InternalRaftRequest", "ReadAll");
+  private static final Set<String> FOREIGN =
+      Set.of("ErrorInfo", "EtcdServer", "InternalRaftRequest", "ReadAll");
 
   private final List<String> findings = new ArrayList<>();
 
