@@ -206,7 +206,8 @@ public final class ReplicaEventHandler implements ReplicaEvents {
 
   @Override
   public CompletableFuture<@Nullable AppliedState> fetchSnapshot(String leader, long firstIndex) {
-    if (firstIndex <= applied.get() + 1) {
+    // The leader cannot send its first entry, since it does not know the term of the one before.
+    if (firstIndex <= applied.get()) {
       return CompletableFuture.completedFuture(null); // Ratis asks this of each new member
     }
     CompletableFuture<@Nullable AppliedState> fetched = new CompletableFuture<>();

@@ -205,7 +205,7 @@ public final class ReplicaSupervisor {
     Replica replica = current.get();
     if (replica == null || !replica.isOpen()) {
       reopenIfClosed();
-    } else if (isStuck()) {
+    } else if (isStuck(replica)) {
       reopen("it stands still while its leader goes on");
     }
   }
@@ -294,13 +294,13 @@ public final class ReplicaSupervisor {
   }
 
   /** Returns whether this follower has long applied nothing while its leader commits more. */
-  private boolean isStuck() {
+  private boolean isStuck(Replica replica) {
     ReplicaInfo info = current.info();
     long at = applied.get();
     String leader = info == null ? null : info.leaderId();
     PeerStatus report = leader == null ? null : reports.recent(leader, StatusGossip.RECENT);
-    boolean behind =
-        report != null && report.commitIndex() > at && serving.refusal() != Refusal.RECOVERING;
+    boolean isBusy = serving.refusal() == Refusal.RECOVERING && !replica.hasUnusedSnapshot();
+    boolean behind = report != null && report.commitIndex() > at && !isBusy;
     return stall.check(behind, at, System.nanoTime());
   }
 

@@ -194,7 +194,10 @@ final class StartCheck {
     if (torn != null) {
       LogScan.cut(torn);
     }
-    boolean membersKnown = end.index() >= 0 || member.incarnation().wasAdmitted();
+    // A restored or standalone state has no term, and precedes the entry that names the members.
+    long initialIndex =
+        snapshot != null && snapshot.appliedTerm() == 0 ? snapshot.appliedIndex() : -1;
+    boolean membersKnown = end.index() > initialIndex || member.incarnation().wasAdmitted();
     return new Decision.Resume(
         member,
         bytes,

@@ -132,7 +132,7 @@ final class FollowerAppender extends LogAppenderBase {
 
   /** Does what no other thread does, until the node no longer leads. */
   @Override
-  public void run() throws IOException, InterruptedException {
+  public void run() throws InterruptedException {
     try {
       while (isRunning()) {
         forgetOverdueRequests();
@@ -144,6 +144,11 @@ final class FollowerAppender extends LogAppenderBase {
         }
         getLeaderState().checkHealth(getFollower());
         pause();
+      }
+    } catch (IOException | RuntimeException e) {
+      if (isRunning()) { // Ratis would start a new appender, whose follower counts for no commit
+        LOG.warn("the log cannot be sent to {}; this node steps down", getFollowerId(), e);
+        Followers.stepDown(this);
       }
     } finally {
       keepsUp = false;
@@ -333,6 +338,18 @@ final class FollowerAppender extends LogAppenderBase {
     }
   }
 
+  /** Spares a follower whose snapshot ends just before the log. Ratis would notify it for ever. */
+  @Override
+  public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+    FollowerInfo follower = getFollower();
+    long next = follower.getNextIndex();
+    boolean logFollowsSnapshot =
+        follower.hasAttemptedToInstallSnapshot()
+            && next == follower.getSnapshotIndex() + 1
+            && next == getRaftLog().getStartIndex();
+    return !logFollowsSnapshot && super.shouldInstallSnapshot(hasSnapshot);
+  }
+
   /**
    * Tells the follower to fetch a snapshot, if it needs entries that the log no longer has. Returns
    * whether it does. Blocks until the response.
@@ -349,7 +366,8 @@ final class FollowerAppender extends LogAppenderBase {
               .channel(getFollowerId())
               .notifyInstallSnapshot(
                   newInstallSnapshotNotificationRequest(first), transport.deadline())
-              .get());
+              .get(),
+          first.getIndex());
     } catch (ExecutionException e) {
       LOG.debug("{}: the follower gave no answer about its snapshot", this, e);
       getFollower().getErrorState().updateErrorCount(true);
@@ -357,7 +375,7 @@ final class FollowerAppender extends LogAppenderBase {
     return true;
   }
 
-  private void handle(InstallSnapshotReplyProto reply) throws InterruptedException {
+  private void handle(InstallSnapshotReplyProto reply, long first) throws InterruptedException {
     FollowerInfo follower = getFollower();
     follower.updateLastRpcResponseTime();
     follower.getErrorState().updateErrorCount(false);
@@ -371,7 +389,14 @@ final class FollowerAppender extends LogAppenderBase {
         follower.setAttemptedToInstallSnapshot();
         getLeaderState().onFollowerCommitIndex(follower, index);
       }
-      case SNAPSHOT_UNAVAILABLE -> follower.setAttemptedToInstallSnapshot(); // it needs none
+      case SNAPSHOT_UNAVAILABLE -> { // it needs none
+        if (first > RaftLog.LEAST_VALID_LOG_INDEX) { // so it has applied the log's first entry
+          synchronized (lock) {
+            follower.updateNextIndex(first + 1);
+          }
+        }
+        follower.setAttemptedToInstallSnapshot();
+      }
       case IN_PROGRESS -> rest(INSTALLING_MILLIS);
       case NOT_LEADER -> {
         var _ = onFollowerTerm(reply.getTerm());

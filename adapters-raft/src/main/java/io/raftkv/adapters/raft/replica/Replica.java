@@ -186,6 +186,14 @@ public final class Replica implements Closeable {
     return open != null && open.getInfo().isAlive();
   }
 
+  /**
+   * Returns whether a fetched snapshot waits to be installed. Ratis refuses all entries until the
+   * leader asks about the snapshot again, which a new leader with a longer log never does.
+   */
+  public boolean hasUnusedSnapshot() {
+    return stateMachine.hasUnusedSnapshot();
+  }
+
   /** Returns whether this node leads, as far as it knows. */
   public boolean leads() {
     RaftServer.Division open = division;

@@ -17,6 +17,7 @@ import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.snapshot.StateLoader;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -26,6 +27,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Terms;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -38,9 +40,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Connects Ratis's state machine to ours: it decodes entries, applies them and reports them.
  *
- * <p>It never throws an exception into Ratis, which would close the group on every replica, and
- * again at each restart. An entry that cannot be applied takes the node out of service with a
- * message. It is never skipped.
+ * <p>It never throws an exception into Ratis's apply thread, which would close the group on every
+ * replica, and again at each restart. An entry that cannot be applied takes the node out of service
+ * with a message. It is never skipped.
  */
 final class ReplicaStateMachine extends BaseStateMachine {
   private static final long FIRST_TERM = 1;
@@ -55,7 +57,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private final VoteLimit limit;
   private final LogPosition end;
   private volatile @Nullable FlushTracker flushes;
+  private volatile RaftServer.@Nullable Division division;
   private volatile boolean stuck;
+  private volatile boolean hasUnusedSnapshot;
 
   /**
    * Creates the state machine of one replica.
@@ -81,6 +85,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         .startAndTransition(
             () -> {
               super.initialize(server, groupId, storage);
+              division = server.getDivision(groupId);
               LogSync.syncOpenSegment(storage.getStorageDir().getCurrentDir().toPath());
               FlushTracker tracker =
                   new FlushTracker(
@@ -116,10 +121,15 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Starts from the newest snapshot. The state may be further if only Ratis was restarted. */
-  private void startFromSnapshot() {
+  /**
+   * Starts from the newest snapshot. If only Ratis was restarted, the state may be further, or may
+   * be behind a snapshot that was fetched but not installed.
+   */
+  private void startFromSnapshot() throws IOException {
     AppliedState newest = snapshots.newest();
-    if (newest != null) {
+    if (newest != null && newest.appliedIndex() > state.view().appliedIndex()) {
+      loadSnapshot();
+    } else if (newest != null) {
       setLastAppliedTermIndex(positionOf(newest));
       applied.advance(newest.appliedIndex());
     }
@@ -224,6 +234,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
+    Terms.storeBeforeFollowing(Objects.requireNonNull(division));
     events.leaderChanged(leader.toString());
   }
 
@@ -238,11 +249,20 @@ final class ReplicaStateMachine extends BaseStateMachine {
     String leader = role.getFollowerInfo().getLeaderInfo().getId().getAddress();
     return events
         .fetchSnapshot(leader, first.getIndex())
-        .thenApply(view -> view == null ? null : positionOf(view));
+        .thenApply(
+            view -> {
+              hasUnusedSnapshot = view != null;
+              return view == null ? null : positionOf(view);
+            });
+  }
+
+  boolean hasUnusedSnapshot() {
+    return hasUnusedSnapshot;
   }
 
   @Override
   public void pause() {
+    hasUnusedSnapshot = false;
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     getLifeCycle().transition(LifeCycle.State.PAUSED);
   }
@@ -251,6 +271,12 @@ final class ReplicaStateMachine extends BaseStateMachine {
   @Override
   public void reinitialize() throws IOException {
     getLifeCycle().transition(LifeCycle.State.STARTING);
+    loadSnapshot();
+    proposals.abandon("a snapshot has replaced its entry");
+    getLifeCycle().transition(LifeCycle.State.RUNNING);
+  }
+
+  private void loadSnapshot() throws IOException {
     StateLoader loader = state.loader();
     AppliedState view;
     try {
@@ -264,7 +290,5 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
     setLastAppliedTermIndex(positionOf(view));
     applied.advance(view.appliedIndex());
-    proposals.abandon("a snapshot has replaced its entry");
-    getLifeCycle().transition(LifeCycle.State.RUNNING);
   }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.lifecycle;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -9,12 +10,15 @@ import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.testkit.keys.InvertingCipher;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,25 +27,48 @@ import org.junit.jupiter.api.io.TempDir;
 final class StartCheckTest {
   @TempDir Path folder;
 
-  @Test
-  void aLogThatCannotBeReachedIsNotTakenForLost() throws IOException {
-    Path raft = folder.resolve("raft");
+  private final Incarnation any = Incarnation.initial(new UUID(3, 4));
+  private final Member member = Member.create("n1", new UUID(1, 2), any).withLogCreated();
+
+  private RaftOptions options() {
     Path file = folder.resolve("member.properties");
     Duration time = Duration.ofSeconds(1);
-    RaftOptions options =
-        new RaftOptions(
-            "",
-            raft,
-            file,
-            InvertingCipher.NONE,
-            new StartMode.CreateAlone(),
-            time,
-            time.plus(time),
-            time);
-    StartCheck check =
-        new StartCheck(options, new LocalIdentity("n1", "n1:1", new Release("1", 9), file, null));
-    Incarnation any = Incarnation.initial(new UUID(3, 4));
-    Member member = Member.create("n1", new UUID(1, 2), any).withLogCreated();
+    return new RaftOptions(
+        "",
+        folder.resolve("raft"),
+        file,
+        InvertingCipher.NONE,
+        new StartMode.CreateAlone(),
+        time,
+        time.plus(time),
+        time);
+  }
+
+  private StartCheck check() {
+    Path file = options().memberFile();
+    return new StartCheck(
+        options(), new LocalIdentity("n1", "n1:1", new Release("1", 9), file, null));
+  }
+
+  private Map<String, String> initialMembers(long snapshotTerm) throws IOException {
+    AppliedState snapshot = new AppliedState(snapshotTerm, 100, 0, 0, 0, new StateDigest(0, 0));
+    return assertInstanceOf(StartCheck.Decision.Resume.class, check().decide(member, any, snapshot))
+        .members();
+  }
+
+  @Test
+  void aRestoredNodeThatStoppedBeforeItsFirstEntryTakesTheMembersFromItsSettings()
+      throws IOException {
+    Path log = Files.createDirectories(options().logFolder(member.clusterId()));
+    Files.writeString(log.resolve("raft-meta"), "term=0");
+    assertEquals(Map.of("n1", "n1:1"), initialMembers(0));
+    assertEquals(Map.of(), initialMembers(1));
+  }
+
+  @Test
+  void aLogThatCannotBeReachedIsNotTakenForLost() throws IOException {
+    Path raft = options().raftFolder();
+    StartCheck check = check();
     assertInstanceOf(StartCheck.Decision.Refused.class, check.decide(member, any, null));
     Files.createSymbolicLink(raft, raft); // a missing permission would not stop root
     assertThrows(FileSystemException.class, () -> check.decide(member, any, null));

@@ -6,6 +6,7 @@ import java.lang.invoke.MethodType;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LeaderState.StepDownReason;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
 
@@ -77,6 +78,11 @@ public final class Followers {
       }
     }
     server.getTransferLeadership().onFollowerAppendEntriesReply(appender.getFollower());
+  }
+
+  /** Makes the leader of the appender step down soon. Does not block. */
+  public static void stepDown(LogAppender appender) {
+    ((LeaderStateImpl) appender.getLeaderState()).submitStepDownEvent(StepDownReason.FORCE);
   }
 
   /** Returns the leader's connections to the follower; none if the node does not lead. */
