@@ -26,9 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class AuthStatePropagator {
   private static final WriteReply TOO_LARGE = new WriteReply.Refused(Refusal.TOO_LARGE);
 
-  /** The size after which a command that amends an auth state is full. */
-  private static final int STEP_BYTES = 256 << 10;
-
   private final LocalReplicas groups;
   private final Set<Long> inFlight =
       ConcurrentHashMap.newKeySet(); // own groups that have not answered
@@ -130,7 +127,9 @@ public final class AuthStatePropagator {
     wanted.removeIf(
         entry -> entry instanceof RevokedToken token && token.expiresMillis() <= nowMillis);
     return replica
-        .submit(new Command.ShardOp(AuthStateCopy.nextStep(known, wanted, STEP_BYTES)))
+        .submit(
+            new Command.ShardOp(
+                AuthStateCopy.nextStep(known, wanted, groups.commonEntryBytes() / 4)))
         .thenCompose(
             reply ->
                 reply instanceof WriteReply.Applied && !hasReached(reply, revision)

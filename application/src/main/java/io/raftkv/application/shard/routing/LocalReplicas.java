@@ -23,6 +23,14 @@ public interface LocalReplicas {
   /** Returns the size of the largest entry in the log of a shard, by this node's settings. */
   int entryBytesMax();
 
+  /**
+   * Returns the size of an entry that every group takes, whatever the settings of its nodes. The
+   * store divides its own large commands by it. Only a simulation has less than 1 MiB.
+   */
+  default int commonEntryBytes() {
+    return Math.min(entryBytesMax(), 1 << 20);
+  }
+
   /** Returns this node's time and random numbers. */
   default Environment environment() {
     return first().environment();

@@ -45,12 +45,6 @@ final class RangeTransferTask {
   /** The greatest number of keys in one command. */
   static final int KEYS_PER_COMMAND = 500;
 
-  /** The greatest size of a command with several keys. A larger key gets a command of its own. */
-  private static final long BYTES_PER_COMMAND = 128L << 10;
-
-  /** The size of the parts of a value that no entry holds. Every group takes entries of 1 MiB. */
-  private static final int PART_BYTES = 512 << 10;
-
   /** The number of revisions that may be missing when the source releases the keys. */
   private static final long NEARLY_THERE = 200;
 
@@ -63,6 +57,13 @@ final class RangeTransferTask {
   private final Shard shard;
   private final KeyRange range;
   private final TransferEpoch epoch;
+
+  /** The greatest size of a command with several keys. A larger key gets a command of its own. */
+  private final int commandBytes;
+
+  /** The size of the parts of a value that no entry holds. */
+  private final int partBytes;
+
   private long copied; // the revision of the source up to which the target has all changes
 
   /** Says that the attempt cannot go on, and why. */
@@ -80,6 +81,8 @@ final class RangeTransferTask {
     this.to = to;
     this.shard = shard;
     this.range = shard.range();
+    this.commandBytes = from.groups().commonEntryBytes() / 8;
+    this.partBytes = from.groups().commonEntryBytes() / 2;
     this.epoch = epoch;
   }
 
@@ -191,7 +194,7 @@ final class RangeTransferTask {
           entry -> {
             page.add(entry);
             bytes[0] += entry.key().size() + entry.versioned().value().size();
-            return page.size() < KEYS_PER_COMMAND && bytes[0] < BYTES_PER_COMMAND;
+            return page.size() < KEYS_PER_COMMAND && bytes[0] < commandBytes;
           });
       if (keySpace.floor() > view.revision()) {
         continue; // versions were dropped during the scan
@@ -246,7 +249,7 @@ final class RangeTransferTask {
     long bytes = 0;
     for (TransferredKey transferredKey : transferredKeys) {
       if (batch.size() == KEYS_PER_COMMAND
-          || (!batch.isEmpty() && bytes + transferredKey.approximateBytes() > BYTES_PER_COMMAND)) {
+          || (!batch.isEmpty() && bytes + transferredKey.approximateBytes() > commandBytes)) {
         send(batch, revision);
         batch.clear();
         bytes = 0;
@@ -298,7 +301,7 @@ final class RangeTransferTask {
     ByteBuffer rest = (content == null ? Value.EMPTY : content.value()).asReadOnlyBuffer();
     while (rest.hasRemaining()) {
       int offset = rest.position();
-      byte[] part = new byte[Math.min(PART_BYTES, rest.remaining())];
+      byte[] part = new byte[Math.min(partBytes, rest.remaining())];
       rest.get(part);
       var _ =
           epoch.submit(
