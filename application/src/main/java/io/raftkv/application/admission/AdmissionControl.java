@@ -80,7 +80,8 @@ public final class AdmissionControl {
     return access;
   }
 
-  Scheduler scheduler() {
+  /** Returns the timers of the node, for the APIs. */
+  public Scheduler scheduler() {
     return scheduler;
   }
 

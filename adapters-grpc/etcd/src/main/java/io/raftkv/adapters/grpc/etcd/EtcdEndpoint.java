@@ -68,7 +68,9 @@ public final class EtcdEndpoint {
   public static EtcdEndpoint start(
       EtcdOptions options, UseCases useCases, GrpcObserver observer, Executor scans)
       throws IOException {
-    ResponseHeaders responseHeaders = new ResponseHeaders(useCases.cluster(), useCases.node());
+    ResponseHeaders responseHeaders =
+        new ResponseHeaders(
+            useCases.cluster(), useCases.node(), useCases.admissionControl().scheduler());
     EtcdWatchService watches =
         new EtcdWatchService(responseHeaders, useCases.cluster(), System::nanoTime);
     RangeReads reads =

@@ -29,7 +29,9 @@ final class BackPressureTest {
 
   BackPressureTest() throws IOException {
     served = new ServedEtcd();
-    responseHeaders = new ResponseHeaders(served.cluster, served.useCases.node());
+    responseHeaders =
+        new ResponseHeaders(
+            served.cluster, served.useCases.node(), served.useCases.admissionControl().scheduler());
   }
 
   @AfterEach

@@ -42,7 +42,7 @@ public final class CallContext {
    * @param known the admission that was granted for the call's headers; null if each message is
    *     authorized separately
    */
-  CallContext(
+  public CallContext(
       AdmissionControl admissionControl,
       Credentials credentials,
       CallOrigin origin,

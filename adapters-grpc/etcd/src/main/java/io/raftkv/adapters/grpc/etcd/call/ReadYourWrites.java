@@ -4,11 +4,11 @@ import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -27,6 +27,7 @@ public final class ReadYourWrites {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final LongSupplier applied;
+  private final Scheduler scheduler;
   private final AtomicLong acknowledged = new AtomicLong();
   private volatile long appliedUpTo; // the last revision that needs no more waiting
   private volatile boolean isKnown; // whether the group has reported its revision since the start
@@ -36,7 +37,8 @@ public final class ReadYourWrites {
    *
    * @param applied returns a revision that local reads of the group have surely reached
    */
-  ReadYourWrites(LongSupplier applied) {
+  ReadYourWrites(LongSupplier applied, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.applied = applied;
   }
 
@@ -73,11 +75,7 @@ public final class ReadYourWrites {
   /** Requests the revision of the range's group. Without a response, the last revision stays. */
   CompletableFuture<Void> refresh(
       KeyValueStore store, KeyRange range, ReadConsistency consistency) {
-    return store
-        .get(anyKey(range), consistency)
-        .thenAccept(this::note)
-        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .handle((_, _) -> null);
+    return awaitBriefly(store.get(anyKey(range), consistency).thenAccept(this::note));
   }
 
   /**
@@ -110,11 +108,15 @@ public final class ReadYourWrites {
     isKnown = true;
   }
 
-  private static CompletableFuture<Void> whenCurrent(KeyValueStore store, KeyRange range) {
-    return store
-        .get(anyKey(range), ReadConsistency.LINEARIZABLE)
-        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .handle((_, _) -> null);
+  private CompletableFuture<Void> whenCurrent(KeyValueStore store, KeyRange range) {
+    return awaitBriefly(store.get(anyKey(range), ReadConsistency.LINEARIZABLE));
+  }
+
+  /** Completes when the read has ended in any way, or after the timeout. */
+  private CompletableFuture<Void> awaitBriefly(CompletableFuture<?> read) {
+    return scheduler
+        .completeOnTimeout(read.handle((_, _) -> true), false, TIMEOUT)
+        .thenRun(() -> {});
   }
 
   /** Returns a key at the start of the range, which need not exist. */

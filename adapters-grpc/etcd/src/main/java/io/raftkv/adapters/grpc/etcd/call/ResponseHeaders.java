@@ -9,6 +9,7 @@ import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.KeyAccess;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.protocol.etcd.ResponseHeader;
@@ -31,25 +32,29 @@ public final class ResponseHeaders {
   private static final long TERM_NANOS = 20_000_000;
 
   private final Cluster cluster;
+  private final Scheduler scheduler;
   private final Map<Long, ResponseHeaders> shards =
       new ConcurrentHashMap<>(); // only the first group has any
   private final boolean isOfOneGroup;
   private final ReadYourWrites readYourWrites;
   private final long memberId;
   private final AtomicLong term = new AtomicLong(1); // never 0, and never goes back
-  private volatile long termReadNanos = System.nanoTime() - TERM_NANOS;
+  private volatile long termReadNanos;
   private volatile long clusterId;
   private volatile ResponseHeader last = ResponseHeader.getDefaultInstance();
 
   /** Creates the headers of the first group, which lead to all others. */
-  public ResponseHeaders(Cluster cluster, NodeStatusProvider node) {
-    this(cluster, node::revision, true);
+  public ResponseHeaders(Cluster cluster, NodeStatusProvider node, Scheduler scheduler) {
+    this(cluster, scheduler, node::revision, true);
   }
 
-  private ResponseHeaders(Cluster cluster, LongSupplier applied, boolean isOfOneGroup) {
+  private ResponseHeaders(
+      Cluster cluster, Scheduler scheduler, LongSupplier applied, boolean isOfOneGroup) {
+    this.scheduler = scheduler;
+    this.termReadNanos = scheduler.nanoTime() - TERM_NANOS;
     this.cluster = cluster;
     this.isOfOneGroup = isOfOneGroup;
-    this.readYourWrites = new ReadYourWrites(applied);
+    this.readYourWrites = new ReadYourWrites(applied, scheduler);
     this.memberId = id(cluster.leadership().nodeId());
   }
 
@@ -93,8 +98,8 @@ public final class ResponseHeaders {
         group,
         _ ->
             group == CallerShards.SEVERAL
-                ? new ResponseHeaders(cluster, readYourWrites::last, false)
-                : new ResponseHeaders(cluster, () -> 0, true));
+                ? new ResponseHeaders(cluster, scheduler, readYourWrites::last, false)
+                : new ResponseHeaders(cluster, scheduler, () -> 0, true));
   }
 
   /**
@@ -244,7 +249,7 @@ public final class ResponseHeaders {
   }
 
   public long term() {
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     if (now - termReadNanos >= TERM_NANOS) {
       termReadNanos = now;
       Leadership leadership = cluster.leadership();

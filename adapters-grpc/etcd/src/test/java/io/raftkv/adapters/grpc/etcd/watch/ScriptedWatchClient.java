@@ -9,7 +9,9 @@ import io.raftkv.protocol.etcd.WatchResponse;
 /** A scripted client of a watch stream. */
 final class ScriptedWatchClient extends ScriptedClient<WatchRequest, WatchResponse> {
   ScriptedWatchClient(ServedEtcd served) {
-    ResponseHeaders responseHeaders = new ResponseHeaders(served.cluster, served.useCases.node());
+    ResponseHeaders responseHeaders =
+        new ResponseHeaders(
+            served.cluster, served.useCases.node(), served.useCases.admissionControl().scheduler());
     open(served, new EtcdWatchService(responseHeaders, served.cluster, System::nanoTime)::watch);
   }
 
