@@ -10,7 +10,7 @@ import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.state.StateMachine;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -33,7 +33,7 @@ final class WatchLoop {
   private final Executor later;
   private final WatchObserver observer;
   private final LongSupplier nanoTime;
-  private final Set<Subscription> all = new HashSet<>();
+  private final Set<Subscription> all = new LinkedHashSet<>();
   private final SyncedWatches synced = new SyncedWatches();
   private final List<Subscription> matching = new ArrayList<>();
   private final List<Subscription> deliveredInTurn = new ArrayList<>();

@@ -1,7 +1,6 @@
 package io.raftkv.application.shard.watch;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
@@ -23,7 +22,7 @@ final class FetchBudget {
   private final long limit;
   private final LongSupplier nanos;
   private final Executor later;
-  private final Map<Holder, Hold> holds = new HashMap<>();
+  private final Map<Holder, Hold> holds = new LinkedHashMap<>();
   private final SequencedMap<Holder, Long> waiting = new LinkedHashMap<>(); // with their bytes
   private long taken;
   private boolean isCheckDue;
@@ -86,7 +85,7 @@ final class FetchBudget {
   private void evictSlowHolders() {
     isCheckDue = false;
     long now = nanos.getAsLong();
-    for (var held : Map.copyOf(holds).entrySet()) {
+    for (var held : new LinkedHashMap<>(holds).entrySet()) {
       if (!waiting.isEmpty() && now - held.getValue().deadline() >= 0) {
         held.getKey().evicted();
         release(held.getKey());
