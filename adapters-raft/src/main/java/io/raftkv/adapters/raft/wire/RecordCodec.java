@@ -38,8 +38,11 @@ public final class RecordCodec<T> {
   public T decode(ByteBuffer bytes) throws MalformedBytesException {
     Object value;
     try {
-      value = codec.read(bytes.slice());
-    } catch (BufferUnderflowException | IllegalArgumentException | NullPointerException e) {
+      value = codec.read(bytes.slice(), 0);
+    } catch (ArithmeticException
+        | BufferUnderflowException
+        | IllegalArgumentException
+        | NullPointerException e) {
       throw new MalformedBytesException("a message about a shard cannot be read: " + e);
     }
     if (value == null) {

@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 final class RecordTypeCodec implements TypeCodec {
   private static final int NULL = -1;
 
+  /**
+   * The most records within each other, so that the stack cannot overflow. A transaction needs two
+   * for each of its levels.
+   */
+  private static final int DEPTH_MAX = 256;
+
   private final RecordComponent[] components;
   private final Constructor<?> constructor;
   private volatile @Nullable List<TypeCodec>
@@ -56,7 +62,7 @@ final class RecordTypeCodec implements TypeCodec {
   }
 
   @Override
-  public @Nullable Object read(ByteBuffer in) {
+  public @Nullable Object read(ByteBuffer in, int depth) {
     int length = in.getInt();
     if (length == NULL) {
       return null;
@@ -64,12 +70,15 @@ final class RecordTypeCodec implements TypeCodec {
     if (length < 0 || length > in.remaining()) {
       throw new IllegalArgumentException("a record of " + length + " bytes");
     }
+    if (depth == DEPTH_MAX) {
+      throw new IllegalArgumentException("records are nested too deeply");
+    }
     ByteBuffer own = in.slice(in.position(), length);
     in.position(in.position() + length);
     List<TypeCodec> known = codecs();
     @Nullable Object[] values = new Object[components.length];
     for (int i = 0; i < values.length; i++) {
-      values[i] = own.hasRemaining() ? known.get(i).read(own) : known.get(i).missing();
+      values[i] = own.hasRemaining() ? known.get(i).read(own, depth + 1) : known.get(i).missing();
     }
     try {
       return constructor.newInstance(values);

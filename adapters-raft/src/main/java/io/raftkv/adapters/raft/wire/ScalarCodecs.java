@@ -105,7 +105,7 @@ final class ScalarCodecs {
     long modRevision = in.getLong();
     long deadlineMillis = in.getLong();
     long lease = in.getLong();
-    Value value = (Value) TypeCodec.of(Value.class).read(in);
+    Value value = (Value) TypeCodec.of(Value.class).read(in, 0);
     return VersionedValue.copy(value, version, createRevision, modRevision, deadlineMillis, lease);
   }
 }

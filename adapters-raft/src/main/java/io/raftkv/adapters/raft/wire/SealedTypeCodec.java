@@ -45,7 +45,7 @@ final class SealedTypeCodec implements TypeCodec {
   }
 
   @Override
-  public @Nullable Object read(ByteBuffer in) {
+  public @Nullable Object read(ByteBuffer in, int depth) {
     byte[] name = new byte[in.get() & 0xFF];
     if (name.length == 0) {
       return null;
@@ -56,6 +56,6 @@ final class SealedTypeCodec implements TypeCodec {
       throw new IllegalArgumentException(
           "unknown record " + new String(name, StandardCharsets.US_ASCII));
     }
-    return TypeCodec.of(type).read(in);
+    return TypeCodec.of(type).read(in, depth);
   }
 }

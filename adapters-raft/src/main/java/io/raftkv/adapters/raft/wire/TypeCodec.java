@@ -19,7 +19,12 @@ import org.jspecify.annotations.Nullable;
 interface TypeCodec {
   void write(@Nullable Object value, GrowableBuffer out);
 
-  @Nullable Object read(ByteBuffer in);
+  /**
+   * Reads a value.
+   *
+   * @param depth the number of records around the value
+   */
+  @Nullable Object read(ByteBuffer in, int depth);
 
   /** Returns what stands for a value that the sender did not know. */
   default @Nullable Object missing() {
@@ -50,7 +55,9 @@ interface TypeCodec {
         return new Many(element, List::copyOf);
       }
       if (generic.getRawType() == Map.class) {
-        return map(element, of(generic.getActualTypeArguments()[1]));
+        return new Pairs(
+            new Many(element, List::copyOf),
+            new Many(of(generic.getActualTypeArguments()[1]), List::copyOf));
       }
       if (generic.getRawType() == Set.class) {
         return new Many(element, Set::copyOf);
@@ -82,8 +89,8 @@ interface TypeCodec {
       }
 
       @Override
-      public @Nullable Object read(ByteBuffer in) {
-        return in.get() == 0 ? null : codec.read(in);
+      public @Nullable Object read(ByteBuffer in, int depth) {
+        return in.get() == 0 ? null : codec.read(in, depth);
       }
     };
   }
@@ -103,7 +110,7 @@ interface TypeCodec {
     }
 
     @Override
-    public Object read(ByteBuffer in) {
+    public Object read(ByteBuffer in, int depth) {
       return reader.apply(in);
     }
   }
@@ -124,27 +131,35 @@ interface TypeCodec {
         });
   }
 
-  /** Returns the codec of a map: a list of its keys, and one of its values. */
-  private static TypeCodec map(TypeCodec key, TypeCodec value) {
-    TypeCodec keys = new Many(key, List::copyOf);
-    TypeCodec values = new Many(value, List::copyOf);
-    return new Basic(
-        Map.of(),
-        (v, out) -> {
-          keys.write(((Map<?, ?>) v).keySet(), out);
-          values.write(((Map<?, ?>) v).values(), out);
-        },
-        in -> {
-          if (!(keys.read(in) instanceof List<?> names && values.read(in) instanceof List<?> all)
-              || names.size() != all.size()) {
-            throw new IllegalArgumentException("a map whose keys and values do not match");
-          }
-          Map<Object, Object> map = new LinkedHashMap<>();
-          for (int i = 0; i < names.size(); i++) {
-            map.put(names.get(i), all.get(i));
-          }
-          return map;
-        });
+  /** The codec of a map: a list of its keys, and one of its values. */
+  record Pairs(Many keys, Many values) implements TypeCodec {
+    @Override
+    public void write(@Nullable Object value, GrowableBuffer out) {
+      if (!(value instanceof Map<?, ?> map)) {
+        throw new IllegalArgumentException("a value is missing");
+      }
+      keys.write(map.keySet(), out);
+      values.write(map.values(), out);
+    }
+
+    @Override
+    public Object read(ByteBuffer in, int depth) {
+      if (!(keys.read(in, depth) instanceof List<?> names
+              && values.read(in, depth) instanceof List<?> all)
+          || names.size() != all.size()) {
+        throw new IllegalArgumentException("a map whose keys and values do not match");
+      }
+      Map<Object, Object> map = new LinkedHashMap<>();
+      for (int i = 0; i < names.size(); i++) {
+        map.put(names.get(i), all.get(i));
+      }
+      return map;
+    }
+
+    @Override
+    public Object missing() {
+      return Map.of();
+    }
   }
 
   /**
@@ -162,7 +177,7 @@ interface TypeCodec {
     }
 
     @Override
-    public @Nullable Object read(ByteBuffer in) {
+    public @Nullable Object read(ByteBuffer in, int depth) {
       int count = in.getInt();
       if (count == -1) {
         return null;
@@ -170,9 +185,10 @@ interface TypeCodec {
       if (count < 0 || count > in.remaining()) {
         throw new IllegalArgumentException("a list of " + count);
       }
-      List<@Nullable Object> all = new ArrayList<>(count);
+      // The list grows with its elements, because each nested list could claim all bytes.
+      List<@Nullable Object> all = new ArrayList<>();
       for (int i = 0; i < count; i++) {
-        all.add(element.read(in));
+        all.add(element.read(in, depth));
       }
       return collector.apply(all);
     }

@@ -19,7 +19,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -81,7 +80,7 @@ final class PeerMessageTest {
               List.of(new Alarm("store_full", "the store is full", 9)),
               List.of("12ab", "34cd")));
 
-  private static final List<PeerMessage> ALL =
+  static final List<PeerMessage> ALL =
       List.of(
           new PeerMessage.Forward(ID, List.of(), bytes(1, 2, 3)),
           new PeerMessage.Forward(
@@ -193,22 +192,5 @@ final class PeerMessageTest {
     AdvertisedAddresses clients = REPORT.clients().with(Map.of("other", "[::1]:1234"));
     PeerMessage.Report report = new PeerMessage.Report(REPORT.with(clients));
     assertEquals(report, PeerMessage.of(report.toBytes()));
-  }
-
-  @Test
-  void randomBytesAreReadOrRefused() {
-    SplittableRandom random = new SplittableRandom(7);
-    for (int i = 0; i < 20_000; i++) {
-      byte[] bytes = ALL.get(random.nextInt(ALL.size())).toBytes();
-      for (int flips = random.nextInt(4); flips >= 0; flips--) {
-        bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-      }
-      try {
-        PeerMessage read = PeerMessage.of(bytes);
-        assertEquals(read, PeerMessage.of(read.toBytes()));
-      } catch (MalformedBytesException refused) {
-        // Expected, unless the bytes happen to be another message.
-      }
-    }
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.rpc.ShardRequest;
@@ -19,13 +20,16 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.testkit.fuzz.Allocations;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -184,5 +188,46 @@ final class RecordCodecTest {
 
   private static String name(Type type) {
     return type.getTypeName().replaceAll("\\b[a-z]+\\.", "");
+  }
+
+  /** Returns a transaction with so many transactions within each other, as the codec writes it. */
+  private static ByteBuffer nestedTransaction(int levels) {
+    byte[] name = "\6Nested".getBytes(StandardCharsets.US_ASCII);
+    ByteBuffer bytes =
+        ByteBuffer.allocate(levels * (4 * Integer.BYTES + name.length) + Integer.BYTES);
+    for (int i = 0; i < levels; i++) {
+      bytes.putInt(bytes.remaining() - Integer.BYTES).putInt(0).putInt(1).put(name);
+      bytes.putInt(bytes.remaining() - Integer.BYTES);
+    }
+    return bytes.putInt(0).flip();
+  }
+
+  @Test
+  void recordsThatAreNestedTooDeeplyAreRefused() throws MalformedBytesException {
+    RecordCodec<OrderedTransaction> codec = new RecordCodec<>(OrderedTransaction.class);
+    assertEquals(1, codec.decode(nestedTransaction(100)).then().size());
+    assertThrows(MalformedBytesException.class, () -> codec.decode(nestedTransaction(20_000)));
+  }
+
+  @Test
+  void nestedListsAllocateNothingForTheCountsThatTheyClaim() {
+    RecordCodec<OrderedTransaction> codec = new RecordCodec<>(OrderedTransaction.class);
+    ByteBuffer bytes = nestedTransaction(20_000);
+    int levelBytes = bytes.limit() / 20_000;
+    for (int level = 0; level < 100; level++) {
+      bytes.putInt(level * levelBytes + 2 * Integer.BYTES, bytes.limit() / 2);
+    }
+    Allocations allocations = new Allocations();
+    assertThrows(MalformedBytesException.class, () -> codec.decode(bytes));
+    assertTrue(allocations.bytes() < 50L * bytes.limit(), allocations.bytes() + " bytes");
+  }
+
+  @Test
+  void aDurationThatOverflowsIsRefused() {
+    ByteBuffer bytes =
+        ByteBuffer.allocate(13).put((byte) 1).putLong(Long.MAX_VALUE).putInt(Integer.MAX_VALUE);
+    assertThrows(
+        MalformedBytesException.class,
+        () -> new RecordCodec<>(Duration.class).decode(bytes.flip()));
   }
 }
