@@ -13,7 +13,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Queue;
+import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +29,9 @@ final class NonBlockingSocket implements Closeable {
   /** The memory for unsent bytes, beyond which the other side counts as dead. */
   private static final long UNSENT_BYTES_MAX = 256L << 20;
 
+  /** The least size of a buffer for unsent bytes. */
+  private static final int UNSENT_BUFFER_BYTES = 4 * 1024;
+
   /** The longest wait for the rest of a frame. */
   private static final long REST_MILLIS = 10_000;
 
@@ -42,7 +45,7 @@ final class NonBlockingSocket implements Closeable {
 
   private final Object lock = new Object();
   private final ByteBuffer outgoing = ByteBuffer.allocateDirect(BUFFER_BYTES); // guarded by lock
-  private final Queue<ByteBuffer> unsent = new ArrayDeque<>(); // guarded by lock
+  private final Deque<ByteBuffer> unsent = new ArrayDeque<>(); // guarded by lock
   private long unsentBytes; // guarded by lock
   private volatile boolean hasUnsent;
 
@@ -202,12 +205,25 @@ final class NonBlockingSocket implements Closeable {
         close();
         throw new IOException("the other node takes nothing any more");
       }
-      unsent.add(ByteBuffer.allocate(bytes.remaining()).put(bytes).flip());
+      keepUnsent(bytes);
       if (!hasUnsent) {
         hasUnsent = true;
         selector.wakeup();
       }
     }
+  }
+
+  /** Small frames share a buffer, because one for each would take many times their size. */
+  private void keepUnsent(ByteBuffer bytes) {
+    int count = bytes.remaining();
+    ByteBuffer last = unsent.peekLast();
+    if (last == null || last.capacity() - last.limit() < count) {
+      last = ByteBuffer.allocate(Math.max(count, UNSENT_BUFFER_BYTES)).limit(0);
+      unsent.add(last);
+    }
+    int end = last.limit();
+    last.limit(end + count).put(end, bytes, bytes.position(), count);
+    bytes.position(bytes.limit());
   }
 
   /**

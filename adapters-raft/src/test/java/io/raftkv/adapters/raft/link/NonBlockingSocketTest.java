@@ -1,0 +1,52 @@
+package io.raftkv.adapters.raft.link;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.testkit.fuzz.Allocations;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class NonBlockingSocketTest {
+  private static final int FRAMES = 50_000;
+  private static final long TIMEOUT_MILLIS = 60_000;
+
+  /** The limit of unsent bytes limits the memory only if small frames need little beside them. */
+  @Test
+  void smallFramesThatWaitTakeLittleMemoryAndArriveInOrder(@TempDir Path folder) throws Exception {
+    var address = UnixDomainSocketAddress.of(folder.resolve("s"));
+    try (var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address);
+        var sender = new NonBlockingSocket(SocketChannel.open(address), null);
+        var receiver = new NonBlockingSocket(listener.accept(), null)) {
+      long id = 0;
+      while (sender.isFlowing()) {
+        sender.send(Frame.PING, id++, Payload.NONE);
+      }
+      Allocations allocations = new Allocations();
+      for (int i = 0; i < FRAMES; i++) {
+        sender.send(Frame.PING, id++, Payload.NONE);
+      }
+      long bytes = allocations.bytes();
+      assertTrue(bytes < 3L * FRAMES * Frame.HEAD_BYTES, bytes + " bytes");
+
+      FutureTask<Boolean> flushed =
+          new FutureTask<>(
+              () -> {
+                sender.flush(TIMEOUT_MILLIS);
+                return sender.isFlowing();
+              });
+      Thread.ofPlatform().start(flushed);
+      for (long next = 0; next < id; next++) {
+        assertEquals(next, Objects.requireNonNull(receiver.read(TIMEOUT_MILLIS)).id());
+      }
+      assertTrue(flushed.get());
+    }
+  }
+}
