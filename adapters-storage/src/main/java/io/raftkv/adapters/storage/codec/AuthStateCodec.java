@@ -16,6 +16,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 
@@ -299,7 +300,13 @@ public final class AuthStateCodec {
   }
 
   static String text(ByteBuffer in) {
-    return new String(bytes(in, in.get() & 0xFF), StandardCharsets.UTF_8);
+    byte[] bytes = bytes(in, in.get() & 0xFF);
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    // With replacement characters the text could be too long to be written again.
+    if (!Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))) {
+      throw new IllegalArgumentException("a text that is not UTF-8");
+    }
+    return text;
   }
 
   private static byte[] bytes(ByteBuffer in, int length) {

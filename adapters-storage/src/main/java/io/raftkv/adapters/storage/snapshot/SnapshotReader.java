@@ -86,7 +86,7 @@ public final class SnapshotReader {
     SnapshotReader reader = new SnapshotReader(source);
     SnapshotHeader header = reader.header();
     StateSink into = opening.begin(header);
-    while (reader.readBlock(into)) {
+    while (reader.readBlock(into, header.view().revision())) {
       // Read on until the end block.
     }
     AppliedState view = header.view();
@@ -236,7 +236,8 @@ public final class SnapshotReader {
   }
 
   /** Reads a block, and returns whether more blocks follow. */
-  private boolean readBlock(StateSink into) throws IOException, MalformedSnapshotException {
+  private boolean readBlock(StateSink into, long revision)
+      throws IOException, MalformedSnapshotException {
     byte[] before = digestSoFar();
     Block block = nextBlock();
     ByteBuffer payload = block.payload();
@@ -244,14 +245,14 @@ public final class SnapshotReader {
     switch (block.type()) {
       case SnapshotFormat.KEYS -> {
         checkOrder(SnapshotFormat.KEYS, "keys behind the directory or the clients", start);
-        parse(payload, start, () -> entry(payload, into, false));
+        parse(payload, start, () -> entry(payload, into, false, revision));
       }
       case SnapshotFormat.LEASES -> parse(payload, start, () -> into.add(lease(payload, false)));
       case SnapshotFormat.OWNED_LEASES ->
           parse(payload, start, () -> into.add(lease(payload, true)));
       case SnapshotFormat.LEASED_KEYS -> {
         checkOrder(SnapshotFormat.KEYS, "keys behind the directory or the clients", start);
-        parse(payload, start, () -> entry(payload, into, true));
+        parse(payload, start, () -> entry(payload, into, true, revision));
       }
       case SnapshotFormat.AUTH_STATE -> {
         checkOrder(SnapshotFormat.AUTH_STATE, "the directory behind the clients", start);
@@ -295,17 +296,18 @@ public final class SnapshotReader {
         in.getLong(), in.getLong(), in.getLong(), hasOwner ? LeaseOwnerCodec.decode(in) : null);
   }
 
-  private static void entry(ByteBuffer payload, StateSink into, boolean hasLease) {
+  private static void entry(ByteBuffer payload, StateSink into, boolean hasLease, long revision) {
     Key key = KeyCodec.decode(payload);
     Value value = Value.wrap(bytes(payload, payload.getInt()));
-    into.add(
-        key,
-        value,
-        payload.getLong(),
-        payload.getLong(),
-        payload.getLong(),
-        payload.getLong(),
-        hasLease ? payload.getLong() : Command.NO_LEASE);
+    long version = payload.getLong();
+    long createRevision = payload.getLong();
+    long modRevision = payload.getLong();
+    long deadlineMillis = payload.getLong();
+    long lease = hasLease ? payload.getLong() : Command.NO_LEASE;
+    if (modRevision > revision) { // no read would see the key, and the next snapshot would lack it
+      throw new IllegalArgumentException("a key that is newer than the snapshot");
+    }
+    into.add(key, value, version, createRevision, modRevision, deadlineMillis, lease);
   }
 
   private static ClientSession client(ByteBuffer payload) {

@@ -34,13 +34,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class BatchCodecTest {
   private final SplittableRandom random = new SplittableRandom(20_261);
 
-  private static byte[] encode(CommandBatch batch) {
+  static byte[] encode(CommandBatch batch) {
     ByteBuffer out = ByteBuffer.allocate(BatchEncoder.size(batch));
     BatchEncoder.encode(batch, out);
     assertFalse(out.hasRemaining(), "size() says what encode() writes");
@@ -84,6 +85,15 @@ final class BatchCodecTest {
     return encode(new CommandBatch(1, List.of(command)))[0];
   }
 
+  /** Replacement characters would make the text too long to be written again. */
+  @Test
+  void textThatIsNotUtf8IsMalformed() {
+    Command delete = new Command.ChangeAccess(new AccessChange.DeleteRole("r".repeat(100)));
+    byte[] bytes = encode(new CommandBatch(1, List.of(delete)));
+    Arrays.fill(bytes, bytes.length - 100, bytes.length, (byte) 0xFF);
+    assertThrows(MalformedBatchException.class, () -> BatchDecoder.decode(ByteBuffer.wrap(bytes)));
+  }
+
   @Test
   void truncatedOrExtendedBatchIsMalformed() {
     for (int i = 0; i < 50; i++) {
@@ -97,21 +107,8 @@ final class BatchCodecTest {
     }
   }
 
-  @Test
-  void corruptedBytesDecodeOrAreMalformed() {
-    int malformed = 0;
-    for (int i = 0; i < 20_000; i++) {
-      byte[] bytes = encode(randomBatch());
-      for (int flips = random.nextInt(1, 4); flips > 0; flips--) {
-        bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-      }
-      try {
-        BatchDecoder.decode(ByteBuffer.wrap(bytes));
-      } catch (MalformedBatchException | NewerFormatException expected) {
-        malformed++;
-      }
-    }
-    assertFalse(malformed == 0);
+  static Stream<CommandBatch> randomBatches() {
+    return Stream.generate(new BatchCodecTest()::randomBatch);
   }
 
   private CommandBatch randomBatch() {

@@ -31,6 +31,11 @@ final class SnapshotBytes {
 
   private byte[] bytes;
 
+  /** Continues a snapshot that begins with these bytes. */
+  SnapshotBytes(byte[] bytes) {
+    this.bytes = bytes;
+  }
+
   /** Creates a snapshot with a header and no blocks. */
   SnapshotBytes(AppliedState view) {
     bytes = SnapshotFormat.header(new SnapshotHeader(view, 99), 0).array();

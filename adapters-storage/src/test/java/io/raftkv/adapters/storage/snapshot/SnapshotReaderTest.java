@@ -244,6 +244,15 @@ final class SnapshotReaderTest {
   }
 
   @Test
+  void keyWithALaterRevisionThanTheHeaderIsMalformed() {
+    AppliedState view = new AppliedState(0, SnapshotBytes.INDEX, 2, 3, 1_000, SnapshotBytes.hash());
+    assertMalformed(
+        "an impossible entry: a key that is newer than the snapshot",
+        FIRST_BLOCK,
+        SnapshotBytes.with(view).withEnd());
+  }
+
+  @Test
   void entryLongerThanItsBlockIsMalformed() {
     byte[] whole = SnapshotBytes.entry("a");
     byte[] wrong = header().block(SnapshotFormat.KEYS, Arrays.copyOf(whole, 40 - 1)).withEnd();
