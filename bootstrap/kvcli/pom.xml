@@ -20,6 +20,7 @@
     <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-client-testing</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -13,6 +13,7 @@ public final class BoltCursor {
 
   private final BoltReader file;
   private final Deque<Level> levels = new ArrayDeque<>();
+  private long pageBytes; // of all pages so far
 
   /**
    * An element of a bucket.
@@ -27,10 +28,20 @@ public final class BoltCursor {
   private static final class Level {
     private final Page page;
     private int left;
+    private long elementBytes; // of all elements so far
 
     Level(Page page) {
       this.page = page;
       this.left = page.count();
+    }
+
+    Element nextElement() throws DamagedFileException {
+      Element element = page.element(--left);
+      elementBytes += element.key().remaining() + element.value().remaining();
+      if (elementBytes > page.size()) {
+        throw new DamagedFileException("the elements of page " + page.id() + " overlap");
+      }
+      return element;
     }
   }
 
@@ -49,13 +60,20 @@ public final class BoltCursor {
       if (level.left == 0) {
         levels.pop();
       } else if (level.page.isLeaf()) {
-        return level.page.element(--level.left);
-      } else if (levels.size() == LEVELS_MAX) {
-        throw new DamagedFileException("its pages lead in circles");
+        return level.nextElement();
       } else {
-        levels.push(new Level(file.page(level.page.child(--level.left))));
+        descend(file.page(level.page.child(--level.left)));
       }
     }
     return null;
+  }
+
+  /** A tree names each page once, so its pages together are no larger than the file. */
+  private void descend(Page child) throws DamagedFileException {
+    pageBytes += child.size();
+    if (levels.size() == LEVELS_MAX || pageBytes > file.size()) {
+      throw new DamagedFileException("its pages lead in circles");
+    }
+    levels.push(new Level(child));
   }
 }

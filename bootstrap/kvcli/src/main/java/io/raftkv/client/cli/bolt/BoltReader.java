@@ -88,6 +88,10 @@ public final class BoltReader {
         : page(page);
   }
 
+  long size() {
+    return bytes;
+  }
+
   Page page(long id) throws IOException {
     if (id < 0 || id >= bytes / pageBytes) {
       throw new DamagedFileException("page " + id + " lies behind its end");

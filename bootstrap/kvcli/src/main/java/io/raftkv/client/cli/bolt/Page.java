@@ -23,6 +23,11 @@ final class Page {
     }
   }
 
+  /** Returns the size in bytes, with the further pages that the page covers. */
+  int size() {
+    return bytes.limit();
+  }
+
   long id() {
     return bytes.getLong(0);
   }

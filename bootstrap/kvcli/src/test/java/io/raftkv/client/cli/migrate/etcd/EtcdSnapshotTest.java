@@ -9,7 +9,6 @@ import io.raftkv.client.cli.Ended;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.migrate.KeyState;
-import io.raftkv.client.cli.migrate.raftkv.SeenKeys;
 import io.raftkv.client.cli.transport.CannedServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -22,7 +21,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +49,7 @@ final class EtcdSnapshotTest {
     file = folder.resolve("snapshot.db");
   }
 
-  private static byte[] saved(String version) throws IOException {
+  static byte[] saved(String version) throws IOException {
     InputStream packed =
         EtcdSnapshotTest.class.getResourceAsStream("/snapshots/etcd-" + version + ".db.gz");
     try (InputStream in = new GZIPInputStream(Objects.requireNonNull(packed))) {
@@ -137,34 +135,5 @@ final class EtcdSnapshotTest {
     assertRefused(Arrays.copyOf(whole, whole.length - 5_000), "it is damaged or was cut off");
     whole[whole.length / 2] ^= 1;
     assertRefused(whole, "it is damaged or was cut off, because its checksum is wrong");
-  }
-
-  /** A checksum does not prove that etcd has written the file. */
-  @Test
-  void contradictionsInAFileAreReportedAsDamage() throws IOException {
-    byte[] whole = saved("3.6");
-    long seed = System.nanoTime();
-    Random random = new Random(seed);
-    int refused = 0;
-    for (int i = 0; i < 300; i++) {
-      byte[] damaged = whole.clone();
-      int database = damaged.length - HASH_BYTES;
-      for (int flips = 0; flips < 20; flips++) {
-        damaged[random.nextInt(4096, database)] = (byte) random.nextInt();
-        damaged[4096 * random.nextInt(1, database / 4096) + random.nextInt(64)] ^= 3;
-      }
-      var hash = SeenKeys.sha256();
-      hash.update(damaged, 0, database);
-      System.arraycopy(hash.digest(), 0, damaged, database, HASH_BYTES);
-      Files.write(file, damaged);
-      try (EtcdSnapshot snapshot = EtcdSnapshot.open(cli, file)) {
-        var _ = content(snapshot, "");
-      } catch (CliException expected) {
-        refused++;
-      } catch (RuntimeException e) {
-        throw new AssertionError("seed " + seed, e);
-      }
-    }
-    assertTrue(refused > 0, "seed " + seed);
   }
 }
