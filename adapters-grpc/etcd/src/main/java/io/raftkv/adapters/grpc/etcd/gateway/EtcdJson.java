@@ -23,6 +23,12 @@ final class EtcdJson {
 
   private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
 
+  /**
+   * The most values in a request. The parser builds a tree, in which a value of two characters
+   * takes about 80 bytes. The largest transaction has far fewer values.
+   */
+  private static final int VALUES_MAX = 100_000;
+
   private EtcdJson() {}
 
   static String print(Message message) {
@@ -47,6 +53,13 @@ final class EtcdJson {
    * empty message.
    */
   static List<Message> parse(String text, Message prototype, boolean several) {
+    // Each value within another follows one of these characters, which Base64 does not use.
+    if (text.chars().filter(c -> c == '{' || c == '[' || c == ',' || c == ';').count()
+        > VALUES_MAX) {
+      throw new EtcdException(
+          Status.INVALID_ARGUMENT.withDescription(
+              "the JSON has more than " + VALUES_MAX + " values"));
+    }
     try {
       List<Message> messages = new ArrayList<>();
       if (several) {

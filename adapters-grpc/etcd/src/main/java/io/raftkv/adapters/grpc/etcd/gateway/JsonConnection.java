@@ -11,7 +11,6 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
-import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
@@ -66,6 +65,7 @@ public final class JsonConnection extends ChannelDuplexHandler {
   private final JsonRequests requests;
   private final Queue<FullHttpRequest> waiting = new ArrayDeque<>();
   private @Nullable Exchange<?, ?> current;
+  private boolean responding; // from a request until its response has left
   private boolean closing;
 
   private JsonConnection(JsonServer server) {
@@ -87,7 +87,7 @@ public final class JsonConnection extends ChannelDuplexHandler {
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (!(message instanceof FullHttpRequest request)) {
       ReferenceCountUtil.release(message); // the rest of a refused body
-    } else if (current == null) {
+    } else if (!responding) {
       handle(context, request);
     } else if (waiting.size() < WAITING_MAX) {
       waiting.add(request);
@@ -98,27 +98,22 @@ public final class JsonConnection extends ChannelDuplexHandler {
   }
 
   private void handle(ChannelHandlerContext context, FullHttpRequest request) {
+    responding = true;
     try {
-      Exchange<?, ?> exchange = exchange(context, request);
-      if (exchange != null) {
-        exchange.start(request);
-      } else {
-        requests.answered();
-      }
+      route(context, request);
     } finally {
       request.release();
     }
   }
 
-  /** Returns the exchange of a call; null if the request was answered already. */
-  private @Nullable Exchange<?, ?> exchange(
-      ChannelHandlerContext context, FullHttpRequest request) {
+  /** Starts the call that the request names, or responds at once. */
+  private void route(ChannelHandlerContext context, FullHttpRequest request) {
     boolean keepsAlive = HttpUtil.isKeepAlive(request) && !closing;
-    String path = new QueryStringDecoder(request.uri()).path();
-    MethodDescriptor<?, ?> method = JsonRoutes.method(path);
+    String path = path(request);
+    MethodDescriptor<?, ?> method = path == null ? null : JsonRoutes.method(path);
     if (request.decoderResult().cause() instanceof EtcdException refusal) {
       respond(context, keepsAlive, 503, EtcdJson.error(refusal.status()));
-    } else if (request.decoderResult().isFailure()) {
+    } else if (request.decoderResult().isFailure() || path == null) {
       respond(
           context,
           false,
@@ -143,8 +138,17 @@ public final class JsonConnection extends ChannelDuplexHandler {
           EtcdJson.error(Status.UNIMPLEMENTED.withDescription("Method Not Allowed")));
     } else {
       current = new Exchange<>(context, method, keepsAlive);
+      current.start(request);
     }
-    return current;
+  }
+
+  /** Returns the decoded path; null if it has a broken escape. */
+  private static @Nullable String path(FullHttpRequest request) {
+    try {
+      return new QueryStringDecoder(request.uri()).path();
+    } catch (IllegalArgumentException _) {
+      return null;
+    }
   }
 
   private void respond(ChannelHandlerContext context, boolean keepsAlive, int status, String json) {
@@ -158,20 +162,29 @@ public final class JsonConnection extends ChannelDuplexHandler {
     HttpUtil.setContentLength(response, response.content().readableBytes());
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, page.type());
     HttpUtil.setKeepAlive(response, keepsAlive);
-    var sent = context.writeAndFlush(response);
-    if (!keepsAlive) {
-      var _ = sent.addListener(ChannelFutureListener.CLOSE);
-    }
+    var _ =
+        context
+            .writeAndFlush(response)
+            .addListener(written -> next(context, keepsAlive && written.isSuccess()));
   }
 
   private static ByteBuf bytes(String text) {
     return Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private void next(ChannelHandlerContext context) {
+  /**
+   * Goes on after a response has left. The next request waits until then, so that a client that
+   * reads nothing holds only one response.
+   */
+  private void next(ChannelHandlerContext context, boolean keepsAlive) {
+    if (!keepsAlive) {
+      var _ = context.close();
+      return;
+    }
     current = null;
+    responding = false;
     requests.answered();
-    while (current == null && !waiting.isEmpty()) {
+    if (!waiting.isEmpty()) {
       handle(context, waiting.remove());
     }
   }
@@ -310,17 +323,12 @@ public final class JsonConnection extends ChannelDuplexHandler {
     @Override
     public void end(Status status, Runnable sent) {
       hasEnded = true;
-      // The next request waits, so that a client that reads nothing holds only one response.
       var _ =
           last(status)
               .addListener(
                   written -> {
                     sent.run();
-                    if (keepsAlive && written.isSuccess()) {
-                      next(context);
-                    } else {
-                      var _ = context.close();
-                    }
+                    next(context, keepsAlive && written.isSuccess());
                   });
     }
 

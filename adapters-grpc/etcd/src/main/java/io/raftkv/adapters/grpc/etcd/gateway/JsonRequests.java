@@ -1,10 +1,12 @@
 package io.raftkv.adapters.grpc.etcd.gateway;
 
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.handler.codec.DecoderResult;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpMessage;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpContent;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMessage;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
@@ -54,6 +56,30 @@ final class JsonRequests extends HttpObjectAggregator {
       long millis = RequestMemory.READ_TIMEOUT.toMillis();
       timeout = ctx().executor().schedule(this::giveUp, millis, TimeUnit.MILLISECONDS);
     }
+  }
+
+  @Override
+  protected @Nullable Object newContinueResponse(
+      HttpMessage head, int bytesMax, ChannelPipeline pipeline) {
+    return mayRespond() ? super.newContinueResponse(head, bytesMax, pipeline) : null;
+  }
+
+  @Override
+  protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage head)
+      throws Exception {
+    if (mayRespond()) {
+      super.handleOversizedMessage(context, head);
+    } else {
+      var _ = context.close();
+    }
+  }
+
+  /**
+   * Returns whether the aggregator may send a response of its own, such as 413. The response must
+   * not overtake that of an earlier request, nor pile up for a client that reads nothing.
+   */
+  private boolean mayRespond() {
+    return unanswered.isEmpty() && ctx().channel().isWritable();
   }
 
   /** Ends the arriving request as a refused one. */

@@ -1,13 +1,16 @@
 package io.raftkv.adapters.grpc.etcd.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.protocol.etcd.ClusterGrpc;
 import io.raftkv.protocol.etcd.MemberListRequest;
+import io.raftkv.testkit.fuzz.Allocations;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
 import java.io.BufferedReader;
@@ -68,6 +71,16 @@ final class EtcdJsonTest {
         post("/v3/kv/range", ""));
     assertTrue(post("/v3/kv/range", "{").startsWith("400 "));
     assertTrue(post("/v3/kv/nothing", "{}").startsWith("404 "));
+  }
+
+  @Test
+  void aBodyOfTooManyValuesIsRefusedBeforeItsTreeIsBuilt() {
+    String body = "{\"other\":[" + "0,".repeat(1_000_000) + "0]}";
+    Allocations allocations = new Allocations();
+    assertThrows(
+        EtcdException.class,
+        () -> EtcdJson.parse(body, MemberListRequest.getDefaultInstance(), false));
+    assertTrue(allocations.bytes() < 10L * body.length(), allocations.bytes() + " bytes");
   }
 
   private String get(String path) throws IOException, InterruptedException {

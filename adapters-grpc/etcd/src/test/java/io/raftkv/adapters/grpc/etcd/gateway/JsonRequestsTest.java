@@ -1,6 +1,7 @@
 package io.raftkv.adapters.grpc.etcd.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Metadata;
@@ -9,6 +10,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
 import io.raftkv.adapters.grpc.server.RequestMemory;
@@ -25,6 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The memory of a connection whose client stalls, or sends requests ahead of the responses. */
 final class JsonRequestsTest {
@@ -123,5 +128,42 @@ final class JsonRequestsTest {
     assertEquals(List.of("200", "503", "404"), statuses());
     response();
     assertEquals(0, budget.taken());
+  }
+
+  @Test
+  void aPathWithABrokenEscapeIsABadRequest() {
+    send(PUT + "GET /%zz HTTP/1.1\r\n\r\n");
+    response();
+    assertEquals(List.of("200", "400"), statuses());
+    assertFalse(channel.isOpen());
+  }
+
+  /** The client would take an early 413 for the response to its first request. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "Expect: 100-continue\r\n"})
+  void theRefusalOfALargeBodyOvertakesNoResponse(String header) {
+    String large = "POST /v3/kv/put HTTP/1.1\r\n" + header + "Content-Length: 9000000\r\n\r\n";
+    send(PUT + large);
+    assertEquals(List.of(), statuses());
+    assertFalse(channel.isOpen());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"GET /version HTTP/1.1\r\n\r\n", "GET / HTTP/1.1\r\nExpect: more\r\n\r\n"})
+  void responsesDoNotPileUpForAClientThatReadsNothing(String request) {
+    channel
+        .pipeline()
+        .addFirst(
+            new ChannelOutboundHandlerAdapter() {
+              @Override
+              public void flush(ChannelHandlerContext context) {
+                // The socket takes nothing.
+              }
+            });
+    for (int i = 0; i < 5_000 && channel.isOpen(); i++) {
+      send(request);
+    }
+    assertFalse(channel.isOpen());
   }
 }
