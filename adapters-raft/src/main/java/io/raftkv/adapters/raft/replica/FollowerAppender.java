@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.replica;
 import io.raftkv.adapters.raft.log.StoredEntries;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,16 +12,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Followers;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -56,10 +60,11 @@ final class FollowerAppender extends LogAppenderBase {
   /** The pause between two checks whether the follower has installed its snapshot. */
   private static final long INSTALLING_MILLIS = 20;
 
-  private final RaftTransport transport;
+  private final Transport transport;
   private final StoredEntries stored;
+  private final Consumer<LogAppender> acknowledged;
   private final AtomicLong callIds = new AtomicLong();
-  private final Semaphore wakeUps = new Semaphore(0); // for the appender's own thread
+  private final Semaphore wakeUps; // for the appender's own thread
   private final Object lock = new Object(); // also guards changes of the follower's next index
   private final Map<Long, Request> underWay = new HashMap<>(); // guarded by lock
   private int entriesUnderWay; // the number of requests with entries; guarded by lock
@@ -82,15 +87,43 @@ final class FollowerAppender extends LogAppenderBase {
     }
   }
 
+  /** The connections to the followers. */
+  interface Transport {
+    /** Returns the channel to the member, at its present address. */
+    PeerChannel channel(RaftPeerId member) throws IOException;
+
+    /** Returns the time in which a node must answer. */
+    Duration deadline();
+  }
+
   FollowerAppender(
       RaftServer.Division server,
       LeaderState leader,
       FollowerInfo follower,
-      RaftTransport transport,
+      Transport transport,
       StoredEntries stored) {
+    this(server, leader, follower, transport, stored, appender -> Followers.acknowledged(server, appender), new Semaphore(0));
+  }
+
+  /**
+   * Creates an appender that needs only the interfaces of Ratis's server.
+   *
+   * @param acknowledged commits what a majority has, after the follower has confirmed more entries
+   * @param wakeUps a semaphore without permits, on which the appender's own thread sleeps
+   */
+  FollowerAppender(
+      RaftServer.Division server,
+      LeaderState leader,
+      FollowerInfo follower,
+      Transport transport,
+      StoredEntries stored,
+      Consumer<LogAppender> acknowledged,
+      Semaphore wakeUps) {
     super(server, leader, follower);
     this.transport = transport;
     this.stored = stored;
+    this.acknowledged = acknowledged;
+    this.wakeUps = wakeUps;
   }
 
   @Override
@@ -311,7 +344,7 @@ final class FollowerAppender extends LogAppenderBase {
         getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
         if (follower.updateMatchIndex(reply.getMatchIndex())) {
           follower.updateNextIndex(reply.getMatchIndex() + 1);
-          Followers.acknowledged(getServer(), this);
+          acknowledged.accept(this);
         }
         keepsUp =
             request != null && follower.getMatchIndex() + BEHIND_MAX >= getRaftLog().getNextIndex();

@@ -39,7 +39,7 @@ import org.apache.ratis.server.leader.LogAppender;
  * Ratis's transport to the other nodes. It uses the connections that all groups of this node share.
  * Thread-safe.
  */
-final class RaftTransport implements ServerFactory, RaftServerRpc {
+final class RaftTransport implements ServerFactory, RaftServerRpc, FollowerAppender.Transport {
   private final ReplicaNetwork network;
   private final StoredEntries stored;
   private final Duration deadline;
@@ -82,8 +82,8 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
     return new FollowerAppender(server, state, follower, this, stored);
   }
 
-  /** Returns the channel to the member, at its present address. */
-  PeerChannel channel(RaftPeerId member) throws IOException {
+  @Override
+  public PeerChannel channel(RaftPeerId member) throws IOException {
     String address = addresses.get(member);
     if (address == null) {
       throw new IOException("the address of " + member + " is not known");
@@ -106,8 +106,8 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
     }
   }
 
-  /** Returns the time in which a node must answer. */
-  Duration deadline() {
+  @Override
+  public Duration deadline() {
     return deadline;
   }
 
