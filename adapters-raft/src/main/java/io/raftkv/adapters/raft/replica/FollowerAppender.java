@@ -102,7 +102,14 @@ final class FollowerAppender extends LogAppenderBase {
       FollowerInfo follower,
       Transport transport,
       StoredEntries stored) {
-    this(server, leader, follower, transport, stored, appender -> Followers.acknowledged(server, appender), new Semaphore(0));
+    this(
+        server,
+        leader,
+        follower,
+        transport,
+        stored,
+        appender -> Followers.acknowledged(server, appender),
+        new Semaphore(0));
   }
 
   /**
@@ -146,7 +153,7 @@ final class FollowerAppender extends LogAppenderBase {
   /** Sends at once what is new, if the follower keeps up. Else wakes the thread. */
   @Override
   public void notifyLogAppender() {
-    if (keepsUp) {
+    if (keepsUp && isRunning()) { // a response may come after the appender has been stopped
       try {
         synchronized (lock) {
           while (keepsUp && shouldSendAppendEntries() && !isFull() && send(false)) {
@@ -286,7 +293,7 @@ final class FollowerAppender extends LogAppenderBase {
     if (failures > 0) {
       rest(failures <= QUICK_RETRIES ? QUICK_PAUSE_MILLIS : PAUSE_MILLIS);
     }
-    if (keepsUp && getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex()) {
+    if (awaitsCommit()) {
       awaitWakeUp(COMMIT_MILLIS);
       return;
     }
@@ -295,10 +302,15 @@ final class FollowerAppender extends LogAppenderBase {
     synchronized (lock) {
       isIdle = isFull() || !shouldSendAppendEntries();
     }
-    if (isIdle) {
+    if (isIdle && !awaitsCommit()) {
       awaitWakeUp(getHeartbeatWaitTimeMs());
     }
     sleeping = false;
+  }
+
+  /** Returns whether the follower keeps up, but may not know of the last commit. */
+  private boolean awaitsCommit() {
+    return keepsUp && getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex();
   }
 
   private void awaitWakeUp(long millis) throws InterruptedException {
@@ -342,12 +354,9 @@ final class FollowerAppender extends LogAppenderBase {
     switch (reply.getResult()) {
       case SUCCESS -> {
         getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
-        if (follower.updateMatchIndex(reply.getMatchIndex())) {
-          follower.updateNextIndex(reply.getMatchIndex() + 1);
-          acknowledged.accept(this);
+        if (advance(request, reply.getMatchIndex())) {
+          acknowledged.accept(this); // takes the server's lock, which must come before ours
         }
-        keepsUp =
-            request != null && follower.getMatchIndex() + BEHIND_MAX >= getRaftLog().getNextIndex();
       }
       case NOT_LEADER -> {
         if (onFollowerTerm(reply.getTerm())) {
@@ -366,7 +375,7 @@ final class FollowerAppender extends LogAppenderBase {
       case UNRECOGNIZED -> LOG.warn("{}: the follower gave an unknown answer", this);
     }
     getLeaderState().onAppendEntriesReply(this, reply);
-    if (!keepsUp || hasAppendEntries()) {
+    if (!keepsUp || hasAppendEntries() || (sleeping && awaitsCommit())) {
       notifyLogAppender();
     }
   }
@@ -381,6 +390,24 @@ final class FollowerAppender extends LogAppenderBase {
             && next == follower.getSnapshotIndex() + 1
             && next == getRaftLog().getStartIndex();
     return !logFollowsSnapshot && super.shouldInstallSnapshot(hasSnapshot);
+  }
+
+  /**
+   * Notes that the follower has the log up to the index, and returns whether that is new.
+   *
+   * @param request null if its entries are sent again already; the next index may then jump
+   */
+  private boolean advance(@Nullable Request request, long matchIndex) {
+    FollowerInfo follower = getFollower();
+    synchronized (lock) {
+      boolean isNew = follower.updateMatchIndex(matchIndex);
+      if (isNew) {
+        follower.updateNextIndex(matchIndex + 1);
+      }
+      keepsUp =
+          request != null && follower.getMatchIndex() + BEHIND_MAX >= getRaftLog().getNextIndex();
+      return isNew;
+    }
   }
 
   /**

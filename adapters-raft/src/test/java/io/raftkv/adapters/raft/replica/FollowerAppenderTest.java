@@ -1,5 +1,7 @@
 package io.raftkv.adapters.raft.replica;
 
+import static java.lang.Thread.State.BLOCKED;
+import static java.lang.Thread.State.TERMINATED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyBoolean;
@@ -8,7 +10,9 @@ import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.spy;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.log.StoredEntries;
@@ -18,6 +22,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -29,7 +35,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An entry whose response is lost is sent again, even if no later entry follows. */
+/** Responses that are lost or late. An entry is sent again, even if no later entry follows. */
 final class FollowerAppenderTest {
   private static final long ENTRY = 5;
 
@@ -52,7 +58,15 @@ final class FollowerAppenderTest {
         .increaseNextIndex(anyLong());
     StoredEntries stored = new StoredEntries(InvertingCipher.NONE);
     sender =
-        spy(new FollowerAppender(division, mock(LeaderState.class), follower, transport, stored));
+        spy(
+            new FollowerAppender(
+                division,
+                mock(LeaderState.class),
+                follower,
+                transport,
+                stored,
+                _ -> {},
+                new Semaphore(0)));
   }
 
   @BeforeEach
@@ -93,6 +107,50 @@ final class FollowerAppenderTest {
     responses.getFirst().accept(null, new IOException("connection reset"));
     runOnce();
     assertEquals(List.of(ENTRY, ENTRY), sent);
+  }
+
+  @Test
+  void aResponseToAStoppedAppenderSendsNothing() throws Exception {
+    runOnce();
+    nextIndex = ENTRY; // as if the log had a further entry
+    responses.getFirst().accept(AppendEntriesReplyProto.getDefaultInstance(), null);
+    assertEquals(List.of(ENTRY), sent);
+  }
+
+  @Test
+  void aLateResponseMovesTheNextIndexOnlyBetweenTwoRequests() throws Exception {
+    runOnce();
+    nextIndex = ENTRY; // the entry is to be sent again
+    FollowerInfo follower = sender.getFollower();
+    when(follower.updateMatchIndex(ENTRY)).thenReturn(true);
+    var reply = AppendEntriesReplyProto.newBuilder().setMatchIndex(ENTRY).build();
+    Thread network = new Thread(() -> responses.getFirst().accept(reply, null));
+    Semaphore responding = new Semaphore(0);
+    Semaphore sending = new Semaphore(0);
+    doAnswer(
+            _ -> {
+              responding.release();
+              sending.acquire();
+              return null;
+            })
+        .when(follower)
+        .updateLastRpcResponseTime();
+    doAnswer(
+            _ -> {
+              sending.release();
+              while (!Set.of(BLOCKED, TERMINATED).contains(network.getState())) {
+                Thread.onSpinWait();
+              }
+              verify(follower, never()).updateNextIndex(anyLong());
+              return null;
+            })
+        .when(sender)
+        .newAppendEntriesRequest(anyLong(), anyBoolean());
+    network.start();
+    responding.acquire();
+    runOnce();
+    network.join();
+    verify(follower).updateNextIndex(ENTRY + 1);
   }
 
   @Test
