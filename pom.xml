@@ -41,6 +41,7 @@
     <module>deploy/operator/tests</module>
     <module>architecture-tests/history</module>
     <module>architecture-tests/system</module>
+    <module>architecture-tests/races</module>
     <module>architecture-tests</module>
   </modules>
 
@@ -94,6 +95,7 @@
     <!-- The project uses JUnit 5, not 6. -->
     <junit.version>5.14.4</junit.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
+    <lincheck.version>3.7</lincheck.version>
     <local-s3.version>1.20</local-s3.version>
     <log4j.version>2.26.1</log4j.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -212,6 +214,11 @@
       </dependency>
       <dependency><groupId>org.jboss.logging</groupId><artifactId>jboss-logging</artifactId><version>${jboss-logging.version}</version></dependency>
       <dependency><groupId>org.wildfly.common</groupId><artifactId>wildfly-common</artifactId><version>${wildfly-common.version}</version></dependency>
+      <dependency>
+        <groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><version>${lincheck.version}</version>
+        <!-- Only annotations, which its parts require in two versions. -->
+        <exclusions><exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.mockito</groupId><artifactId>mockito-junit-jupiter</artifactId><version>${mockito.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>

@@ -1,0 +1,117 @@
+package io.raftkv.adapters.raft.replica;
+
+import io.raftkv.adapters.raft.rpc.PeerChannel;
+import io.raftkv.races.Race;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+
+/** A follower that responds when the test says so, on one thread at a time. */
+final class FakeFollower implements PeerChannel {
+  /** The indexes of all entries that were sent, in their order. */
+  final List<Long> sent = new ArrayList<>();
+
+  long lastIndex;
+  long commitIndex;
+  private final Queue<Call> calls = new ArrayDeque<>();
+
+  private record Call(
+      AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> callback) {}
+
+  @Override
+  public synchronized void append(
+      AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> callback) {
+    for (LogEntryProto entry : request.getEntriesList()) {
+      sent.add(entry.getIndex());
+    }
+    calls.add(new Call(request, callback));
+  }
+
+  /** Responds to the oldest request, and returns whether there was one. */
+  boolean respond() {
+    Call call = next();
+    if (call != null) {
+      call.callback().accept(Race.untraced(() -> reply(call.request())), null);
+    }
+    return call != null;
+  }
+
+  /** Fails the oldest request, which never reaches the follower. */
+  void loseRequest() {
+    Call call = next();
+    if (call != null) {
+      call.callback().accept(null, new IOException("connection reset"));
+    }
+  }
+
+  private synchronized @Nullable Call next() {
+    return calls.poll();
+  }
+
+  private AppendEntriesReplyProto reply(AppendEntriesRequestProto request) {
+    AppendEntriesReplyProto.Builder reply = AppendEntriesReplyProto.newBuilder();
+    long previous = request.getPreviousLog().getIndex();
+    if (previous > lastIndex) {
+      return reply.setResult(AppendResult.INCONSISTENCY).setNextIndex(lastIndex + 1).build();
+    }
+    long last = previous + request.getEntriesCount();
+    lastIndex = Math.max(lastIndex, last);
+    commitIndex = Math.max(commitIndex, Math.min(last, request.getLeaderCommit()));
+    return reply
+        .setResult(AppendResult.SUCCESS)
+        .setMatchIndex(last > previous ? last : RaftLog.INVALID_LOG_INDEX)
+        .setFollowerCommit(commitIndex)
+        .build();
+  }
+
+  @Override
+  public boolean isFlowing() {
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<byte[]> sendRequest(String group, byte[] request, Duration deadline) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public InputStream snapshot(String group, byte[] request, Duration silence) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletableFuture<RequestVoteReplyProto> requestVote(
+      RequestVoteRequestProto request, Duration deadline) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletableFuture<StartLeaderElectionReplyProto> startElection(
+      StartLeaderElectionRequestProto request, Duration deadline) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletableFuture<InstallSnapshotReplyProto> notifyInstallSnapshot(
+      InstallSnapshotRequestProto request, Duration deadline) {
+    throw new UnsupportedOperationException();
+  }
+}

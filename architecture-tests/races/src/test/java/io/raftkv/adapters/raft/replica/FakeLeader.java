@@ -1,0 +1,137 @@
+package io.raftkv.adapters.raft.replica;
+
+import static io.raftkv.races.Race.untraced;
+
+import io.raftkv.adapters.raft.log.StoredEntries;
+import io.raftkv.adapters.raft.rpc.PeerChannel;
+import io.raftkv.testkit.keys.InvertingCipher;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.TimelessFollowerInfo;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.TimeDuration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader of two nodes, around a real appender. Its log begins with entry 0, which the follower
+ * has. It notifies the appender when Ratis does: of each new entry, and of each new commit index.
+ *
+ * <p>A proxy stands for Ratis's wide interfaces, because Lincheck would trace a mock's own code.
+ */
+final class FakeLeader implements InvocationHandler, FollowerAppender.Transport {
+  private static final Class<?>[] INTERFACES = {
+    RaftServer.class,
+    RaftServer.Division.class,
+    DivisionInfo.class,
+    DivisionProperties.class,
+    RaftLog.class,
+    LeaderState.class
+  };
+
+  final FakeFollower follower = new FakeFollower();
+  final FollowerAppender appender;
+  volatile boolean leads = true;
+  volatile Duration deadline = Duration.ofHours(1);
+  private final FollowerInfo progress = new TimelessFollowerInfo();
+  private final AtomicLong nextIndex = new AtomicLong(1);
+  private volatile long commitIndex;
+
+  private record Entry(long index) implements RaftLog.EntryWithData {
+    @Override
+    public int getSerializedSize() {
+      return 1;
+    }
+
+    @Override
+    public LogEntryProto getEntry(TimeDuration timeout) {
+      return untraced(() -> LogEntryProto.newBuilder().setTerm(1).setIndex(index).build());
+    }
+  }
+
+  FakeLeader(Semaphore wakeUps) {
+    Object ratis =
+        untraced(() -> Proxy.newProxyInstance(FakeLeader.class.getClassLoader(), INTERFACES, this));
+    appender =
+        new FollowerAppender(
+            (RaftServer.Division) ratis,
+            (LeaderState) ratis,
+            progress,
+            this,
+            new StoredEntries(InvertingCipher.NONE),
+            _ -> commit(),
+            wakeUps);
+  }
+
+  void addEntry() {
+    nextIndex.incrementAndGet();
+    appender.notifyLogAppender();
+  }
+
+  private void commit() {
+    commitIndex = progress.getMatchIndex();
+    appender.notifyLogAppender();
+  }
+
+  @Override
+  public PeerChannel channel(RaftPeerId member) {
+    return follower;
+  }
+
+  @Override
+  public Duration deadline() {
+    return deadline;
+  }
+
+  @Override
+  public @Nullable Object invoke(Object ratis, Method method, Object[] arguments) {
+    return switch (method.getName()) {
+      case "getRaftServer", "getInfo", "properties", "getRaftLog" -> ratis;
+      case "getProperties" -> untraced(RaftProperties::new);
+      case "minRpcTimeoutMs" -> 3_600_000;
+      case "isAlive", "isOpened" -> true;
+      case "isLeader" -> leads;
+      case "isFollowerBootstrapping" -> false;
+      case "getStartIndex" -> 0L;
+      case "getNextIndex" -> nextIndex.get();
+      case "getLastCommittedIndex" -> commitIndex;
+      case "getTermIndex" -> untraced(() -> TermIndex.valueOf(1, (Long) arguments[0]));
+      case "getEntryWithData" -> new Entry((Long) arguments[0]);
+      case "newAppendEntriesRequestProto" ->
+          untraced(() -> request((List<?>) arguments[1], (TermIndex) arguments[2]));
+      case "onFollowerCommitIndex" -> {
+        if (progress.updateCommitIndex((Long) arguments[1])) {
+          appender.notifyLogAppender();
+        }
+        yield null;
+      }
+      case "getThreadGroup", "checkHealth", "onAppendEntriesReply" -> null;
+      case "equals" -> false; // Lincheck compares each receiver with its own objects
+      case "toString" -> "leader";
+      default -> throw new UnsupportedOperationException(method.getName());
+    };
+  }
+
+  private AppendEntriesRequestProto request(List<?> entries, @Nullable TermIndex previous) {
+    AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder();
+    entries.forEach(entry -> request.addEntries((LogEntryProto) entry));
+    if (previous != null) {
+      request.setPreviousLog(previous.toProto());
+    }
+    return request.setLeaderCommit(commitIndex).build();
+  }
+}
