@@ -40,6 +40,7 @@
     <module>deploy/operator</module>
     <module>deploy/operator/tests</module>
     <module>architecture-tests/history</module>
+    <module>architecture-tests/simulation</module>
     <module>architecture-tests/system</module>
     <module>architecture-tests/races</module>
     <module>architecture-tests</module>

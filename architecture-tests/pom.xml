@@ -39,6 +39,9 @@
     <dependency>
       <groupId>io.raftkv</groupId><artifactId>raftkv-race-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId><artifactId>raftkv-simulation</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+    </dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version><scope>test</scope></dependency>

@@ -1,0 +1,41 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.raftkv</groupId>
+    <artifactId>raftkv</artifactId>
+    <version>1.0.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>raftkv-simulation</artifactId>
+  <name>RaftKV simulation</name>
+
+  <properties>
+    <!--
+      The simulator runs virtual threads itself, and abandons those of a crashed node. The tests compute long enough to
+      benefit from the optimising compiler.
+    -->
+    <brief.jvm>-XX:+UseSerialGC -Xms1g --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</brief.jvm>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>
+    <!-- For the codecs and snapshots, and for the streams of etcd's watches. -->
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-raft</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-grpc-etcd</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- This module has only tests, so the folder of main classes does not exist. -->
+          <compilerArgs combine.children="append"><arg>-Xlint:-path</arg></compilerArgs>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

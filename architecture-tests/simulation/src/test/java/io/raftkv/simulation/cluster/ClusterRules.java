@@ -1,0 +1,113 @@
+package io.raftkv.simulation.cluster;
+
+import io.raftkv.application.group.Group;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.KeySpace;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.state.StateMachine;
+import io.raftkv.simulation.log.SimulatedGroup;
+import io.raftkv.simulation.model.Descriptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The rules that look into the nodes: their memory, and what must end once the faults have ended.
+ */
+public final class ClusterRules {
+  private final SimulatedCluster cluster;
+  private final Settings settings;
+
+  public ClusterRules(SimulatedCluster cluster) {
+    this.cluster = cluster;
+    this.settings = cluster.settings();
+  }
+
+  /** Checks that no node has far more keys or history than its settings allow. */
+  public void checkMemory() {
+    for (Server server : cluster.servers()) {
+      long keys = 0;
+      long history = 0;
+      for (Group group : server.groups()) {
+        keys += group.stateMachine().bytes();
+        history += replacedBytes(group.stateMachine().keySpace());
+      }
+      // Writes under way are still applied, and a transfer has keys in two groups.
+      long underWay = 16L * settings.valueBytes();
+      check(server, "keys", keys, 2 * settings.quotaBytes() + underWay);
+      check(server, "history", history, settings.history().imageBytes() + underWay);
+    }
+  }
+
+  private void check(Server server, String what, long bytes, long limit) {
+    cluster
+        .simulator()
+        .check(
+            bytes <= limit,
+            () -> server.name() + " has " + bytes + " bytes of " + what + ", over " + limit);
+  }
+
+  /** Adds up the older values that the keys still hold, without the store's own count. */
+  private static long replacedBytes(KeySpace keys) {
+    long[] bytes = {0};
+    keys.scan(
+        KeyRange.ALL,
+        Long.MAX_VALUE,
+        false,
+        entry -> {
+          VersionedValue later = entry.versioned();
+          for (VersionedValue old = later.previous();
+              old != null;
+              later = old, old = old.previous()) {
+            boolean isShared =
+                old.isTombstone() || (!later.isTombstone() && old.value().equals(later.value()));
+            bytes[0] += isShared ? 0 : old.value().size();
+          }
+          return true;
+        });
+    return bytes[0];
+  }
+
+  /** Returns a request without a reply, an intent, or a lease or key that should have expired. */
+  public Optional<String> lingering() {
+    Stream<String> ofGroups =
+        cluster.groups().stream().map(SimulatedGroup::reference).flatMap(this::lingering);
+    return Stream.concat(
+            cluster.servers().stream().flatMap(server -> server.unanswered().stream()), ofGroups)
+        .findFirst();
+  }
+
+  private Stream<String> lingering(StateMachine state) {
+    return Stream.of(
+            state.ownership().intents().open().stream().map(Descriptions::of),
+            // A merged shard keeps its copies of leases until its files are deleted.
+            state.leases().all().stream()
+                .filter(_ -> !state.ownership().ownedRanges().isEmpty())
+                .map(lease -> "lease=" + lease.id()),
+            state.deadlines().due(Long.MAX_VALUE, 100).stream()
+                .filter(due -> state.ownership().owns(due.key()))
+                .map(due -> due.key().utf8() + " with its time to live"))
+        .flatMap(Function.identity())
+        .map(what -> what + " remains");
+  }
+
+  /** Returns a move of keys or of a replica that has not ended, or a group that lacks a replica. */
+  public Optional<String> unsettled() {
+    if (cluster.group(0).members().size() < settings.nodes() || !cluster.group(0).isSettled()) {
+      return Optional.of(
+          "the first group has not recovered; its members are " + cluster.group(0).members());
+    }
+    for (Shard shard : cluster.map().all()) {
+      SimulatedGroup group = cluster.group(shard.id());
+      if (shard.isMoving()
+          || !group.members().equals(List.copyOf(shard.replicas().keySet()))
+          || !group.isSettled()) {
+        return Optional.of(
+            Descriptions.of(shard) + " has not settled; its members are " + group.members());
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,377 @@
+package io.raftkv.simulation.cluster;
+
+import io.raftkv.adapters.storage.cache.NoPointReadCache;
+import io.raftkv.application.access.ApiKeyUsage;
+import io.raftkv.application.access.UserAuth;
+import io.raftkv.application.account.AccountService;
+import io.raftkv.application.account.AdminBootstrap;
+import io.raftkv.application.account.AuthStore;
+import io.raftkv.application.admission.Admission;
+import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.api.Origin;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Shards;
+import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.api.auth.Accounts;
+import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.health.ReadWarmup;
+import io.raftkv.application.lease.LeaseExpirer;
+import io.raftkv.application.port.Environment;
+import io.raftkv.application.port.ServerLog;
+import io.raftkv.application.port.auth.AuditLog;
+import io.raftkv.application.port.auth.AuthObserver;
+import io.raftkv.application.port.auth.RateLimiter;
+import io.raftkv.application.port.log.LogStart;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.application.shard.ShardServer;
+import io.raftkv.application.shard.ShardedStores;
+import io.raftkv.application.shard.backup.ShardedSnapshots;
+import io.raftkv.application.shard.control.ReplicaReconciler;
+import io.raftkv.application.shard.control.ShardAdminService;
+import io.raftkv.application.shard.control.ShardBalancer;
+import io.raftkv.application.shard.control.ShardedCluster;
+import io.raftkv.application.shard.host.HostOptions;
+import io.raftkv.application.shard.host.ReplicaFactory;
+import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.shard.routing.AuthStatePropagator;
+import io.raftkv.application.shard.routing.LeaseCopies;
+import io.raftkv.application.shard.routing.ShardStatsCollector;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.application.shard.transfer.RangeTransferWorker;
+import io.raftkv.application.shard.txn.IntentResolver;
+import io.raftkv.application.shard.watch.RangeFeedServer;
+import io.raftkv.application.shard.watch.ShardedWatches;
+import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.domain.access.Action;
+import io.raftkv.simulation.engine.SeededRandom;
+import io.raftkv.simulation.engine.SimulatedExecutor;
+import io.raftkv.simulation.engine.SimulatedProcess;
+import io.raftkv.simulation.engine.Simulator;
+import io.raftkv.simulation.log.NodeDisk;
+import io.raftkv.simulation.log.SimulatedGroup;
+import io.raftkv.simulation.log.SimulatedReplica;
+import io.raftkv.simulation.log.StoredSnapshot;
+import io.raftkv.simulation.model.SimulatedUser;
+import io.raftkv.testkit.access.NumberedTokens;
+import io.raftkv.testkit.access.PlainPasswords;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a node's server: the real use cases over simulated ports. It is wired as {@code
+ * bootstrap.wiring} does it, and has the periodic tasks of {@code PeriodicTasks}.
+ */
+public final class Server implements ReplicaFactory {
+  private static final Duration SHARD_TASKS = Duration.ofMillis(200);
+  private static final Duration PLANNING = Duration.ofSeconds(1);
+  private static final Origin ORIGIN = Origin.of("client", true, "request");
+
+  private final SimulatedCluster cluster;
+  private final Settings settings;
+  private final SimulatedProcess process;
+  private final NodeDisk disk;
+  private final Environment environment;
+  private final SimulatedExecutor watching;
+  private final Group first;
+  private final ReplicaHost host;
+  private final ShardServer shardServer;
+  private final ApiKeyUsage keyUsage;
+  private final AdmissionControl admission;
+  private final Map<Object, Supplier<String>> unanswered = new LinkedHashMap<>();
+
+  Server(SimulatedCluster cluster, SimulatedProcess process, NodeDisk disk) {
+    this.cluster = cluster;
+    this.settings = cluster.settings();
+    this.process = process;
+    this.disk = disk;
+    SeededRandom random = process.simulator().random();
+    environment = new Environment(process.clock(), process, random, random);
+    watching = new SimulatedExecutor(process);
+    first = create(0, Map.of(), 0);
+    host =
+        new ReplicaHost(
+            first,
+            new HostOptions(
+                process.name(),
+                settings.history(),
+                settings.quotaBytes(),
+                100,
+                settings.entryBytes()),
+            disk,
+            this,
+            new SimulatedShardTransport(cluster, process),
+            new ReplicaHost.Threads(
+                process.threads(), new SimulatedExecutor(process), process::start),
+            process::nanoTime,
+            this::log);
+    shardServer = new ShardServer(host, new RangeFeedServer(host, watching));
+    keyUsage = new ApiKeyUsage(first.stateMachine()::authState, first.commit());
+    UserAuth access =
+        new UserAuth(
+            settings.hasUsers(),
+            first.stateMachine()::authState,
+            new NumberedTokens(),
+            keyUsage,
+            new ShardedStores(host).in(host::map),
+            host.tenants(),
+            first.readGate(),
+            new ShardedWatches(host, watching, 4L * settings.valueBytes()),
+            AuditLog.NONE,
+            AuthObserver.NONE,
+            environment);
+    admission = new AdmissionControl(access, RateLimiter.NONE, process);
+  }
+
+  @Override
+  public Group create(long shard, Map<String, String> initialMembers, int shards) {
+    SimulatedGroup log = cluster.group(shard);
+    if (initialMembers.containsKey(name()) && !disk.hasMember(shard)) {
+      log.bootstrap(name(), disk, initialMembers.keySet(), null);
+    }
+    return new Group(
+        settings.group(shard, shards),
+        _ -> new SimulatedReplica(log, process, disk),
+        new NoPointReadCache(),
+        environment,
+        watching,
+        new FailingWatchObserver(process.simulator()));
+  }
+
+  /** Ends the run if a watch fails, which only a bug causes. */
+  private record FailingWatchObserver(Simulator simulator) implements WatchObserver {
+    @Override
+    public void delivered(int watchers, int changes) {}
+
+    @Override
+    public void ended(String why) {}
+
+    @Override
+    public void failed(RuntimeException error) {
+      simulator.fail(error);
+    }
+  }
+
+  @Override
+  public Predicate<Collection<String>> removalCheck(long shard) {
+    return cluster.group(shard).removalCheck(process);
+  }
+
+  private void log(
+      ServerLog.Level level, Class<?> source, String message, @Nullable Throwable cause) {
+    note(level + " " + source.getSimpleName() + ": " + message);
+    if (cause != null) {
+      process.simulator().fail(cause);
+    }
+  }
+
+  private void note(String message) {
+    process.simulator().trace().cluster(() -> name() + ": " + message);
+  }
+
+  /** Starts to serve, and returns whether that is possible. */
+  boolean start() {
+    try {
+      if (first.start() instanceof LogStart.Refused) {
+        return false;
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    first.store().open();
+    first.watches().start();
+    startGroupTasks();
+    startShardTasks();
+    process.start(this::joinWhileNoMember);
+    return true;
+  }
+
+  private void startGroupTasks() {
+    process.every(Duration.ofMillis(50), new ReadWarmup(first.readGate(), process::nanoTime)::tick);
+    process.every(LeaseExpirer.PERIOD, first.leaseExpirer()::tick);
+    process.every(
+        Duration.ofMillis(100),
+        () -> groups().forEach(group -> failOnError(group.ttlSweeper().sweep())));
+    process.every(
+        Duration.ofMillis(250), () -> groups().forEach(group -> group.commit().abandonOverdue()));
+    if (settings.hasUsers()) {
+      AdminBootstrap admin =
+          new AdminBootstrap(
+              first.stateMachine()::authState,
+              first.readGate(),
+              first.commit(),
+              new PlainPasswords(),
+              new AdminBootstrap.Secrets("password", null, false),
+              () -> first.replication().cluster().leadership().isLeader(),
+              environment);
+      process.every(PLANNING, () -> failOnError(admin.attempt()));
+    }
+  }
+
+  private void startShardTasks() {
+    ShardStatsCollector stats = host.shardClient().stats();
+    stats.searchOn(process.pool());
+    process.every(SHARD_TASKS, host::reconcile);
+    process.every(SHARD_TASKS, new LeaseCopies(host)::endOrphans);
+    process.every(SHARD_TASKS, new AuthStatePropagator(host)::reconcileLedGroups);
+    process.every(SHARD_TASKS, stats::limitWrites);
+    process.every(SHARD_TASKS, new IntentResolver(host, process::nanoTime)::tick);
+    process.every(PLANNING, stats::tick);
+    process.every(
+        PLANNING,
+        new ReplicaReconciler(
+                host, Duration.ofSeconds(5), process::nanoTime, (_, text) -> note(text))
+            ::reconcile);
+    process.every(
+        PLANNING,
+        new ShardBalancer(host, settings.balancer(), process::nanoTime, (_, text) -> note(text))
+            ::tick);
+    RangeTransferWorker worker = new RangeTransferWorker(host, Duration.ofSeconds(2), this::note);
+    process.start(
+        () -> {
+          while (process.isAlive()) {
+            process.sleep(SHARD_TASKS);
+            worker.start(process::start);
+          }
+        });
+  }
+
+  /** Asks the other nodes for admission, as a node with {@code raft.join_addr} does. */
+  private void joinWhileNoMember() {
+    while (process.isAlive()) {
+      process.sleep(PLANNING);
+      if (first.replication().participation().joining()
+          || !cluster.group(0).members().contains(name())) {
+        Server other = process.simulator().random().pick(cluster.servers());
+        Cluster.JoinRequest request = new Cluster.JoinRequest(name(), name());
+        cluster
+            .network()
+            .call(
+                process, other.process, Duration.ofSeconds(10), () -> other.members().join(request))
+            .join();
+      }
+    }
+  }
+
+  private void failOnError(CompletableFuture<?> future) {
+    var _ =
+        future.whenComplete(
+            (_, error) -> {
+              if (error != null) {
+                process.simulator().fail(error);
+              }
+            });
+  }
+
+  public String name() {
+    return process.name();
+  }
+
+  public SimulatedProcess process() {
+    return process;
+  }
+
+  public Group first() {
+    return first;
+  }
+
+  List<Group> groups() {
+    List<Group> groups = new ArrayList<>(host.shards());
+    groups.addFirst(first);
+    return groups;
+  }
+
+  CompletableFuture<ShardResponse> respond(ShardRequest request) {
+    return shardServer.respond(request);
+  }
+
+  public AdmissionControl admission() {
+    return admission;
+  }
+
+  public Cluster members() {
+    return new ShardedCluster(first.replication().cluster(), () -> host);
+  }
+
+  public Shards shards() {
+    return new ShardAdminService(host, settings.balancer(), this::note);
+  }
+
+  public Snapshots snapshots() {
+    return new ShardedSnapshots(host, state -> StoredSnapshot.of(state).asSnapshot());
+  }
+
+  public Accounts accounts() {
+    AuthStore store =
+        new AuthStore(
+            true,
+            first.stateMachine()::authState,
+            first.commit(),
+            first.readGate(),
+            new AuthStatePropagator(host)::propagateToAll,
+            AuditLog.NONE,
+            environment.clock());
+    return new AccountService(store, new PlainPasswords(), keyUsage, host.tenants(), environment);
+  }
+
+  public Credentials credentials(SimulatedUser user) {
+    return settings.hasUsers() ? new Credentials.Certificate(user.userName()) : Credentials.NONE;
+  }
+
+  /**
+   * Serves a client's request as an API does. The reply is empty if the user is not admitted, and
+   * never comes if the server crashes.
+   */
+  public <T> CompletableFuture<Optional<T>> serve(
+      SimulatedUser user,
+      Action action,
+      Supplier<String> description,
+      Function<Admission.Granted, CompletableFuture<T>> use) {
+    CompletableFuture<Optional<T>> reply =
+        CompletableFuture.supplyAsync(
+                () -> admission.admit(credentials(user), ORIGIN, action, "request"), process.pool())
+            .thenCompose(decision -> admitted(user, decision, use));
+    unanswered.put(reply, description);
+    failOnError(reply.thenRun(() -> unanswered.remove(reply)));
+    return reply;
+  }
+
+  private <T> CompletableFuture<Optional<T>> admitted(
+      SimulatedUser user,
+      Admission decision,
+      Function<Admission.Granted, CompletableFuture<T>> use) {
+    return switch (decision) {
+      case Admission.Granted granted -> use.apply(granted).thenApply(Optional::of);
+      case Admission.Later(var reply, var next) ->
+          reply.thenCompose(known -> admitted(user, next.apply(known), use));
+      case Admission.Refused(Problem why) -> {
+        process
+            .simulator()
+            .check(
+                user == SimulatedUser.GUEST || why.kind() == Problem.Kind.UNAVAILABLE,
+                () -> name() + " does not admit " + user.userName() + ": " + why.message());
+        yield CompletableFuture.completedFuture(Optional.empty());
+      }
+    };
+  }
+
+  /** Returns the oldest request that has no reply yet. */
+  Optional<String> unanswered() {
+    return unanswered.values().stream()
+        .findFirst()
+        .map(request -> name() + " has not answered " + request.get());
+  }
+}

@@ -1,0 +1,103 @@
+package io.raftkv.simulation.cluster;
+
+import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.log.CommitOptions;
+import io.raftkv.application.shard.placement.BalancerOptions;
+import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.simulation.engine.SeededRandom;
+import io.raftkv.simulation.log.LogOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The size, limits and faults of one run. The seed draws tiny limits, so that rare paths are
+ * common, and leaves out some faults, so that the others are not drowned.
+ *
+ * @param keys the number of ordinary keys of each owner
+ * @param entryBytes the size of the largest entry in the log of a shard
+ * @param valueBytes the size of the largest value
+ * @param fills whether a client keeps adding keys, far beyond the quota
+ * @param clockErrorMillis how far a clock that counts can be from the true time
+ * @param faultPauseMillis the longest time between two faults
+ */
+public record Settings(
+    int nodes,
+    boolean hasShards,
+    boolean hasUsers,
+    int keys,
+    int entryBytes,
+    int valueBytes,
+    Retention history,
+    long quotaBytes,
+    boolean fills,
+    int snapshotEvery,
+    int batchCommands,
+    Duration writeTimeout,
+    BalancerOptions balancer,
+    List<Fault> faults,
+    int clockErrorMillis,
+    int faultPauseMillis) {
+
+  public static Settings draw(SeededRandom random) {
+    int entryBytes = random.oneOf(4, 8, 16) << 10;
+    long historyBytes = random.oneOf(8, 64, 256, 1024) * 1024L;
+    boolean fills = random.chance(0.2);
+    boolean hasShards = random.chance(0.85);
+    List<Fault> faults = Stream.of(Fault.values()).filter(_ -> random.chance(0.6)).toList();
+    BalancerOptions balancer =
+        new BalancerOptions(
+            3,
+            random.between(1, 3),
+            Duration.ofSeconds(random.oneOf(5, 20)),
+            Duration.ofSeconds(random.oneOf(0, 3, 10)),
+            hasShards && !fills && random.chance(0.2) ? 16L * entryBytes : 0,
+            0,
+            Duration.ofSeconds(random.oneOf(0, 10)));
+    return new Settings(
+        random.oneOf(3, 3, 4, 4, 5, 5, 6, 7),
+        hasShards,
+        random.chance(0.7),
+        random.oneOf(6, 12, 24, 40),
+        entryBytes,
+        random.nextBoolean()
+            ? entryBytes * 2 / 3
+            : entryBytes * 2, // larger after a lowered setting
+        new Retention(random.oneOf(50, 1_000, 100_000), historyBytes, 2 * historyBytes),
+        fills ? 48L * entryBytes : 1L << 30,
+        fills,
+        random.oneOf(30, 300, 3_000),
+        random.oneOf(1, 4, 100),
+        Duration.ofSeconds(random.oneOf(2, 5)),
+        balancer,
+        faults,
+        faults.contains(Fault.CLOCK_JUMP) ? 5_000 : 2,
+        random.oneOf(1_500, 4_000, 10_000));
+  }
+
+  /** Returns the size of the largest entry. The first group takes larger ones than a shard. */
+  int entryBytes(long group) {
+    return group == 0 ? 8 * entryBytes : entryBytes;
+  }
+
+  LogOptions log(long group) {
+    return new LogOptions(
+        entryBytes(group), snapshotEvery, writeTimeout.multipliedBy(4).dividedBy(5));
+  }
+
+  /** Returns the options of a group on a node that has so many shards. */
+  GroupOptions group(long group, int shards) {
+    long parts = 1L + shards;
+    return new GroupOptions(
+        new Retention(history.revisions(), history.bytes() / parts, history.imageBytes() / parts),
+        new CommitOptions(
+            true,
+            batchCommands,
+            entryBytes(group) / 3,
+            Duration.ofMillis(1),
+            100,
+            1 << 20,
+            writeTimeout),
+        quotaBytes);
+  }
+}

@@ -1,0 +1,62 @@
+package io.raftkv.simulation.log;
+
+import io.raftkv.application.shard.host.ReplicaFiles;
+import io.raftkv.simulation.engine.SeededRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The disk of a node, with the files of its replicas. */
+public final class NodeDisk implements ReplicaFiles {
+  private final SortedMap<Long, ReplicaDisk> replicas = new TreeMap<>();
+  private Duration delay = Duration.ZERO;
+
+  @Nullable ReplicaDisk get(long group) {
+    return replicas.get(group);
+  }
+
+  void put(long group, ReplicaDisk files) {
+    replicas.put(group, files);
+  }
+
+  /** Sets the longest extra time that the node needs to write or apply entries. */
+  public void slowDown(Duration longest) {
+    delay = longest;
+  }
+
+  Duration nextDelay(SeededRandom random) {
+    return Duration.ofNanos(random.nextLong(50_000, 1_000_000 + delay.toNanos()));
+  }
+
+  /** Returns whether the node has learned that it was removed from the cluster. */
+  public boolean isRemovedFromCluster() {
+    return get(0) instanceof ReplicaDisk first && first.isRemoved;
+  }
+
+  /** Deletes all files. */
+  public void wipe() {
+    List.copyOf(replicas.keySet()).forEach(this::delete);
+  }
+
+  @Override
+  public boolean hasMember(long group) {
+    return replicas.containsKey(group);
+  }
+
+  @Override
+  public Set<Long> recover() {
+    return new TreeSet<>(replicas.tailMap(1L).keySet());
+  }
+
+  @Override
+  public void delete(long group) {
+    ReplicaDisk files = replicas.remove(group);
+    if (files != null) {
+      files.isDeleted = true;
+    }
+  }
+}
