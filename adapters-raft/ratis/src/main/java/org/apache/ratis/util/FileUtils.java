@@ -20,6 +20,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -39,6 +40,9 @@ import org.slf4j.LoggerFactory;
 public interface FileUtils {
   /** The {@link CodeInjectionForTesting} point that is called after each sync of a folder. */
   String SYNCED = "FileUtils.synced";
+
+  /** The {@link CodeInjectionForTesting} point at which a test may wrap a file's channel. */
+  String OPENED = "FileUtils.opened";
 
   /** The logger, which Ratis's own classes use too. */
   Logger LOG = LoggerFactory.getLogger(FileUtils.class);
@@ -71,11 +75,12 @@ public interface FileUtils {
   /** Opens a file to read and write. If the file is new, its name is on disk afterwards. */
   static FileChannel newFileChannel(File file, OpenOption... options) throws IOException {
     boolean isNew = !file.exists();
-    FileChannel channel = FileChannel.open(file.toPath(), options);
+    var channel = new AtomicReference<>(FileChannel.open(file.toPath(), options));
+    CodeInjectionForTesting.execute(OPENED, file.toPath(), null, channel);
     if (isNew) {
       syncFolderOf(file.toPath());
     }
-    return channel;
+    return channel.get();
   }
 
   /** Opens a file to write. The content is on disk once the stream is closed. */
@@ -107,7 +112,7 @@ public interface FileUtils {
 
   /** Truncates the file to the length, in bytes. */
   static void truncateFile(File file, long length) throws IOException {
-    try (FileChannel channel = FileChannel.open(file.toPath(), StandardOpenOption.WRITE)) {
+    try (FileChannel channel = newFileChannel(file, StandardOpenOption.WRITE)) {
       channel.truncate(length);
       channel.force(true);
     }

@@ -194,6 +194,10 @@ final class StartCheck {
     if (torn != null) {
       LogScan.cut(torn);
     }
+    if (end.index() > last.index()) {
+      // Ratis drops only the closed segments before a snapshot, and could add nothing to the rest.
+      LogScan.closeOpenSegment(log, last.index());
+    }
     // A restored or standalone state has no term, and precedes the entry that names the members.
     long initialIndex =
         snapshot != null && snapshot.appliedTerm() == 0 ? snapshot.appliedIndex() : -1;

@@ -5,14 +5,17 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
+import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * distinguish a torn write, which was never acknowledged, from the loss of acknowledged entries.
  *
  * <p>The file is created anew at each start. It is written after each flush of the log, before the
- * flush is reported to anybody. It is not synced, so it survives the end of the process but may be
- * older than the log after a power cut. It then claims too little, never too much.
+ * flush is reported to anybody. It is synced only when it is lowered, so it survives the end of the
+ * process but may be older than the log after a power cut. It then claims too little, never too
+ * much.
  *
  * <p>The file also holds its own creation time, as the file system reports it. No copy of a file
  * keeps the creation time of the original, so a folder that was restored from a copy is recognized.
@@ -35,12 +39,14 @@ public final class FlushMark implements Closeable {
   private static final int FORMAT = 1;
   private static final int BYTES = 48;
 
+  private final Path path;
   private final RandomAccessFile file;
   private final long madeNanos;
   private final LogPosition required;
   private final ByteBuffer buffer = ByteBuffer.allocate(BYTES);
 
-  private FlushMark(RandomAccessFile file, long madeNanos, LogPosition required) {
+  private FlushMark(Path path, RandomAccessFile file, long madeNanos, LogPosition required) {
+    this.path = path;
     this.file = file;
     this.madeNanos = madeNanos;
     this.required = required;
@@ -148,7 +154,7 @@ public final class FlushMark implements Closeable {
     try {
       // A file system without creation times reports the time of the last change instead.
       Files.setLastModifiedTime(aside, FileTime.fromMillis(0));
-      FlushMark mark = new FlushMark(file, creationNanos(aside), required);
+      FlushMark mark = new FlushMark(path, file, creationNanos(aside), required);
       mark.flushed(flushed);
       file.getFD().sync();
       DurableFiles.rename(aside, path);
@@ -168,6 +174,15 @@ public final class FlushMark implements Closeable {
     buffer.putInt(checksum(buffer));
     file.seek(0);
     file.write(buffer.array());
+  }
+
+  /** Stores and syncs that the log is about to be cut after this entry. */
+  public void lower(LogPosition last) throws IOException {
+    flushed(last);
+    // An interrupt closes the channel that it hits, so this is not the channel of the open file.
+    try (FileChannel channel = FileUtils.newFileChannel(path.toFile(), StandardOpenOption.WRITE)) {
+      channel.force(false);
+    }
   }
 
   private static int checksum(ByteBuffer bytes) {

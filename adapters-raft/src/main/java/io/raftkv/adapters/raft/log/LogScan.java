@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -257,12 +257,20 @@ public final class LogScan {
    */
   public static void cut(Result.Torn torn) throws IOException {
     if (torn.length() == 0) {
-      Files.delete(torn.file()); // its header is incomplete
-      return;
+      FileUtils.delete(torn.file()); // its header is incomplete
+    } else {
+      FileUtils.truncateFile(torn.file().toFile(), torn.length());
     }
-    try (FileChannel channel = FileChannel.open(torn.file(), StandardOpenOption.WRITE)) {
-      channel.truncate(torn.length());
-      channel.force(true);
+  }
+
+  /** Closes the open segment of a sound log that ends with this entry, if it has any entries. */
+  public static void closeOpenSegment(Path log, long last) throws IOException {
+    LogSync.syncOpenSegment(log);
+    for (LogSegment segment : LogSegment.list(log)) {
+      if (segment.open() && segment.first() <= last) {
+        Path closed = log.resolve("log_" + segment.first() + "-" + last);
+        FileUtils.move(segment.file().toFile(), closed.toFile());
+      }
     }
   }
 }

@@ -11,6 +11,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.function.CheckedConsumer;
 
 /**
  * Stores how far the log is on disk, after each flush and before the flush is reported to anybody.
@@ -51,10 +52,10 @@ final class FlushTracker implements StateMachine.DataApi, LogObserver, Closeable
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Notes the new end of a log that is about to be cut. The files are cut later. */
+  /** Notes the lowest end of a log that is about to be cut. The files are cut later. */
   @Override
   public CompletableFuture<Void> truncate(long logIndex) {
-    truncatedTo = logIndex - 1;
+    truncatedTo = isTruncating() ? Math.min(truncatedTo, logIndex - 1) : logIndex - 1;
     truncationsAsked.incrementAndGet();
     return CompletableFuture.completedFuture(null);
   }
@@ -62,7 +63,7 @@ final class FlushTracker implements StateMachine.DataApi, LogObserver, Closeable
   @Override
   public void truncating() {
     truncationsBegun++;
-    write(truncatedTo);
+    write(mark::lower, truncatedTo);
   }
 
   /**
@@ -80,7 +81,7 @@ final class FlushTracker implements StateMachine.DataApi, LogObserver, Closeable
 
   @Override
   public void synced(long nanos) {
-    write(flushing);
+    write(mark::flushed, flushing);
     observer.synced(nanos);
   }
 
@@ -89,9 +90,9 @@ final class FlushTracker implements StateMachine.DataApi, LogObserver, Closeable
     observer.written();
   }
 
-  private void write(long index) {
+  private void write(CheckedConsumer<LogPosition, IOException> store, long index) {
     try {
-      mark.flushed(new LogPosition(vote.getMetadata().getTerm(), index));
+      store.accept(new LogPosition(vote.getMetadata().getTerm(), index));
     } catch (IOException e) {
       if (!failed && !closed) { // if the disk is broken, the log reports it
         failed = true;

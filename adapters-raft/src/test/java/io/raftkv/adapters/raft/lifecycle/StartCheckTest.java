@@ -1,9 +1,11 @@
 package io.raftkv.adapters.raft.lifecycle;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.raftkv.adapters.raft.log.LogBytes;
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
@@ -20,8 +22,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests of the decision at a start. */
 final class StartCheckTest {
@@ -63,6 +68,19 @@ final class StartCheckTest {
     Files.writeString(log.resolve("raft-meta"), "term=0");
     assertEquals(Map.of("n1", "n1:1"), initialMembers(0));
     assertEquals(Map.of(), initialMembers(1));
+  }
+
+  /** The node has stopped after it had fetched the snapshot, and before Ratis installed it. */
+  @ParameterizedTest
+  @CsvSource({"98, log_97-98", "100, log_inprogress_97"})
+  void aSegmentThatEndsBeforeTheSnapshotIsClosed(long last, String name) throws IOException {
+    Path log = Files.createDirectories(options().logFolder(member.clusterId()));
+    Files.writeString(log.resolve("raft-meta"), "term=1");
+    LogBytes segment = LogBytes.segment();
+    LongStream.rangeClosed(97, last).forEach(index -> segment.configuration(1, index));
+    Files.write(log.resolve("log_inprogress_97"), segment.bytes());
+    assertEquals(Map.of(), initialMembers(1));
+    assertArrayEquals(segment.bytes(), Files.readAllBytes(log.resolve(name)));
   }
 
   @Test

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import io.raftkv.adapters.raft.log.FlushMark;
+import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.StoredEntries;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.testkit.keys.InvertingCipher;
@@ -19,7 +22,8 @@ import org.junit.jupiter.api.Test;
 /** Ratis's flush index is too high from a truncation in memory until the files are cut, too. */
 final class FlushTrackerTest {
   private final RaftStorageMetadataFile vote = mock(RaftStorageMetadataFile.class);
-  private final FlushTracker tracker = new FlushTracker(mock(), vote, mock());
+  private final FlushMark mark = mock();
+  private final FlushTracker tracker = new FlushTracker(mark, vote, mock());
 
   FlushTrackerTest() throws IOException {
     when(vote.getMetadata()).thenReturn(RaftStorageMetadata.getDefault());
@@ -40,6 +44,15 @@ final class FlushTrackerTest {
     tracker.truncating();
     var _ = tracker.flush(6);
     assertFalse(tracker.isTruncating());
+  }
+
+  /** Else a power cut could leave a mark beyond the log's end, which limits the node's votes. */
+  @Test
+  void theMarkIsLoweredOnDiskToTheLowestPendingCut() throws IOException {
+    var _ = tracker.truncate(6);
+    var _ = tracker.truncate(8);
+    tracker.truncating();
+    verify(mark).lower(new LogPosition(0, 5));
   }
 
   @Test
