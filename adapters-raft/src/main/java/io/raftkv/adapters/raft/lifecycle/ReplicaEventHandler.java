@@ -182,6 +182,15 @@ public final class ReplicaEventHandler implements ReplicaEvents {
             + "); this version cannot continue, see the log of the node");
   }
 
+  @Override
+  public void ruleBroken(String violation) {
+    serving.stop(
+        Refusal.LOG_FAILED,
+        violation
+            + "; please report this fault. Remove the node from the cluster, move its folders away"
+            + " and let it join again");
+  }
+
   /** Takes the node out of service. Its data are intact, and a later version can read them. */
   private void stopOutdated(NewerFormatException error) {
     serving.stop(Refusal.OUTDATED, String.valueOf(error.getMessage()));

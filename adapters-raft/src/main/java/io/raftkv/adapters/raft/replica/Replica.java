@@ -47,6 +47,7 @@ public final class Replica implements Closeable {
   private final RaftServer server;
   private final ReplicaNetwork network;
   private final BatchCipher cipher;
+  private final ReplicaEvents events;
   private final PendingProposals proposals;
   private final ReplicaStateMachine stateMachine;
   private final ClientId clientId = ClientId.randomId();
@@ -62,11 +63,12 @@ public final class Replica implements Closeable {
   private Replica(
       RaftServer server,
       ReplicaNetwork network,
-      BatchCipher cipher,
+      ReplicaPorts ports,
       PendingProposals proposals,
       ReplicaStateMachine stateMachine) {
     this.stateMachine = stateMachine;
-    this.cipher = cipher;
+    cipher = ports.cipher();
+    events = ports.events();
     this.server = server;
     this.network = network;
     this.proposals = proposals;
@@ -112,7 +114,7 @@ public final class Replica implements Closeable {
     boolean started = false;
     try {
       server.start();
-      Replica replica = new Replica(server, network, ports.cipher(), proposals, stateMachine);
+      Replica replica = new Replica(server, network, ports, proposals, stateMachine);
       if (recovered != null) {
         replica.serve(RaftGroupId.valueOf(recovered));
       }
@@ -136,7 +138,14 @@ public final class Replica implements Closeable {
         () -> stateMachine.isTruncating() ? RaftLog.INVALID_LOG_INDEX : log.getFlushIndex();
     network
         .groups()
-        .open(network.group(), group, server, open, new StoredEntries(cipher), flushIndex);
+        .open(
+            network.group(),
+            group,
+            server,
+            open,
+            new StoredEntries(cipher),
+            flushIndex,
+            events::ruleBroken);
   }
 
   /**

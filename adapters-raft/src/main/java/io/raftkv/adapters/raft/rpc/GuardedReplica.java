@@ -26,9 +26,10 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
- * A wrapper through which Raft's messages of both transports reach a replica. It adds two rules
+ * A wrapper through which Raft's messages of both transports reach a replica. It adds the rules
  * that Ratis lacks (ADR 1). Messages that may change the log or the term come one after the other.
- * An entry is confirmed only when it is on disk. Thread-safe.
+ * An entry is confirmed only when it is on disk. Votes and appends also pass a {@link SafetyCheck}.
+ * Thread-safe.
  */
 final class GuardedReplica implements GroupsService.Replica {
   /** Polls the flush index again. Only entries that a leader has repeated ever wait for this. */
@@ -42,6 +43,7 @@ final class GuardedReplica implements GroupsService.Replica {
   private final StoredEntries stored;
   private final LongSupplier flushIndex;
   private final PeerHandler handler;
+  private final SafetyCheck safety;
 
   /** Ends the appends that have no response yet. */
   private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
@@ -65,12 +67,14 @@ final class GuardedReplica implements GroupsService.Replica {
       RaftServer.Division division,
       StoredEntries stored,
       LongSupplier flushIndex,
-      PeerHandler handler) {
+      PeerHandler handler,
+      SafetyCheck safety) {
     this.server = server;
     this.division = division;
     this.stored = stored;
     this.flushIndex = flushIndex;
     this.handler = handler;
+    this.safety = safety;
   }
 
   RaftServer server() {
@@ -95,7 +99,18 @@ final class GuardedReplica implements GroupsService.Replica {
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     return request.getPreVote() // changes nothing and promises nothing
         ? server.requestVote(request)
-        : inOrder(() -> server.requestVote(request));
+        : inOrder(() -> vote(request));
+  }
+
+  private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+    RequestVoteReplyProto response = server.requestVote(request);
+    if (response.getServerReply().getSuccess()) {
+      safety.voted(
+          request.getCandidateTerm(),
+          request.getServerRequest().getRequestorId().toStringUtf8(),
+          division.getRaftStorage().getMetadataFile().getMetadata()); // from memory
+    }
+    return response;
   }
 
   @Override
@@ -124,10 +139,9 @@ final class GuardedReplica implements GroupsService.Replica {
     }
     long term = request.getLeaderTerm();
     try {
-      AppendEntriesRequestProto toStore = stored.toStore(request);
-      // Ask the division itself: the server's own method would block another thread meanwhile.
+      AppendEntriesRequestProto toStore = stored.toStore(withProvenCommit(request));
       var _ =
-          inOrder(() -> ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(toStore))
+          inOrder(() -> append(toStore))
               .thenAccept(response -> confirm(response, term, System.nanoTime(), reply))
               .exceptionally(
                   error -> {
@@ -138,6 +152,34 @@ final class GuardedReplica implements GroupsService.Replica {
       reply.completeExceptionally(e);
     }
     return reply;
+  }
+
+  /**
+   * Returns the request with a commit index that ends at its last entry, if it names no previous
+   * one. Ratis would also commit the follower's next entry, which may be of another leader.
+   */
+  private static AppendEntriesRequestProto withProvenCommit(AppendEntriesRequestProto request) {
+    int count = request.getEntriesCount();
+    long last = count == 0 ? RaftLog.INVALID_LOG_INDEX : request.getEntries(count - 1).getIndex();
+    return request.hasPreviousLog() || request.getLeaderCommit() <= last
+        ? request
+        : request.toBuilder().setLeaderCommit(last).build();
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
+      throws IOException {
+    // Ask the division itself: the server's own method would block another thread meanwhile.
+    var flushed = ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(request);
+    long term = request.getLeaderTerm();
+    String leader = request.getServerRequest().getRequestorId().toStringUtf8();
+    long votedTerm = safety.votedTerm();
+    return flushed.thenApply(
+        response -> {
+          if (response.getResult() == AppendResult.SUCCESS) {
+            safety.accepted(term, leader, votedTerm);
+          }
+          return response;
+        });
   }
 
   /**

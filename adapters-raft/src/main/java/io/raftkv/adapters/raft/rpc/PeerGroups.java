@@ -4,6 +4,7 @@ import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.StoredEntries;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.ratis.grpc.server.GroupsService;
@@ -53,6 +54,7 @@ public final class PeerGroups implements GroupsService.Groups {
    * Passes Raft's messages for the cluster to this replica of the group from now on.
    *
    * @param flushIndex returns the index up to which the disk has the log's present entries
+   * @param stop takes the node out of service, with the rule of Raft that the replica has broken
    */
   public void open(
       String name,
@@ -60,10 +62,13 @@ public final class PeerGroups implements GroupsService.Groups {
       RaftServer server,
       RaftServer.Division division,
       StoredEntries stored,
-      LongSupplier flushIndex) {
+      LongSupplier flushIndex,
+      Consumer<String> stop) {
     PeerHandler handler = handlers.get(name);
     if (handler != null) {
-      replicas.put(cluster, new GuardedReplica(server, division, stored, flushIndex, handler));
+      replicas.put(
+          cluster,
+          new GuardedReplica(server, division, stored, flushIndex, handler, new SafetyCheck(stop)));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.lifecycle;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,29 +12,28 @@ import static org.mockito.Mockito.when;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
+import io.raftkv.application.api.Refusal;
 import org.junit.jupiter.api.Test;
 
-/** Tests of the decision whether a follower fetches a snapshot. */
+/** Tests of what a node does upon the events of its replica. */
 final class ReplicaEventHandlerTest {
+  private final AppliedIndex applied = mock();
+  private final RaftThreads threads = mock();
+  private final ServingState serving = new ServingState("");
+  private final ReplicaEventHandler handler =
+      new ReplicaEventHandler(
+          "", mock(), serving, mock(), mock(), mock(), applied, mock(), mock(), threads, mock());
+
+  @Test
+  void aBrokenRuleTakesTheNodeOutOfService() {
+    handler.ruleBroken("it has voted twice");
+    assertEquals(Refusal.LOG_FAILED, serving.refusal());
+    assertTrue(String.valueOf(serving.unavailableReason()).contains("it has voted twice; "));
+  }
+
   @Test
   void aFollowerThatLacksOnlyTheLeadersFirstEntryFetchesASnapshot() {
-    AppliedIndex applied = mock();
-    RaftThreads threads = mock();
     when(applied.get()).thenReturn(100L);
-    ReplicaEventHandler handler =
-        new ReplicaEventHandler(
-            "",
-            mock(),
-            new ServingState(""),
-            mock(),
-            mock(),
-            mock(),
-            applied,
-            mock(),
-            mock(),
-            threads,
-            mock());
-
     var needless = handler.fetchSnapshot("n2:1", 100);
     assertTrue(needless.isDone());
     assertNull(needless.join());

@@ -65,7 +65,8 @@ final class PeerEndpointTest {
         ratis,
         mock(),
         new StoredEntries(InvertingCipher.NONE),
-        () -> 0);
+        () -> 0,
+        _ -> {});
     nodes.serve(groups, null);
     channel = NettyChannelBuilder.forTarget(nodes.address()).usePlaintext().build();
   }

@@ -16,9 +16,11 @@ import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannels;
 import io.raftkv.testkit.keys.InvertingCipher;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +41,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +68,7 @@ final class RaftRpcHandlerTest {
   private final AtomicInteger calls = new AtomicInteger();
   private final AtomicInteger callsAtOnce = new AtomicInteger();
   private final AtomicInteger mostAtOnce = new AtomicInteger();
+  private final List<String> violations = new CopyOnWriteArrayList<>();
   private volatile CountDownLatch firstMayGoOn = new CountDownLatch(0);
 
   enum Transport {
@@ -95,7 +99,8 @@ final class RaftRpcHandlerTest {
         () -> {
           flushIndexReads.incrementAndGet();
           return flushIndex.get();
-        });
+        },
+        violations::add);
     nodes.serve(groups, null);
   }
 
@@ -140,8 +145,15 @@ final class RaftRpcHandlerTest {
 
   private CompletableFuture<AppendEntriesReplyProto> append(
       PeerChannel channel, boolean withEntry) {
+    return append(channel, withEntry, "n1");
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> append(
+      PeerChannel channel, boolean withEntry, String leader) {
     var request =
-        AppendEntriesRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(TERM);
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(header().setRequestorId(ByteString.copyFromUtf8(leader)))
+            .setLeaderTerm(TERM);
     if (withEntry) {
       request.addEntries(LogEntryProto.newBuilder().setTerm(TERM).setIndex(ENTRY));
     }
@@ -233,6 +245,18 @@ final class RaftRpcHandlerTest {
     AppendEntriesReplyProto reply = repeated.get(SECONDS, TimeUnit.SECONDS);
     assertEquals(AppendResult.NOT_LEADER, reply.getResult());
     assertEquals(TERM + 1, reply.getTerm());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aResponseThatBreaksARuleStopsTheNodeInsteadOfLeavingIt(Transport transport)
+      throws Exception {
+    PeerChannel channel = connect(transport);
+    append(channel, true, "n1").get(SECONDS, TimeUnit.SECONDS);
+    var second = append(channel, true, "n2");
+    assertThrows(ExecutionException.class, () -> second.get(SECONDS, TimeUnit.SECONDS));
+    assertEquals(
+        List.of("it has broken a rule of Raft: it followed both n1 and n2 in term 2"), violations);
   }
 
   @ParameterizedTest

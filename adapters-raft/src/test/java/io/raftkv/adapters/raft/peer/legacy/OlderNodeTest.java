@@ -94,7 +94,13 @@ final class OlderNodeTest {
     when(division.getInfo()).thenReturn(mock(DivisionInfo.class));
     groups.add("", new Handler());
     groups.open(
-        "", RaftGroupId.valueOf(CLUSTER), ratis, division, new StoredEntries(CIPHER), () -> 3);
+        "",
+        RaftGroupId.valueOf(CLUSTER),
+        ratis,
+        division,
+        new StoredEntries(CIPHER),
+        () -> 3,
+        _ -> {});
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new GroupsService(groups))

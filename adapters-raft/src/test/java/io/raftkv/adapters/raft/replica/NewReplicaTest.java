@@ -1,0 +1,167 @@
+package io.raftkv.adapters.raft.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.timeout;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.log.VoteLimit;
+import io.raftkv.adapters.raft.peer.PeerChannels;
+import io.raftkv.adapters.raft.rpc.PeerChannel;
+import io.raftkv.adapters.raft.rpc.PeerGroups;
+import io.raftkv.testkit.keys.InvertingCipher;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.grpc.server.GroupsService;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.FileUtils;
+import org.apache.ratis.util.ProtoUtils;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests of a real Ratis server, n1, that begins with an empty log. Its peer n2 is scripted. */
+@Timeout(60)
+final class NewReplicaTest {
+  private static final RaftPeerId PEER = RaftPeerId.valueOf("n2");
+  private static final Map<String, String> MEMBERS = Map.of("n1", "n1:1", "n2", "n2:1");
+
+  private final RaftGroupId group = RaftGroupId.randomId();
+  private final PeerGroups groups = new PeerGroups();
+  private final PeerChannel channel = mock();
+  @TempDir private Path folder;
+
+  @AfterEach
+  void removeHook() {
+    CodeInjectionForTesting.remove(FileUtils.OPENED);
+  }
+
+  private Replica create(Duration timeout) throws IOException {
+    PeerChannels connections = mock();
+    when(connections.to(any())).thenReturn(channel);
+    groups.add("", mock());
+    Replica replica =
+        Replica.open(
+            new ReplicaOptions(
+                "n1", folder, timeout, timeout.plus(timeout), 1 << 16, 1 << 16, LogPosition.NONE),
+            new ReplicaPorts(
+                mock(),
+                mock(),
+                mock(),
+                InvertingCipher.NONE,
+                new AppliedIndex(),
+                new VoteLimit(),
+                mock()),
+            new ReplicaNetwork("n1:1", "", groups, connections),
+            null,
+            MEMBERS);
+    replica.createGroup(group.getUuid(), MEMBERS);
+    return replica;
+  }
+
+  private GroupsService.Replica endpoint() {
+    return Objects.requireNonNull(groups.replica(group));
+  }
+
+  private RaftRpcRequestProto.Builder header() {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(PEER.toByteString())
+        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString()));
+  }
+
+  @Test
+  void anOwnElectionDoesNotUndoAVoteOnDisk() throws Exception {
+    var preVote = new CompletableFuture<RequestVoteReplyProto>();
+    when(channel.requestVote(any(), any())).thenReturn(preVote);
+    var election = new CompletableFuture<Thread>();
+    var mayWrite = new CompletableFuture<Boolean>();
+    try (Replica replica = create(Duration.ofMillis(200))) {
+      verify(channel, timeout(30_000).atLeastOnce()).requestVote(any(), any());
+      replica.pauseElections(); // so that this election is its only one
+      CodeInjectionForTesting.put(
+          FileUtils.OPENED,
+          (file, _, _) ->
+              ((Path) file).startsWith(folder)
+                  && election.complete(Thread.currentThread())
+                  && mayWrite.join());
+      var granted = RaftRpcReplyProto.newBuilder().setReplyId(PEER.toByteString()).setSuccess(true);
+      preVote.complete(RequestVoteReplyProto.newBuilder().setServerReply(granted).build());
+      Thread writing = election.get(); // is about to store its own vote in term 1
+
+      var request = RequestVoteRequestProto.newBuilder().setServerRequest(header());
+      request.setCandidateTerm(9).getCandidateLastEntryBuilder().setTerm(8);
+      var vote = new FutureTask<>(() -> endpoint().requestVote(request.build()));
+      Thread voting = Thread.ofPlatform().start(vote);
+      while (!vote.isDone() && !waits(voting)) {
+        LockSupport.parkNanos(1_000_000);
+      }
+      mayWrite.complete(true);
+      assertTrue(vote.get().getServerReply().getSuccess());
+      writing.join();
+
+      Path file = folder.resolve(group.getUuid() + "/current/raft-meta");
+      assertEquals(
+          "[term=9, votedFor=n2]",
+          Files.readAllLines(file).stream()
+              .filter(line -> line.contains("="))
+              .sorted()
+              .toList()
+              .toString());
+    }
+  }
+
+  /** Returns whether the thread waits within Ratis's vote, for a lock or for the election's end. */
+  private static boolean waits(Thread thread) {
+    Thread.State state = thread.getState();
+    return state == Thread.State.BLOCKED || state == Thread.State.WAITING;
+  }
+
+  /** Ratis takes a request without a previous entry as proof that the first entries match. */
+  @Test
+  void aHeartbeatCommitsNoEntryThatItDoesNotName() throws Exception {
+    try (Replica _ = create(Duration.ofHours(1))) {
+      assertEquals(AppendResult.SUCCESS, send(append(1).setLeaderCommit(-1).addEntries(first(1))));
+      assertEquals(AppendResult.SUCCESS, send(append(2).setLeaderCommit(0)));
+      assertEquals(AppendResult.SUCCESS, send(append(2).setLeaderCommit(0).addEntries(first(2))));
+    }
+  }
+
+  private AppendEntriesRequestProto.Builder append(long term) {
+    return AppendEntriesRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(term);
+  }
+
+  private static LogEntryProto.Builder first(long term) {
+    var members = ProtoUtils.toRaftPeerProtos(Members.peers(MEMBERS));
+    return LogEntryProto.newBuilder()
+        .setTerm(term)
+        .setConfigurationEntry(RaftConfigurationProto.newBuilder().addAllPeers(members));
+  }
+
+  private AppendResult send(AppendEntriesRequestProto.Builder request) throws Exception {
+    return endpoint().appendEntriesAsync(request.build()).get(30, TimeUnit.SECONDS).getResult();
+  }
+}
