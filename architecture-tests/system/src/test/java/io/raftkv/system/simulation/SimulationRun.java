@@ -1,0 +1,195 @@
+package io.raftkv.system.simulation;
+
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.system.harness.Await;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The run of one seed: a new cluster goes through rounds of faults, and must make progress after
+ * each. The seed decides the faults; their effect also depends on the machine.
+ */
+final class SimulationRun implements AutoCloseable {
+  private static final int ROUNDS = 4;
+  private static final int FAULTS_IN_ROUND = 7;
+  private static final int PAUSE_MILLIS_MAX = 200;
+
+  /** More entries than a log keeps for its followers. */
+  private static final int ENTRIES_TO_PURGE = 1_100;
+
+  /** The time for progress. It usually takes less than a second. */
+  private static final Duration DEADLINE = Duration.ofSeconds(45);
+
+  private final Random random;
+  private final boolean needsSnapshots;
+  private final Trace trace;
+  private final WriteHistory history;
+  private final List<SimulatedNode> nodes = new ArrayList<>();
+  private final RatisHooks hooks;
+  private final SimulatedNetwork network;
+  private final Nemesis nemesis;
+  private final Writers writers;
+  private List<SimulatedNode> present = nodes; // all that do not stay down in this round
+
+  SimulationRun(long seed, Path folder, Map<Event, Integer> events) throws IOException {
+    random = new Random(seed);
+    Random shared = new Random(random.nextLong()); // other threads must not change the faults
+    needsSnapshots = seed % 1000 >= 750; // no fixed seed: such a run takes long
+    trace = new Trace(events);
+    history = new WriteHistory(trace);
+    for (int i = 1; i <= (seed % 3 == 0 ? 5 : 3); i++) {
+      nodes.add(new SimulatedNode("n" + i, folder.resolve("n" + i), trace, history, shared));
+    }
+    RaftRules rules = new RaftRules(nodes, trace);
+    network = new SimulatedNetwork(nodes, rules, trace, shared);
+    hooks = new RatisHooks(nodes, rules);
+    nemesis = new Nemesis(nodes, network, trace, random);
+    writers = new Writers(nodes, history, shared);
+  }
+
+  void run() throws IOException {
+    await("all nodes run", () -> running().size() == nodes.size());
+    for (int round = 0; round < ROUNDS; round++) {
+      if (needsSnapshots && round % 2 == 1) {
+        leaveMinorityBehind();
+      }
+      // Ratis counts no vote of a node with an empty log, so all take part in the first round.
+      keepDown(round > 0 && random.nextInt(3) == 0 ? nodes.size() / 2 : 0);
+      causeFaults();
+      writers.stop();
+      nemesis.heal();
+      // A further write would hide a leader that has stopped sending its last entries.
+      await("all entries are committed and applied", this::isSettled);
+      awaitWrite();
+      if (present.size() < nodes.size()) {
+        trace.count(Event.PROGRESS_WITH_MINORITY_DOWN);
+      }
+    }
+    keepDown(0);
+    await("all nodes have all writes", this::isSettled);
+  }
+
+  private void awaitWrite() {
+    await(
+        "a write succeeds",
+        () -> writers.write().completeOnTimeout(false, 1, TimeUnit.SECONDS).join());
+  }
+
+  /** Makes the majority purge entries that the other nodes lack. */
+  private void leaveMinorityBehind() throws IOException {
+    keepDown(nodes.size() / 2);
+    awaitWrite();
+    nemesis.cause(Fault.CUT_POWER_OF_ALL); // a new term closes the open segment
+    awaitWrite();
+    int enough = history.committedWrites() + ENTRIES_TO_PURGE;
+    writers.start(20, Duration.ofMillis(50));
+    await("many writes succeed", () -> history.committedWrites() >= enough);
+    writers.stop();
+    for (int i = 0; i < 2; i++) { // a log is purged up to the older snapshot
+      awaitWrite();
+      running().forEach(node -> node.group().snapshot().join());
+    }
+  }
+
+  private void keepDown(int count) throws IOException {
+    List<SimulatedNode> shuffled = new ArrayList<>(nodes);
+    Collections.shuffle(shuffled, random);
+    present = shuffled.subList(count, nodes.size());
+    for (SimulatedNode node : shuffled.subList(0, count)) {
+      trace.add(node + " stays down");
+      node.cutPower();
+    }
+  }
+
+  /** Causes a few kinds of faults. Some rare events need a round without the other kinds. */
+  private void causeFaults() throws IOException {
+    List<Fault> kinds = new ArrayList<>(List.of(Fault.values()));
+    Collections.shuffle(kinds, random);
+    kinds = kinds.subList(0, random.nextInt(2, 7));
+    if (random.nextBoolean()) {
+      writers.start(1, DEADLINE);
+    } else {
+      writers.start(random.nextInt(1, 6), Duration.ofMillis(random.nextInt(5, 50)));
+    }
+    for (int i = 0; i < FAULTS_IN_ROUND; i++) {
+      nemesis.cause(kinds.get(random.nextInt(kinds.size())));
+      Await.pass(Duration.ofMillis(random.nextInt(PAUSE_MILLIS_MAX)));
+      supervise();
+    }
+  }
+
+  /** Starts the nodes that are down, and ends the run if a rule was broken. */
+  private void supervise() {
+    for (SimulatedNode node : present) {
+      SimulatedNode.Running running = node.running();
+      String trouble = running == null ? null : running.group().participation().trouble();
+      if (trouble != null) {
+        trace.fail(node + " has stopped serving: " + trouble);
+      }
+    }
+    trace.assertNoFailure();
+    present.forEach(node -> node.startIfDown(network.addresses()));
+  }
+
+  private List<SimulatedNode.Running> running() {
+    return present.stream().map(SimulatedNode::running).filter(Objects::nonNull).toList();
+  }
+
+  private Stream<Leadership> views() {
+    return running().stream().map(node -> node.group().cluster().leadership());
+  }
+
+  /** Returns whether all nodes have applied the leader's whole log, with every committed write. */
+  private boolean isSettled() {
+    List<SimulatedNode.Running> running = running();
+    Leadership leader = views().filter(Leadership::isLeader).findFirst().orElse(null);
+    return running.size() == present.size()
+        && leader != null
+        && views().allMatch(view -> view.appliedIndex() == leader.lastLogIndex())
+        && running.stream()
+            .allMatch(node -> node.state().view().keys() == history.committedWrites())
+        && running.stream().map(node -> node.state().view().hash()).distinct().count() == 1;
+  }
+
+  private void await(String progress, BooleanSupplier condition) {
+    long end = System.nanoTime() + DEADLINE.toNanos();
+    for (supervise(); !condition.getAsBoolean(); supervise()) {
+      if (System.nanoTime() - end > 0) {
+        views().forEach(view -> trace.add(describe(view)));
+        trace.fail("no progress: waited in vain until " + progress);
+      }
+      Await.pass(Duration.ofMillis(5));
+    }
+  }
+
+  private static String describe(Leadership view) {
+    return (view.nodeId() + " is " + view.role() + " in term " + view.term())
+        + (": last entry " + view.lastLogIndex() + " of term " + view.lastLogTerm())
+        + (", committed " + view.commitIndex() + ", applied " + view.appliedIndex());
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (hooks) {
+      nemesis.heal();
+      network.close();
+      writers.stop();
+      for (SimulatedNode node : nodes) {
+        node.awaitStartOrStop();
+        node.cutPower();
+      }
+      nodes.forEach(SimulatedNode::awaitStartOrStop);
+    }
+    trace.assertNoFailure();
+  }
+}
