@@ -375,7 +375,7 @@ public final class Replica implements Closeable {
     RaftServer.Division open = division;
     try {
       if (open != null) {
-        open.close();
+        ServerShutdown.closeReplica(open);
       }
     } finally {
       proposals.abandon("the node stopped while the write was under way");

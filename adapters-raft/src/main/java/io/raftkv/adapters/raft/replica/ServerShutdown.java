@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.replica;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -19,6 +20,16 @@ final class ServerShutdown {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private ServerShutdown() {}
+
+  /**
+   * Closes the replica, and blocks even if this thread is interrupted. An interrupt would make
+   * Ratis close the log under its apply thread, which then spins for ever.
+   */
+  static void closeReplica(RaftServer.Division replica) {
+    CompletableFuture.runAsync(
+            replica::close, Thread.ofPlatform().name("raft-close").daemon()::start)
+        .join();
+  }
 
   /**
    * Closes the server, whose replica is closing already. Blocks until the log is no longer written.

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.timeout;
+import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
@@ -13,6 +14,11 @@ import io.raftkv.adapters.raft.log.VoteLimit;
 import io.raftkv.adapters.raft.peer.PeerChannels;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
+import io.raftkv.application.port.log.BatchCodec;
+import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.testkit.keys.InvertingCipher;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,6 +40,8 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -53,6 +61,8 @@ final class NewReplicaTest {
   private final RaftGroupId group = RaftGroupId.randomId();
   private final PeerGroups groups = new PeerGroups();
   private final PeerChannel channel = mock();
+  private final ReplicatedState state = mock();
+  private final BatchCodec codec = mock();
   @TempDir private Path folder;
 
   @AfterEach
@@ -69,9 +79,9 @@ final class NewReplicaTest {
             new ReplicaOptions(
                 "n1", folder, timeout, timeout.plus(timeout), 1 << 16, 1 << 16, LogPosition.NONE),
             new ReplicaPorts(
+                state,
                 mock(),
-                mock(),
-                mock(),
+                codec,
                 InvertingCipher.NONE,
                 new AppliedIndex(),
                 new VoteLimit(),
@@ -115,10 +125,7 @@ final class NewReplicaTest {
       var request = RequestVoteRequestProto.newBuilder().setServerRequest(header());
       request.setCandidateTerm(9).getCandidateLastEntryBuilder().setTerm(8);
       var vote = new FutureTask<>(() -> endpoint().requestVote(request.build()));
-      Thread voting = Thread.ofPlatform().start(vote);
-      while (!vote.isDone() && !waits(voting)) {
-        LockSupport.parkNanos(1_000_000);
-      }
+      awaitWaitOrEnd(Thread.ofPlatform().start(vote));
       mayWrite.complete(true);
       assertTrue(vote.get().getServerReply().getSuccess());
       writing.join();
@@ -134,10 +141,10 @@ final class NewReplicaTest {
     }
   }
 
-  /** Returns whether the thread waits within Ratis's vote, for a lock or for the election's end. */
-  private static boolean waits(Thread thread) {
-    Thread.State state = thread.getState();
-    return state == Thread.State.BLOCKED || state == Thread.State.WAITING;
+  private static void awaitWaitOrEnd(Thread thread) {
+    while (thread.getState() == Thread.State.RUNNABLE) {
+      LockSupport.parkNanos(1_000_000);
+    }
   }
 
   /** Ratis takes a request without a previous entry as proof that the first entries match. */
@@ -148,6 +155,36 @@ final class NewReplicaTest {
       assertEquals(AppendResult.SUCCESS, send(append(2).setLeaderCommit(0)));
       assertEquals(AppendResult.SUCCESS, send(append(2).setLeaderCommit(0).addEntries(first(2))));
     }
+  }
+
+  /**
+   * Ratis would close the log before its apply thread has ended, which would then spin for ever.
+   */
+  @Test
+  void anInterruptDoesNotCutTheClosingShort() throws Exception {
+    var mayApply = new CompletableFuture<CommandBatch>();
+    when(state.view()).thenReturn(new AppliedState(0, -1, 0, 0, 0, new StateDigest(0, 0)));
+    when(codec.decode(any())).thenAnswer(_ -> mayApply.join());
+    Replica replica = create(Duration.ofHours(1));
+    var request = append(1).setLeaderCommit(2).addEntries(first(1));
+    for (int index = 1; index <= 2; index++) {
+      var batch =
+          StateMachineLogEntryProto.newBuilder().setClientId(ClientId.randomId().toByteString());
+      request.addEntriesBuilder().setTerm(1).setIndex(index).setStateMachineLogEntry(batch);
+    }
+    assertEquals(AppendResult.SUCCESS, send(request));
+
+    var closing =
+        new FutureTask<>(
+            () -> {
+              Thread.currentThread().interrupt();
+              replica.close();
+              return true;
+            });
+    awaitWaitOrEnd(Thread.ofPlatform().start(closing));
+    mayApply.complete(mock());
+    assertTrue(closing.get());
+    verify(state, times(2)).apply(any());
   }
 
   private AppendEntriesRequestProto.Builder append(long term) {

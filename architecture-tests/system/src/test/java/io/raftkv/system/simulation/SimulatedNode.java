@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.function.CheckedRunnable;
 import org.jspecify.annotations.Nullable;
 
@@ -202,7 +203,7 @@ final class SimulatedNode {
   }
 
   void awaitStartOrStop() {
-    startOrStop.join();
+    startOrStop.orTimeout(1, TimeUnit.MINUTES).join();
   }
 
   @Override
