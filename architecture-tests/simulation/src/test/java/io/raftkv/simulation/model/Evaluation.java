@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * What a write does to one state of the model, by the rules of the manual. It shares no code with
- * the state machine.
+ * The effect of a write on one state of the model, by the rules of the manual. It shares no code
+ * with the state machine.
  */
 final class Evaluation {
   /** Stands for the deadline that the request's time to live gives. */

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a reply says that a write did.
+ * The effect of a write, as its reply reports it.
  *
  * @param revision the revision that the reply names; 0 if it names none
  * @param results the results as a flat list; null if the reply lacks them
