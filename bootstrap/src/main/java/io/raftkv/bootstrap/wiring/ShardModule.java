@@ -100,6 +100,8 @@ final class ShardModule {
   @Singleton
   static Snapshots snapshots(ReplicaHost groups, DataKeys keys, Configuration configuration) {
     return new ShardedSnapshots(
-        groups, new TemporarySnapshots(configuration.value(Settings.DATA_DIR), keys));
+        groups,
+        new TemporarySnapshots(configuration.value(Settings.DATA_DIR), keys),
+        Thread.ofVirtual().name("backup")::start);
   }
 }

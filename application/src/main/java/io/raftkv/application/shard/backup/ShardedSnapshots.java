@@ -30,10 +30,17 @@ public final class ShardedSnapshots implements Snapshots {
 
   private final LocalReplicas groups;
   private final StateExport export;
+  private final Executor threads;
 
-  public ShardedSnapshots(LocalReplicas groups, StateExport export) {
+  /**
+   * Creates the snapshots of a node.
+   *
+   * @param threads runs tasks that block, each on a thread of its own
+   */
+  public ShardedSnapshots(LocalReplicas groups, StateExport export, Executor threads) {
     this.groups = groups;
     this.export = export;
+    this.threads = threads;
   }
 
   private List<Group> shards() {
@@ -73,8 +80,7 @@ public final class ShardedSnapshots implements Snapshots {
               if (reply instanceof BackupReply.Opened opened && !hasAllKeysSince(epoch)) {
                 discard(opened);
                 // This may be the thread of the snapshots, and the executor may run tasks in place.
-                return CompletableFuture.supplyAsync(
-                    this::write, groups.environment().scheduler().pool());
+                return CompletableFuture.supplyAsync(this::write, threads);
               }
               return CompletableFuture.completedFuture(reply);
             });

@@ -79,7 +79,8 @@ final class ShardBackupsTest extends ShardsTestCase {
           written.add(new Backup(keys, SnapshotShards.of(state.shards()), state.leases()));
           return new Snapshot("s", 1, 1, keys.size(), 1, InputStream::nullInputStream);
         };
-    BackupReply reply = new ShardedSnapshots(node, export).backup(Runnable::run).join();
+    BackupReply reply =
+        new ShardedSnapshots(node, export, Thread::startVirtualThread).backup(Runnable::run).join();
     assertNull(assertInstanceOf(BackupReply.Opened.class, reply, reply.toString()).doubt());
     return written.getLast();
   }

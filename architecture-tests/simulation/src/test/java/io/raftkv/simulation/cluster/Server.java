@@ -311,7 +311,8 @@ public final class Server implements ReplicaFactory {
   }
 
   public Snapshots snapshots() {
-    return new ShardedSnapshots(host, state -> StoredSnapshot.of(state).asSnapshot());
+    return new ShardedSnapshots(
+        host, state -> StoredSnapshot.of(state).asSnapshot(), process::start);
   }
 
   public Accounts accounts() {
