@@ -8,6 +8,7 @@ import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.application.shard.rpc.ShardTransport;
 import io.raftkv.application.shard.rpc.StatsResponse;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.shard.Shard;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,13 +149,16 @@ public final class ShardClient {
           .repeat(
               this::round,
               reply -> !(reply instanceof ShardResponse.NoReplica) && triesNextNode(reply))
-          .thenApply(
-              reply ->
-                  inDoubt != null
-                          && (reply.refusal() != null
-                              || reply.failure() instanceof WriteReply.Denied)
-                      ? inDoubt
-                      : reply);
+          .thenApply(reply -> inDoubt != null && isOnlyAboutItsAttempt(reply) ? inDoubt : reply);
+    }
+
+    /** Returns whether an earlier attempt may be applied in spite of this reply. */
+    private static boolean isOnlyAboutItsAttempt(ShardResponse reply) {
+      return reply.refusal() != null
+          || reply.failure() instanceof WriteReply.Denied
+          || (reply.failure() instanceof WriteReply.Applied(Outcome outcome)
+              && (outcome instanceof Outcome.TooManyClients
+                  || outcome instanceof Outcome.LeaseNotFound));
     }
 
     /**

@@ -15,13 +15,16 @@ import io.raftkv.application.shard.ShardedStores;
 import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -86,6 +89,31 @@ final class ShardRetriesTest extends ShardsTestCase {
     merge(shard, host);
     merge(split(range("m", "n")), host);
     assertRemembered(written, store -> store.put(set("m1"), ID));
+  }
+
+  @Test
+  void aRejectedSecondAttemptLeavesTheOutcomeOfTheFirstUnknown() throws InterruptedException {
+    split(range("m", "n"));
+    for (Outcome rejection : List.of(new Outcome.TooManyClients(), new Outcome.LeaseNotFound())) {
+      Queue<ShardResponse> responses =
+          new ConcurrentLinkedQueue<>(
+              List.of(
+                  new ShardResponse.NoResponse(true, "lost"),
+                  new ShardResponse.Written(new WriteReply.Applied(rejection))));
+      try (InMemoryGroups node =
+          new InMemoryGroups(
+              groups,
+              network ->
+                  (address, request, deadline) ->
+                      request.body() instanceof ShardRequest.Execute
+                          ? CompletableFuture.completedFuture(responses.remove())
+                          : network.send(address, request, deadline))) {
+        WriteReply reply = new ShardedStores(node).forCaller(ANYBODY).put(set("m1"), ID).join();
+
+        assertEquals(new WriteReply.Unknown("lost"), reply);
+        assertEquals(0, responses.size());
+      }
+    }
   }
 
   @Test
