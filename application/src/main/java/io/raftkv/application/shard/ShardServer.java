@@ -4,6 +4,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.backup.PinnedImages;
+import io.raftkv.application.shard.routing.ClusterTime;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.ShardHandle;
@@ -75,7 +76,7 @@ public final class ShardServer {
     };
   }
 
-  private static <R> CompletableFuture<ShardResponse> execute(
+  private <R> CompletableFuture<ShardResponse> execute(
       LocalShard shard, RequestContext context, KvRequest<R> request, long nextEpoch) {
     return switch (request) {
       case KvRequest.Read<R> read ->
@@ -83,7 +84,9 @@ public final class ShardServer {
               .read(context, read)
               .thenApply(result -> ShardResponse.of(read, result.reply(), result.authRevision()));
       case KvRequest.Write<R> write ->
-          shard.write(context, write, nextEpoch).thenApply(reply -> ShardResponse.of(write, reply));
+          shard
+              .write(context, ClusterTime.toLocal(groups, write), nextEpoch)
+              .thenApply(reply -> ShardResponse.of(write, reply));
     };
   }
 

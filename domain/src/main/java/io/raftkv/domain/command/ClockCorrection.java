@@ -13,7 +13,14 @@ import java.util.List;
  *
  * @param millis the time to add; negative if the wrong clock is ahead
  */
-record ClockCorrection(long millis) {
+public record ClockCorrection(long millis) {
+  /** Returns the shift from one clock to another; 0 if they are no further apart than is normal. */
+  public static ClockCorrection between(long fromMillis, long toMillis) {
+    long difference = toMillis - Math.max(0, fromMillis);
+    return new ClockCorrection(
+        Math.abs(difference) < CommandBatch.CLOCKS_APART_MILLIS ? 0 : difference);
+  }
+
   List<Command> correct(List<Command> commands) {
     return commands.stream().map(this::correct).toList();
   }
@@ -43,7 +50,8 @@ record ClockCorrection(long millis) {
     return changes.stream().map(this::correct).toList();
   }
 
-  private Command.Change correct(Command.Change change) {
+  /** Returns the change with a shifted deadline. */
+  public Command.Change correct(Command.Change change) {
     return switch (change) {
       case Command.Put(var key, var value, long deadline, var precondition, long lease) ->
           new Command.Put(key, value, correct(deadline), precondition, lease);
@@ -61,6 +69,13 @@ record ClockCorrection(long millis) {
   private TxnTree.Step correct(TxnTree.Step step) {
     return switch (step) {
       case TxnTree.Step.Nested(TxnTree branches) -> new TxnTree.Step.Nested(correct(branches));
+      case TxnTree.Write write -> correct(write);
+    };
+  }
+
+  /** Returns the write with a shifted deadline. */
+  public TxnTree.Write correct(TxnTree.Write write) {
+    return switch (write) {
       case TxnTree.Write.Put(Command.Put put) ->
           new TxnTree.Write.Put((Command.Put) correct((Command.Change) put));
       case TxnTree.Write.Rewrite(Key key, Value value, TxnTree.Lifetime lifetime) ->

@@ -35,9 +35,8 @@ public record CommandBatch(long proposedAtMillis, List<Command> commands) {
     if (proposedAtMillis > leaderMillis - CLOCKS_APART_MILLIS && proposedAtMillis <= leaderMillis) {
       return this;
     }
-    long difference = leaderMillis - Math.max(0, proposedAtMillis);
-    return Math.abs(difference) < CLOCKS_APART_MILLIS
-        ? new CommandBatch(leaderMillis, commands)
-        : new CommandBatch(leaderMillis, new ClockCorrection(difference).correct(commands));
+    ClockCorrection correction = ClockCorrection.between(proposedAtMillis, leaderMillis);
+    return new CommandBatch(
+        leaderMillis, correction.millis() == 0 ? commands : correction.correct(commands));
   }
 }

@@ -20,7 +20,11 @@ import java.util.concurrent.CompletableFuture;
  * The {@link ShardHandle} of a group that only other nodes have. It forwards each request to one of
  * them.
  */
-record RemoteShard(ShardClient client, Shard shard) implements ShardHandle {
+record RemoteShard(LocalReplicas groups, Shard shard) implements ShardHandle {
+  private ShardClient client() {
+    return groups.shardClient();
+  }
+
   @Override
   public long id() {
     return shard.id();
@@ -39,7 +43,7 @@ record RemoteShard(ShardClient client, Shard shard) implements ShardHandle {
 
   private <R> CompletableFuture<ReadResult<R>> send(
       RequestContext context, KvRequest.Read<R> request) {
-    return client
+    return client()
         .send(shard, new ShardRequest.Execute(context, request), true)
         .thenApply(
             response ->
@@ -71,22 +75,22 @@ record RemoteShard(ShardClient client, Shard shard) implements ShardHandle {
   @Override
   public <R> CompletableFuture<R> write(
       RequestContext context, KvRequest.Write<R> request, long nextEpoch) {
-    return client
-        .send(shard, new ShardRequest.Execute(context, request, nextEpoch), request.id() != null)
+    KvRequest.Write<R> sent = ClusterTime.fromLocal(groups, request);
+    return client()
+        .send(shard, new ShardRequest.Execute(context, sent, nextEpoch), request.id() != null)
         .thenApply(
             response -> {
               R reply =
                   isFromReplica(response)
                       ? response.replyTo(request)
                       : request.failed(outcomeOfUnanswered(response));
-              return client.watermarks().noteRemote(shard.id(), request, reply);
+              return client().watermarks().noteRemote(shard.id(), request, reply);
             });
   }
 
   @Override
   public CompletableFuture<WriteReply> submit(Command.Internal command) {
-
-    return client
+    return client()
         .send(shard, new ShardRequest.Propose(command), isRepeatable(command))
         .thenApply(
             reply ->
@@ -109,14 +113,14 @@ record RemoteShard(ShardClient client, Shard shard) implements ShardHandle {
 
   @Override
   public CompletableFuture<Boolean> syncAuthState(long revision) {
-    return client
+    return client()
         .send(shard, new ShardRequest.SyncAuthState(revision), true)
         .thenApply(reply -> reply instanceof ShardResponse.Ownership ownership && ownership.all());
   }
 
   @Override
   public CompletableFuture<Vote> prepare(ShardRequest.PrepareAndRead request) {
-    return client
+    return client()
         .send(shard, request, false)
         .thenApply(
             reply ->
@@ -130,7 +134,7 @@ record RemoteShard(ShardClient client, Shard shard) implements ShardHandle {
   @Override
   public CompletableFuture<ShardResponse.StoredOutcome> lookupOutcome(
       ShardRequest.LookupOutcome request) {
-    return client
+    return client()
         .send(shard, request, true)
         .thenApply(
             reply ->
@@ -141,7 +145,7 @@ record RemoteShard(ShardClient client, Shard shard) implements ShardHandle {
 
   @Override
   public CompletableFuture<ShardResponse.Ownership> ownership(KeyRange keys) {
-    return client
+    return client()
         .send(shard, new ShardRequest.CheckOwnership(keys), true)
         .thenApply(
             reply ->
@@ -153,7 +157,7 @@ record RemoteShard(ShardClient client, Shard shard) implements ShardHandle {
   @Override
   public CompletableFuture<ShardResponse.Keys> listLeaseKeys(
       long lease, KeyRanges within, int keysAtMost) {
-    return client
+    return client()
         .send(shard, new ShardRequest.ListLeaseKeys(lease, within, keysAtMost), true)
         .thenApply(
             reply ->
@@ -164,7 +168,7 @@ record RemoteShard(ShardClient client, Shard shard) implements ShardHandle {
 
   @Override
   public CompletableFuture<Integer> endCopy(TransferredKey.LeaseCopy lease) {
-    return client
+    return client()
         .send(shard, new ShardRequest.EndCopy(lease), true)
         .thenApply(reply -> reply instanceof ShardResponse.CopyEnded(int keys) ? keys : 0);
   }

@@ -48,7 +48,7 @@ public final class ShardLocator {
             && group.readGate().hasCaughtUp()
             && shard.replicas().containsKey(groups.shardClient().nodeId())
         ? new LocalShard(groups, shard.id(), group)
-        : new RemoteShard(groups.shardClient(), shard);
+        : new RemoteShard(groups, shard);
   }
 
   /** Returns whether this node's replica is a working member of the group. */

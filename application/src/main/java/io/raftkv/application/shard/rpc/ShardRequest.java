@@ -75,7 +75,8 @@ public record ShardRequest(long shard, Body body) {
   /**
    * Asks to prepare a transaction's intent on keys, and to send the keys.
    *
-   * @param leases the leases of which the group needs copies for the transaction
+   * @param leases the leases that the transaction names. The group gets copies of those that exist,
+   *     and ends its copies of the others
    */
   public record PrepareAndRead(TwoPhaseCommand.Prepare prepare, List<Long> leases) implements Body {
     public PrepareAndRead {

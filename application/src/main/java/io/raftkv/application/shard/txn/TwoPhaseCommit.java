@@ -6,6 +6,7 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.TxnReply;
+import io.raftkv.application.shard.routing.ClusterTime;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.ReadRouter;
@@ -67,7 +68,8 @@ public final class TwoPhaseCommit<R> {
   private final long primary;
   private final Map<Long, KeyRanges> keys = new LinkedHashMap<>();
   private final Map<Long, ShardHandle.Vote> votes = new ConcurrentHashMap<>();
-  private List<Long> leases;
+  private final List<Long> leases;
+  private List<Long> existingLeases = List.of();
 
   public TwoPhaseCommit(
       LocalReplicas groups,
@@ -81,7 +83,7 @@ public final class TwoPhaseCommit<R> {
     this.counts = counts;
     this.retries = new RetryBudget(groups);
     this.route = route;
-    this.request = request;
+    this.request = ClusterTime.fromLocal(groups, request);
     route.holders().forEach((group, ranges) -> keys.put(group, KeyRanges.of(ranges)));
     this.primary = keys.keySet().iterator().next();
     this.leases = request.leases().distinct().toList();
@@ -99,7 +101,8 @@ public final class TwoPhaseCommit<R> {
         .thenCompose(
             reached -> {
               LeaseTable existing = groups.first().stateMachine().leases();
-              leases = leases.stream().filter(lease -> existing.get(lease) != null).toList();
+              existingLeases =
+                  leases.stream().filter(lease -> existing.get(lease) != null).toList();
               return reached.refusal() == null
                   ? prepareAll()
                   : abort(request.refused(reached.refusal()));
@@ -207,7 +210,7 @@ public final class TwoPhaseCommit<R> {
     }
     List<KeyEntry> entries =
         keys.keySet().stream().flatMap(group -> prepared(group).entries().stream()).toList();
-    DryRun dryRun = new DryRun(command, entries, leases);
+    DryRun dryRun = new DryRun(command, entries, existingLeases);
     for (long group : keys.keySet()) {
       if (dryRun.addedBytes(keysOf(group)) > prepared(group).roomBytes()) {
         return abort(request.refused(groups.shardClient().stats().whyFull(group)));

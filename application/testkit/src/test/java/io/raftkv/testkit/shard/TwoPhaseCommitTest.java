@@ -21,6 +21,7 @@ import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.application.shard.txn.IntentResolver;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.command.TwoPhaseCommand;
@@ -256,6 +257,18 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
     assertInstanceOf(
         WriteReply.Applied.class, store().batch(BATCH, null).join(), "it adds nothing");
     assertEquals(2, version());
+  }
+
+  @Test
+  void aLeaseThatHasEndedTakesNoKeyWhileAShardStillHasItsCopy() {
+    store().leases().grant(Duration.ofMinutes(1), 7).join();
+    Command.Put leased = new Command.Put(Key.of("b"), Value.EMPTY, 0, Precondition.NONE, 7);
+    store().put(leased, null).join();
+    groups.first().store().leases().revoke(7).join(); // without the copies
+
+    WriteReply reply = store().batch(List.of(leased, write("d")), null).join();
+
+    assertEquals(new WriteReply.Applied(new Outcome.LeaseNotFound()), reply);
   }
 
   @Test
