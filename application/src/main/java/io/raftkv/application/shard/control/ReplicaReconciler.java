@@ -1,5 +1,6 @@
 package io.raftkv.application.shard.control;
 
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Cluster.Member;
@@ -55,8 +56,13 @@ public final class ReplicaReconciler {
   /** Begins the changes that are due. Does not block. */
   public void reconcile() {
     changes.values().removeIf(CompletableFuture::isDone);
-    if (groups.map().all().isEmpty()
-        || groups.first().replication().log().unavailableReason() != null) {
+    if (groups.map().all().isEmpty()) {
+      return;
+    }
+    if (groups.first().replication().log().unavailableReason() instanceof Refusal why) {
+      if (why == Refusal.REMOVED) {
+        stepDownEverywhere();
+      }
       return;
     }
     List<Member> nodes = nodes();
@@ -85,6 +91,18 @@ public final class ReplicaReconciler {
         && Duration.ofNanos(now - spreadNanos).compareTo(transfersApart) >= 0) {
       spreadNanos = now;
       spread(now);
+    }
+  }
+
+  /**
+   * Passes on all leaderships. A node outside of the cluster no longer learns of moves and of ended
+   * leases, and only another leader takes it out of a group.
+   */
+  private void stepDownEverywhere() {
+    for (Shard shard : groups.map().all()) {
+      if (led(shard.id()) instanceof Cluster cluster) {
+        changes.computeIfAbsent(shard.id(), _ -> cluster.stepDown());
+      }
     }
   }
 
