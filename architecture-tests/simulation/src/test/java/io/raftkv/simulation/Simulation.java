@@ -67,8 +67,9 @@ final class Simulation {
     if (first.lastBackup == null || !simulator.random().chance(0.2)) {
       return List.of(result);
     }
-    Simulator next = new Simulator(simulator.random().nextLong());
-    return List.of(result, new Simulation(seed, next, first.settings, first.lastBackup).run());
+    return List.of(
+        result,
+        new Simulation(seed, simulator.successor(), first.settings, first.lastBackup).run());
   }
 
   private Result run() {

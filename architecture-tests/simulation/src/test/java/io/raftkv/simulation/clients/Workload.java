@@ -109,11 +109,15 @@ public final class Workload {
     running--;
   }
 
-  /** Lets the clients end their rounds. Watches stay open. Blocks. */
+  /** Lets the clients end their rounds, and begins some last moves. Watches stay open. Blocks. */
   public void stop() {
     isActive = false;
     while (running > 0) {
       process.sleep(Duration.ofMillis(200));
+    }
+    // A move that some value blocks would end as soon as a client overwrites it. Now none does.
+    for (int moves = settings.hasShards() ? 2 : 0; moves > 0; moves--) {
+      new ShardAdminClient(this).step();
     }
   }
 

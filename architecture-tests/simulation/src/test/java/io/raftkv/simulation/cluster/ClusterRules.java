@@ -37,7 +37,8 @@ public final class ClusterRules {
       // Writes under way are still applied, and a transfer has keys in two groups.
       long underWay = 16L * settings.valueBytes();
       check(server, "keys", keys, 2 * settings.quotaBytes() + underWay);
-      check(server, "history", history, settings.history().imageBytes() + underWay);
+      check(
+          server, "history", history, settings.history().imageBytes() + 2L * settings.valueBytes());
     }
   }
 
@@ -95,10 +96,7 @@ public final class ClusterRules {
 
   /** Returns a move of keys or of a replica that has not ended, or a group that lacks a replica. */
   public Optional<String> unsettled() {
-    if (cluster.group(0).members().size() < settings.nodes() || !cluster.group(0).isSettled()) {
-      return Optional.of(
-          "the first group has not recovered; its members are " + cluster.group(0).members());
-    }
+
     for (Shard shard : cluster.map().all()) {
       SimulatedGroup group = cluster.group(shard.id());
       if (shard.isMoving()
@@ -107,6 +105,10 @@ public final class ClusterRules {
         return Optional.of(
             Descriptions.of(shard) + " has not settled; its members are " + group.members());
       }
+    }
+    if (cluster.group(0).members().size() < settings.nodes() || !cluster.group(0).isSettled()) {
+      return Optional.of(
+          "the first group has not recovered; its members are " + cluster.group(0).members());
     }
     return Optional.empty();
   }

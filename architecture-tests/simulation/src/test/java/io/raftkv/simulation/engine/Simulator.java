@@ -14,17 +14,16 @@ import org.jspecify.annotations.Nullable;
  * the events in the order of simulated time, so the seed alone decides what happens.
  */
 public final class Simulator {
-  /** The true time at the beginning of a run, in milliseconds since the epoch. */
-  private static final long BEGINNING_MILLIS = 1_800_000_000_000L;
 
   /** The number of events at which a run counts as spinning. Most runs need a fiftieth. */
   private static final long EVENTS_MAX = 20_000_000;
 
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final SeededRandom random;
+  private final long beginningMillis;
   private final Trace trace = new Trace(this::nanos);
   private final Map<RareEvent, Long> counts = new EnumMap<>(RareEvent.class);
-  private final Thread thread = Thread.currentThread();
+  private @Nullable Thread thread; // the one that runs the events
   private long nanos;
   private long scheduled;
   private long digest;
@@ -39,9 +38,18 @@ public final class Simulator {
     }
   }
 
-  /** Creates a simulator for the calling thread. */
   public Simulator(long seed) {
-    random = new SeededRandom(seed);
+    this(seed, 1_800_000_000_000L);
+  }
+
+  private Simulator(long seed, long beginningMillis) {
+    this.random = new SeededRandom(seed);
+    this.beginningMillis = beginningMillis;
+  }
+
+  /** Returns a simulator without events, whose time begins where this one's is now. */
+  public Simulator successor() {
+    return new Simulator(random.nextLong(), millis());
   }
 
   public SeededRandom random() {
@@ -59,7 +67,7 @@ public final class Simulator {
 
   /** Returns the true time in milliseconds since the epoch. */
   public long millis() {
-    return BEGINNING_MILLIS + nanos / 1_000_000;
+    return beginningMillis + nanos / 1_000_000;
   }
 
   /** Returns whether more than this time has passed since an earlier value of {@link #nanos}. */
@@ -69,7 +77,9 @@ public final class Simulator {
 
   /** Runs a task after a delay of true time. The task must not block. */
   public void after(Duration delay, Runnable task) {
-    if (!Thread.currentThread().isVirtual() && !Thread.currentThread().equals(thread)) {
+    if (thread != null
+        && !Thread.currentThread().isVirtual()
+        && !Thread.currentThread().equals(thread)) {
       fail(new AssertionError("a real thread takes part in the simulation"));
       return;
     }
@@ -88,6 +98,7 @@ public final class Simulator {
 
   /** Runs events until the future is done. Returns the first failure, or null. */
   public @Nullable Throwable runUntil(CompletableFuture<?> end) {
+    thread = Thread.currentThread();
     while (failure == null && !end.isDone()) {
       Event next = events.remove();
       nanos = next.nanos();

@@ -1,0 +1,148 @@
+package io.raftkv.simulation.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.admin.Shards;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.shard.placement.BalancerOptions;
+import io.raftkv.domain.access.Action;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.simulation.engine.SimulatedProcess;
+import io.raftkv.simulation.engine.Simulator;
+import io.raftkv.simulation.model.Judge;
+import io.raftkv.simulation.model.SimulatedUser;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The orders of events in which random seeds have found bugs, written out. A seed itself stops
+ * reaching its order when the product changes.
+ */
+class ScenarioTest {
+  private static final long SHARD = 1;
+  private static final Duration CALM = Duration.ofSeconds(10);
+
+  private final Simulator simulator = new Simulator(1);
+  private final SimulatedProcess client = new SimulatedProcess(simulator, "client", 1);
+  private final SimulatedCluster cluster =
+      new SimulatedCluster(simulator, fourNodes(), new Judge(simulator, 0).logs());
+
+  private static Settings fourNodes() {
+    BalancerOptions balancer =
+        new BalancerOptions(3, 1, Duration.ofSeconds(5), Duration.ZERO, 0, 0, Duration.ZERO);
+    return new Settings(
+        4,
+        true,
+        false,
+        6,
+        16 << 10,
+        100,
+        new Retention(1_000, 1 << 20, 2 << 20),
+        1 << 30,
+        false,
+        300,
+        100,
+        Duration.ofSeconds(5),
+        balancer,
+        List.of(),
+        0,
+        0);
+  }
+
+  /** Plays the steps on a cluster whose keys with the prefix "s" are a shard on three nodes. */
+  private void play(Runnable steps) {
+    CompletableFuture<?> end = new CompletableFuture<>();
+    client.start(
+        () -> {
+          cluster.start(null);
+          client.sleep(CALM);
+          cluster
+              .servers()
+              .getFirst()
+              .shards()
+              .change(new Shards.Split(KeyRange.prefix(new byte[] {'s'})))
+              .join();
+          client.sleep(CALM);
+          steps.run();
+          end.complete(null);
+        });
+    if (simulator.runUntil(end) instanceof Throwable failure) {
+      throw new AssertionError(simulator.trace().whole(), failure);
+    }
+  }
+
+  @Test
+  void aRemovedNodeThatKeepsRunningLeavesTheShardThatItLeads() {
+    play(
+        () -> {
+          String leader = cluster.group(SHARD).leaderName();
+          for (int attempt = 0;
+              attempt < 3 && cluster.group(0).members().contains(leader);
+              attempt++) {
+            cluster.servers().getFirst().members().remove(leader).join();
+            client.sleep(CALM);
+          }
+
+          assertFalse(cluster.group(0).members().contains(leader));
+          assertFalse(cluster.group(SHARD).members().contains(leader));
+        });
+  }
+
+  @ParameterizedTest(name = "the clock of n{0} is two hours behind")
+  @ValueSource(ints = {1, 2, 3, 4})
+  void aWrongClockChangesNoTimeToLiveInAnyShard(int wrong) {
+    play(
+        () -> {
+          cluster.node("n" + wrong).setClockError(-Duration.ofHours(2).toMillis());
+          for (Server server : cluster.servers()) {
+            checkTimeToLive(server, "s1");
+            checkTimeToLive(server, "a", "s2");
+          }
+        });
+  }
+
+  private void checkTimeToLive(Server server, String... keys) {
+    long deadline = server.process().clock().millis() + 60_000;
+    KvRequest.Batch batch =
+        new KvRequest.Batch(
+            Stream.of(keys)
+                .<Command.Change>map(
+                    key -> new Command.Put(Key.of(key), Value.EMPTY, deadline, Precondition.NONE))
+                .toList(),
+            null);
+
+    var reply =
+        server.serve(
+            SimulatedUser.ADMIN,
+            Action.WRITE_KEYS,
+            () -> "a batch",
+            granted -> granted.store().execute(batch));
+
+    assertInstanceOf(WriteReply.Applied.class, reply.join().orElseThrow());
+    for (String key : keys) {
+      VersionedValue stored =
+          cluster.group(key.startsWith("s") ? SHARD : 0).reference().keySpace().newest(Key.of(key));
+      assertNotNull(stored);
+      assertEquals(
+          60_000.0,
+          (double) (stored.deadlineMillis() - simulator.millis()),
+          1_000.0,
+          key + " at " + server.name());
+    }
+  }
+}
