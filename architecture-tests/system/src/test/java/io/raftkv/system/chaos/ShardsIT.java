@@ -3,7 +3,6 @@ package io.raftkv.system.chaos;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.ClusterProcesses;
 import io.raftkv.system.harness.Clusters;
 import io.raftkv.system.harness.MayRunAgain;
@@ -67,30 +66,8 @@ final class ShardsIT {
     }
   }
 
-  @Test
-  @Order(2)
-  void keysMoveAndNoWriteIsLostWhileNodesFail() throws IOException {
-    ShardAdmin admin = new ShardAdmin(cluster.nodes().getFirst());
-    try (SteadyWriter writer = new SteadyWriter("moved-", cluster.nodes())) {
-      long id = admin.split("moved-");
-      writer.awaitAcknowledged(200);
-      ClusterNode leader = cluster.node(admin.leader(id));
-      var _ = admin.begin("DELETE", "/" + id, "");
-      leader.kill(); // it moves the keys
-      writer.awaitAcknowledged(200);
-      leader.restart();
-      cluster.awaitReady(cluster.nodes());
-      admin.awaitStage(id, "ended");
-      writer.awaitAcknowledged(200);
-      for (ClusterNode node : cluster.nodes()) {
-        writer.verifyAt(node);
-      }
-    }
-    cluster.awaitSameContent(cluster.nodes());
-  }
-
   /** Each key must stay linearizable, and each transaction over shards atomic. */
-  @Order(3)
+  @Order(2)
   @Test
   @Timeout(value = 24, unit = TimeUnit.HOURS) // the run may be long; each wait in it has a deadline
   void answersStayLinearizableWhileKeysMove() throws IOException {

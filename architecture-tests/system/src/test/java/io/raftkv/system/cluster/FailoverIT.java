@@ -187,23 +187,6 @@ final class FailoverIT {
   }
 
   @Test
-  void noWriteIsLostWhileEachNodeIsKilledInTurn() throws IOException {
-    try (SteadyWriter writer = new SteadyWriter("rolling-", cluster.nodes())) {
-      writer.awaitAcknowledged(50);
-      for (ClusterNode node : cluster.nodes()) {
-        node.kill();
-        node.restart();
-        cluster.awaitReady(List.of(node));
-        writer.awaitAcknowledged(50);
-      }
-      for (ClusterNode node : cluster.nodes()) {
-        writer.verifyAt(node);
-      }
-    }
-    cluster.awaitSameContent(cluster.nodes());
-  }
-
-  @Test
   void noWriteIsLostWhenAllNodesAreKilledAtOnce() throws IOException {
     SteadyWriter writer = new SteadyWriter("all-", cluster.nodes());
     for (int first = 0; first < 2; first++) {

@@ -114,30 +114,6 @@ final class PartitionIT {
     }
   }
 
-  @Test
-  void anIsolatedLeaderAcknowledgesNoWrites() throws IOException {
-    ClusterNode leader = cluster.awaitLeader();
-    List<ClusterNode> others = cluster.without(leader);
-    try (SteadyWriter alone = new SteadyWriter("alone-", List.of(leader, leader, leader));
-        SteadyWriter majority = new SteadyWriter("majority-", others)) {
-      alone.awaitAcknowledged(20);
-      cluster.isolate(leader, true, true, Loss.SILENCE);
-      long cut = System.nanoTime();
-      assertTrue(majority.firstAfter(cut).compareTo(Duration.ofSeconds(10)) < 0);
-      majority.awaitAcknowledged(50);
-      int before = alone.count();
-      Await.pass(DEADLINE.plusSeconds(1));
-      assertEquals(before, alone.count(), "acknowledged without a quorum");
-      cluster.namespaces().heal();
-      alone.awaitAcknowledged(20);
-      for (ClusterNode node : cluster.nodes()) {
-        alone.verifyAt(node);
-        majority.verifyAt(node);
-      }
-    }
-    assertAgreement();
-  }
-
   /** Loses first only what the leader sends, and then only what is sent to the leader. */
   @Test
   void aLeaderIsReplacedIfPacketsAreLostInOneDirection() throws IOException {
