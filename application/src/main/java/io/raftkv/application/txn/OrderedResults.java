@@ -106,13 +106,19 @@ public final class OrderedResults {
     if (!hasReads(transaction, applied.path().iterator())) {
       return CompletableFuture.completedFuture(withoutReads(transaction, applied));
     }
-    long created = applied.before() < applied.revision() ? applied.revision() : 0;
+    boolean wrote = applied.before() < applied.revision();
     return whenApplied
         .get()
         .thenCompose(
             reached ->
                 collect(
-                    most -> of(transaction, applied, reads.keySpace(reached, created), most, reads),
+                    most ->
+                        of(
+                            transaction,
+                            applied,
+                            reads.keySpace(reached, applied.revision(), wrote),
+                            most,
+                            reads),
                     pool));
   }
 

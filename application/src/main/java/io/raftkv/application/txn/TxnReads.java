@@ -6,6 +6,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.KeyAccess;
 import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.state.StateMachine;
@@ -81,20 +82,21 @@ public final class TxnReads {
   /**
    * Returns the keys to read from after the barrier; null if they cannot be read here.
    *
-   * @param created the revision that the transaction has created, or 0. A node that has it needs no
+   * @param revision the revision of the transaction's outcome
+   * @param wrote whether the transaction has created that revision. A node that has it needs no
    *     leader to respond
    */
-  @Nullable KeySpace keySpace(ReadBarrier.Reached reached, long created) {
+  @Nullable KeySpace keySpace(ReadBarrier.Reached reached, long revision, boolean wrote) {
     boolean isApplied =
         reached.refusal() == null
             || (reached.refusal() != Refusal.DIVERGED
-                && created > 0
-                && state.view().revision() >= created);
+                && wrote
+                && state.view().revision() >= revision);
+    // A retry gets its remembered outcome even if some of its keys were in another shard.
     ShardOwnership ownership = state.ownership();
+    KeyRanges ownedThen = ownership.journal().ownedAt(revision, ownership.ownedRanges());
     boolean wereHere =
-        areNamed
-            || ownership.isUndivided()
-            || ownership.owns(reads.get().map(KeyAccess::range).toList());
+        ownedThen.isAll() || reads.get().map(KeyAccess::range).allMatch(ownedThen::covers);
     return isApplied && wereHere ? state.keySpace() : null;
   }
 }

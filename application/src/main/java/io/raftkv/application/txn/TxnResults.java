@@ -50,7 +50,7 @@ public final class TxnResults {
     boolean wrote =
         applied.effects().stream().anyMatch(effect -> effect.version() > 0 || effect.existed());
     return reply(
-        reads.keySpace(reached, wrote ? applied.revision() : 0),
+        reads.keySpace(reached, applied.revision(), wrote),
         READ_BYTES_MAX + ReadPreview.GROWTH_BYTES,
         reads::isComplete);
   }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * leaders over the nodes. The leader of each group does that for its own. For one thread.
  */
 public final class ReplicaReconciler {
+  /** The reasons for which a node stays out of the first group until an operator acts. */
+  private static final Set<Refusal> LASTING =
+      Set.of(Refusal.REMOVED, Refusal.LOG_FAILED, Refusal.DIVERGED, Refusal.OUTDATED);
+
   private final LocalReplicas groups;
   private final Duration transfersApart;
   private final LongSupplier nanoTime;
@@ -60,7 +65,7 @@ public final class ReplicaReconciler {
       return;
     }
     if (groups.first().replication().log().unavailableReason() instanceof Refusal why) {
-      if (why == Refusal.REMOVED) {
+      if (LASTING.contains(why)) {
         stepDownEverywhere();
       }
       return;
@@ -95,8 +100,8 @@ public final class ReplicaReconciler {
   }
 
   /**
-   * Passes on all leaderships. A node outside of the cluster no longer learns of moves and of ended
-   * leases, and only another leader takes it out of a group.
+   * Passes on all leaderships. Without the first group, a leader never learns of moves and of ended
+   * leases, nor of its own removal.
    */
   private void stepDownEverywhere() {
     for (Shard shard : groups.map().all()) {

@@ -236,6 +236,18 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
     assertEquals(found(get("b")).modRevision(), ((TxnReply.Done) reply.join()).revision());
   }
 
+  /** A retry goes to the primary alone while the keys of the other shard are on their way there. */
+  @Test
+  void aRetryDoesNotReadAKeyInAGroupThatDidNotHaveIt() {
+    Transaction transaction = writeAndRead(List.of("a"), "f");
+    RequestId id = new RequestId("c", 1);
+    assertEquals(1, lastRead(store().txn(transaction, id)).version());
+
+    TxnReply retry = groups.first().store().txn(transaction, id).join();
+
+    assertInstanceOf(TxnReply.Unread.class, retry);
+  }
+
   @Test
   void aRetryIsRecognisedAfterItsKeysWereMergedOrSplit() throws InterruptedException {
     WriteReply over = store().batch(BATCH, new RequestId("c", 1)).join();
