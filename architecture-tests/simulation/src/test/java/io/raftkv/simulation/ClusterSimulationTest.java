@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.testkit.Seeds;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ClusterSimulationTest {
   private static final int SEEDS = 16;
@@ -15,6 +17,7 @@ class ClusterSimulationTest {
   private static final int SEEDS_MAX = 80;
 
   @Test
+  @Timeout(value = 1, unit = TimeUnit.DAYS) // each run has its own, since -Draftkv.seconds is free
   void keepsAllRulesAndReachesEveryRareEvent() throws InterruptedException {
     Campaign campaign = new Campaign();
 

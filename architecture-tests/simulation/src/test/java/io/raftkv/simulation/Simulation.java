@@ -1,6 +1,7 @@
 package io.raftkv.simulation;
 
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.snapshot.MergedState;
 import io.raftkv.simulation.clients.Workload;
 import io.raftkv.simulation.cluster.ClusterRules;
 import io.raftkv.simulation.cluster.FaultInjector;
@@ -119,6 +120,9 @@ final class Simulation {
         new Workload(clients, settings, cluster, judge, backup == null ? 0 : 1_000_000);
 
     cluster.start(backup);
+    if (backup != null) {
+      workload.checkRestoredFrom(backup);
+    }
     simulator.every(Duration.ofMillis(500), rules::checkMemory);
     workload.start();
     faults.start();
@@ -128,7 +132,10 @@ final class Simulation {
     workload.stop();
 
     awaitEnd(SETTLING_MAX, () -> rules.unsettled().or(judge.logs()::unfinished));
-    awaitEnd(LINGERING_MAX, rules::lingering);
+    // A backup gives a long time to live to a lease that had ended while it was taken.
+    awaitEnd(
+        LINGERING_MAX.plusMillis(backup == null ? 0 : MergedState.UNKNOWN_LEASE_MILLIS),
+        rules::lingering);
     workload.checkService();
     awaitEnd(LINGERING_MAX, workload::missing);
     judge.finish();

@@ -77,7 +77,7 @@ final class BackupClient implements Client {
     }
   }
 
-  private void check(StoredSnapshot backup, int invoked, boolean hasQuorum) {
+  void check(StoredSnapshot backup, int invoked, boolean hasQuorum) {
     StateMachine state = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
     backup.installInto(ReplicatedState.of(state));
     Map<Key, VersionedValue> keys = new TreeMap<>();

@@ -105,6 +105,7 @@ final class WatchClient implements Client {
     private final CompletableFuture<Watch> watch = new CompletableFuture<>();
     private boolean isReady = true;
     private boolean isClosed;
+    private @Nullable RareEvent resumption; // counts once a change has come
 
     Connection(Position at, Server server) {
       this.at = at;
@@ -122,8 +123,10 @@ final class WatchClient implements Client {
               at.isListing,
               Duration.ofSeconds(random.oneOf(1, 10)),
               token);
-      workload.simulator.countIf(token != null, RareEvent.WATCH_RESUMED_BY_TOKEN);
-      workload.simulator.countIf(query.startRevision() > 0, RareEvent.WATCH_RESUMED_BY_REVISION);
+      if (token != null || query.startRevision() > 0) {
+        resumption =
+            token != null ? RareEvent.WATCH_RESUMED_BY_TOKEN : RareEvent.WATCH_RESUMED_BY_REVISION;
+      }
       note(() -> "opens " + Descriptions.of(query));
       var _ =
           server
@@ -210,6 +213,10 @@ final class WatchClient implements Client {
           }
         }
         case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> {
+          if (resumption != null) {
+            workload.simulator.count(resumption);
+            resumption = null;
+          }
           at.rules.changed(
               shown.stream()
                   .map(

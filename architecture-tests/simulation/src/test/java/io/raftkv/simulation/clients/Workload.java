@@ -6,6 +6,9 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.domain.access.Action;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.simulation.cluster.Server;
@@ -14,6 +17,7 @@ import io.raftkv.simulation.cluster.SimulatedCluster;
 import io.raftkv.simulation.engine.SeededRandom;
 import io.raftkv.simulation.engine.SimulatedProcess;
 import io.raftkv.simulation.engine.Simulator;
+import io.raftkv.simulation.log.StoredSnapshot;
 import io.raftkv.simulation.model.Descriptions;
 import io.raftkv.simulation.model.Judge;
 import io.raftkv.simulation.model.Operation;
@@ -130,12 +134,22 @@ public final class Workload {
     return clients.stream().flatMap(client -> client.missing().stream()).findFirst();
   }
 
+  /**
+   * Checks that a restored store, in which nothing has happened yet, has the keys of its backup.
+   */
+  public void checkRestoredFrom(Value backup) {
+    backups.check(StoredSnapshot.of(backup.unsafeArray()), 0, true);
+  }
+
   /** Returns the last backup that was taken; null if there is none. */
   public @Nullable Value lastBackup() {
     return backups.last();
   }
 
-  /** Checks that each node reads all keys, and writes to each group. Blocks. */
+  /**
+   * Checks that each node reads all keys, deletes some, and adds one unless the store is full.
+   * Blocks.
+   */
   public void checkService() {
     for (Server server : cluster.servers()) {
       checkServed(
@@ -150,6 +164,13 @@ public final class Workload {
       checkServed(
           server,
           new KvRequest.DeleteRange(new RangeDeletion(KeyRange.prefix(new byte[] {'k'})), null));
+      if (!settings.fills()) {
+        Key key = SimulatedUser.ADMIN.key(random.nextInt(settings.keys()));
+        checkServed(
+            server,
+            new KvRequest.Put(
+                new Command.Put(key, value(1), Command.NO_DEADLINE, Precondition.NONE), null));
+      }
     }
   }
 

@@ -180,12 +180,21 @@ public final class FaultInjector {
 
   /** Empties the node's disk, unless that would lose a group. */
   private void wipe(Node node, Duration time) {
-    if (cluster.groups().stream().allMatch(group -> group.canLose(node.name()))) {
+    if (cluster.groups().stream().allMatch(group -> canLose(group, node))) {
       simulator.count(RareEvent.NODE_WIPED);
       simulator.trace().cluster(() -> node.name() + " is wiped");
       crash(node, time);
       node.disk().wipe();
     }
+  }
+
+  /** A removed node counts as lost, since it does not start again. */
+  private boolean canLose(SimulatedGroup group, Node node) {
+    List<String> present = cluster.group(0).members();
+    return group.canLose(node.name())
+        && (!group.members().contains(node.name())
+            || !present.contains(node.name())
+            || present.containsAll(group.members()));
   }
 
   private void remove(Node node) {

@@ -8,21 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.kv.KvRequest;
-import io.raftkv.application.shard.placement.BalancerOptions;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.simulation.engine.SimulatedProcess;
 import io.raftkv.simulation.engine.Simulator;
 import io.raftkv.simulation.model.Judge;
 import io.raftkv.simulation.model.SimulatedUser;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,29 +37,7 @@ class ScenarioTest {
   private final Simulator simulator = new Simulator(1);
   private final SimulatedProcess client = new SimulatedProcess(simulator, "client", 1);
   private final SimulatedCluster cluster =
-      new SimulatedCluster(simulator, fourNodes(), new Judge(simulator, 0).logs());
-
-  private static Settings fourNodes() {
-    BalancerOptions balancer =
-        new BalancerOptions(3, 1, Duration.ofSeconds(5), Duration.ZERO, 0, 0, Duration.ZERO);
-    return new Settings(
-        4,
-        true,
-        false,
-        6,
-        16 << 10,
-        100,
-        new Retention(1_000, 1 << 20, 2 << 20),
-        1 << 30,
-        false,
-        300,
-        100,
-        Duration.ofSeconds(5),
-        balancer,
-        List.of(),
-        0,
-        0);
-  }
+      new SimulatedCluster(simulator, Settings.calm(4), new Judge(simulator, 0).logs());
 
   /** Plays the steps on a cluster whose keys with the prefix "s" are a shard on three nodes. */
   private void play(Runnable steps) {

@@ -1,5 +1,6 @@
 package io.raftkv.simulation.cluster;
 
+import io.raftkv.adapters.storage.cache.CaffeinePointReadCache;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.application.access.ApiKeyUsage;
 import io.raftkv.application.access.UserAuth;
@@ -145,7 +146,7 @@ public final class Server implements ReplicaFactory {
     return new Group(
         settings.group(shard, shards),
         _ -> new SimulatedReplica(log, process, disk),
-        new NoPointReadCache(),
+        shard == 0 ? new CaffeinePointReadCache(1_000, Duration.ZERO) : new NoPointReadCache(),
         environment,
         watching,
         new FailingWatchObserver(process.simulator()));

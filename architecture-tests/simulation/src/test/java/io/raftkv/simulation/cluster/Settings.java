@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * @param keys the number of ordinary keys of each owner
  * @param entryBytes the size of the largest entry in the log of a shard
- * @param valueBytes the size of the largest value
+ * @param valueBytes the size of the largest value. It may fit only into an entry of the first group
  * @param fills whether a client keeps adding keys, far beyond the quota
  * @param clockErrorMillis how far a clock that counts can be from the true time
  * @param faultPauseMillis the longest time between two faults
@@ -60,9 +60,7 @@ public record Settings(
         random.chance(0.7),
         random.oneOf(6, 12, 24, 40),
         entryBytes,
-        random.nextBoolean()
-            ? entryBytes * 2 / 3
-            : entryBytes * 2, // larger after a lowered setting
+        random.oneOf(entryBytes * 2 / 3, entryBytes * 2),
         new Retention(random.oneOf(50, 1_000, 100_000), historyBytes, 2 * historyBytes),
         fills ? 48L * entryBytes : 1L << 30,
         fills,
@@ -73,6 +71,30 @@ public record Settings(
         faults,
         faults.contains(Fault.CLOCK_JUMP) ? 5_000 : 2,
         random.oneOf(1_500, 4_000, 10_000));
+  }
+
+  /** Returns settings without faults, users or tight limits, in which no shard moves by itself. */
+  static Settings calm(int nodes) {
+    Duration timeout = Duration.ofSeconds(5);
+    BalancerOptions balancer =
+        new BalancerOptions(3, 1, timeout, Duration.ZERO, 0, 0, Duration.ZERO);
+    return new Settings(
+        nodes,
+        /* hasShards= */ true,
+        /* hasUsers= */ false,
+        /* keys= */ 6,
+        /* entryBytes= */ 16 << 10,
+        /* valueBytes= */ 100,
+        new Retention(1_000, 1 << 20, 2 << 20),
+        /* quotaBytes= */ 1 << 30,
+        /* fills= */ false,
+        /* snapshotEvery= */ 300,
+        /* batchCommands= */ 100,
+        timeout,
+        balancer,
+        List.of(),
+        /* clockErrorMillis= */ 0,
+        /* faultPauseMillis= */ 0);
   }
 
   /** Returns the size of the largest entry. The first group takes larger ones than a shard. */

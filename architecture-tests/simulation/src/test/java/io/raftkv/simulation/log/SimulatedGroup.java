@@ -79,8 +79,12 @@ public final class SimulatedGroup {
       observer.created(id, reference);
     }
     ReplicaDisk files = Objects.requireNonNull(initialVoters.get(name));
-    simulator.check(
-        files.term == 0, () -> name + " has lost its files of group " + id + ", and votes again");
+    if (files.term > 0) {
+      simulator.check(
+          !voters.containsKey(name),
+          () -> name + " has lost its files of group " + id + ", and votes again");
+      files = new ReplicaDisk(-1); // the group has removed the node, and ignores its votes
+    }
     files.isDeleted = false;
     if (restored != null) {
       files.adopt(restored);

@@ -214,6 +214,7 @@ public final class LogReader implements CommitObserver {
             .forEach(old -> versions.add(Version.absent(old.key, step.number)));
       }
       for (Version version : versions) {
+        version.resolvedNanos = Long.MAX_VALUE;
         timeline.add(step, version);
         Decided other = decided.put(version.key, new Decided(transaction, writes.group(), version));
         simulator.check(other == null, () -> "two transactions hold " + version.key.utf8());
@@ -293,6 +294,7 @@ public final class LogReader implements CommitObserver {
     Decided expected = decided.remove(change.key());
     if (expected != null && expected.version().matches(change.now())) {
       expected.version().applied(change.now(), timeline.now());
+      expected.version().resolvedNanos = simulator.nanos();
     } else if (expected != null && change.now().isTombstone()) {
       leaveWithLease(expected.version());
     } else {

@@ -51,7 +51,12 @@ public final class ReadRules {
       case ReadReply.NotFound _ -> check(operation, node, null);
       case PageReply.Page page ->
           check(operation, ((KvRequest.Scan) operation.request).query(), page);
-      case ReadFailure.Compacted _ -> simulator.count(RareEvent.READ_COMPACTED);
+      case ReadFailure.Compacted _ -> {
+        simulator.count(RareEvent.READ_COMPACTED);
+        simulator.check(
+            operation.request instanceof KvRequest.Get get && get.revision() != KvRequest.Get.NOW,
+            () -> operation + " names no revision, and is told that it is compacted");
+      }
       case ReadFailure.Denied _ ->
           simulator.check(operation.user == SimulatedUser.GUEST, () -> operation + " is denied");
       default -> {}
@@ -112,7 +117,8 @@ public final class ReadRules {
     if (page.hasMore() && !keys.isEmpty()) {
       range = query.reverse() ? range.from(keys.getLast(), true) : range.to(keys.getLast(), true);
     }
-    var _ = statesOfParts(range, seen, operation.invoked, operation.toString());
+    var _ =
+        statesOfParts(range, seen, operation.invoked, operation.invokedNanos, operation.toString());
   }
 
   /**
@@ -129,7 +135,8 @@ public final class ReadRules {
                   () -> "a backup has " + key.utf8() + "=" + Descriptions.of(seen)));
       return;
     }
-    Map<BitSet, States> parts = statesOfParts(KeyRange.ALL, keys, invoked, "a backup");
+    Map<BitSet, States> parts =
+        statesOfParts(KeyRange.ALL, keys, invoked, Long.MAX_VALUE, "a backup");
     for (int number = invoked + 1; number <= timeline.now(); number++) {
       Timeline.Step step = timeline.step(number);
       List<States> touched =
@@ -148,7 +155,11 @@ public final class ReadRules {
    * Checks that the keys which no shard separates are as in one state, and returns those states.
    */
   private Map<BitSet, States> statesOfParts(
-      KeyRange range, Map<Key, VersionedValue> seen, int invoked, String reader) {
+      KeyRange range,
+      Map<Key, VersionedValue> seen,
+      int invoked,
+      long invokedNanos,
+      String reader) {
     seen.keySet().forEach(timeline::of);
     Map<BitSet, List<KeyHistory>> parts = new LinkedHashMap<>();
     timeline
@@ -164,7 +175,7 @@ public final class ReadRules {
           BitSet possible = new BitSet();
           possible.set(invoked, timeline.now() + 1);
           for (KeyHistory history : histories) {
-            possible.and(statesWith(history, seen.get(history.key), invoked));
+            possible.and(statesWith(history, seen.get(history.key), invoked, invokedNanos));
             simulator.check(
                 !possible.isEmpty(),
                 () ->
@@ -184,11 +195,14 @@ public final class ReadRules {
 
   /**
    * Returns the states in which a list may show this of a key. A list may miss a transaction over
-   * shards that was decided after the list began, until the key's group has applied it.
+   * shards that the key's group had not applied when the list began.
    */
-  private BitSet statesWith(KeyHistory history, @Nullable VersionedValue seen, int invoked) {
+  private BitSet statesWith(
+      KeyHistory history, @Nullable VersionedValue seen, int invoked, long invokedNanos) {
     BitSet states = new BitSet();
-    List<Version> versions = history.since(invoked);
+    Version current = history.at(invoked);
+    List<Version> versions =
+        history.since(current.resolvedNanos > invokedNanos ? current.step - 1 : invoked);
     for (int i = 0; i < versions.size(); i++) {
       if (versions.get(i).matches(seen)) {
         int last =

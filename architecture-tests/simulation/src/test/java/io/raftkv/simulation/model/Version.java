@@ -25,6 +25,9 @@ public final class Version {
   /** The last state in which the key's group may not have applied this version. */
   int pendingUntil = Integer.MAX_VALUE;
 
+  /** The time at which the key's group has applied a transaction's version; 0 for any other. */
+  long resolvedNanos;
+
   Version(Key key, int step, @Nullable Value value, long version, long deadlineMillis, long lease) {
     this.key = key;
     this.step = step;

@@ -72,7 +72,6 @@ final class WriteRules {
     if (why instanceof WriteReply.Applied(Outcome outcome)) {
       simulator.check(
           outcome instanceof Outcome.TooManyClients
-              || outcome instanceof Outcome.RequestForgotten
               || (outcome instanceof Outcome.LeaseNotFound
                   && request
                       .leases()
