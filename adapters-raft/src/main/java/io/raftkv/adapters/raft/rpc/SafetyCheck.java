@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * the node. After a broken rule, each check throws {@link IllegalStateException}.
  *
  * <p>It judges only what this replica has done since it was opened, and never a request that the
- * replica has refused. So no peer can stop a correct node, and neither can a folder that was
- * restored, wiped or cut short. Thread-safe.
+ * replica has refused. So a folder that was restored, wiped or cut short cannot stop a correct
+ * node. Peers can only by leading in the same term. Thread-safe.
  */
 final class SafetyCheck {
   private final Consumer<String> stop;

@@ -25,7 +25,7 @@ final class EtcdJson {
 
   /**
    * The most values in a request. The parser builds a tree, in which a value of two characters
-   * takes about 80 bytes. The largest transaction has far fewer values.
+   * takes about 80 bytes. Only a nest of transactions with some 30,000 comparisons has more.
    */
   private static final int VALUES_MAX = 100_000;
 
