@@ -29,6 +29,7 @@ final class FlushTracker implements StateMachine.DataApi, LogObserver, Closeable
   private final AtomicLong truncationsAsked = new AtomicLong();
   private long truncationsBegun; // confined to the log's thread
   private volatile long truncationsDone;
+  private volatile long truncationsBeforeSnapshot;
   private boolean failed; // confined to the log's thread
   private volatile boolean closed;
 
@@ -48,6 +49,7 @@ final class FlushTracker implements StateMachine.DataApi, LogObserver, Closeable
   @Override
   public CompletableFuture<Void> flush(long logIndex) {
     flushing = logIndex;
+    truncationsBegun = Math.max(truncationsBegun, truncationsBeforeSnapshot);
     truncationsDone = truncationsBegun; // the entries that replace the old ones are flushed next
     return CompletableFuture.completedFuture(null);
   }
@@ -64,6 +66,11 @@ final class FlushTracker implements StateMachine.DataApi, LogObserver, Closeable
   public void truncating() {
     truncationsBegun++;
     write(mark::lower, truncatedTo);
+  }
+
+  /** Notes that Ratis has installed a snapshot. It has dropped the truncations that were queued. */
+  void snapshotInstalled() {
+    truncationsBeforeSnapshot = truncationsAsked.get();
   }
 
   /**

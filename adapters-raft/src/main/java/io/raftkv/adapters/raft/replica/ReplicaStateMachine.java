@@ -19,12 +19,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Terms;
@@ -265,6 +267,13 @@ final class ReplicaStateMachine extends BaseStateMachine {
     hasUnusedSnapshot = false;
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     getLifeCycle().transition(LifeCycle.State.PAUSED);
+  }
+
+  @Override
+  public void notifySnapshotInstalled(InstallSnapshotResult result, long index, RaftPeer peer) {
+    if (result == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
+      Objects.requireNonNull(flushes).snapshotInstalled();
+    }
   }
 
   /** Replaces the state with the fetched snapshot, on the apply thread. */

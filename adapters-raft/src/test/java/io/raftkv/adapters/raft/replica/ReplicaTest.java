@@ -10,6 +10,7 @@ import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
@@ -56,6 +57,8 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -254,19 +257,19 @@ final class ReplicaTest {
     assertTrue(Files.readAllLines(log.resolve("raft-meta")).contains("term=5"));
   }
 
-  private InstallSnapshotResult notifyOfSnapshot() throws IOException {
+  private InstallSnapshotResult notifyOfSnapshot(long term) throws IOException {
     var first =
         NotificationProto.newBuilder()
             .setFirstAvailableTermIndex(TermIndex.valueOf(1, 150).toProto());
     var request =
-        InstallSnapshotRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(1);
+        InstallSnapshotRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(term);
     return endpoint().installSnapshot(request.setNotification(first).build()).getResult();
   }
 
-  private void fetchSnapshot() throws IOException {
+  private void fetchSnapshot(long term) throws IOException {
     CompletableFuture<@Nullable AppliedState> fetched = new CompletableFuture<>();
     when(events.fetchSnapshot(any(), anyLong())).thenReturn(fetched);
-    assertEquals(InstallSnapshotResult.IN_PROGRESS, notifyOfSnapshot());
+    assertEquals(InstallSnapshotResult.IN_PROGRESS, notifyOfSnapshot(term));
     assertFalse(replica.hasUnusedSnapshot());
     newest = view(200);
     fetched.complete(newest);
@@ -274,15 +277,15 @@ final class ReplicaTest {
 
   @Test
   void aSnapshotIsInUseOnceItsLeaderHasAskedAgain() throws IOException {
-    fetchSnapshot();
-    assertEquals(InstallSnapshotResult.SNAPSHOT_INSTALLED, notifyOfSnapshot());
+    fetchSnapshot(1);
+    assertEquals(InstallSnapshotResult.SNAPSHOT_INSTALLED, notifyOfSnapshot(1));
     assertFalse(replica.hasUnusedSnapshot());
     await(() -> applied.get() == 200);
   }
 
   @Test
   void aSnapshotThatTheNextLeaderIgnoresIsInstalledByARestart() throws Exception {
-    fetchSnapshot();
+    fetchSnapshot(1);
     assertEquals(AppendResult.INCONSISTENCY, heartbeat(2));
     assertTrue(replica.hasUnusedSnapshot());
 
@@ -290,5 +293,30 @@ final class ReplicaTest {
     replica = open(true);
     verify(state).install(any(), eq(newest));
     assertEquals(AppendResult.SUCCESS, heartbeat(2));
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> appendAfterSnapshot(long term) {
+    long previous = newest.appliedIndex();
+    var request =
+        AppendEntriesRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(term);
+    request.setPreviousLog(TermIndex.valueOf(1, previous).toProto());
+    var entry =
+        StateMachineLogEntryProto.newBuilder().setClientId(ClientId.randomId().toByteString());
+    request.addEntriesBuilder().setTerm(term).setIndex(previous + 1).setStateMachineLogEntry(entry);
+    return endpoint().appendEntriesAsync(request.build());
+  }
+
+  @Test
+  void entriesAreConfirmedAfterASnapshotHasDroppedAQueuedTruncation() throws Exception {
+    var mayWrite = new CompletableFuture<Boolean>();
+    doAnswer(_ -> mayWrite.join()).when(events).writing();
+    var _ = appendAfterSnapshot(1);
+    verify(events, timeout(SECONDS * 1_000)).writing();
+    var _ = appendAfterSnapshot(2);
+    fetchSnapshot(2);
+    assertEquals(InstallSnapshotResult.SNAPSHOT_INSTALLED, notifyOfSnapshot(2));
+    mayWrite.complete(true);
+
+    assertEquals(201, appendAfterSnapshot(2).get(SECONDS, TimeUnit.SECONDS).getMatchIndex());
   }
 }
