@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.link;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
@@ -157,6 +158,9 @@ final class NonBlockingSocket implements Closeable {
   }
 
   private void await(int readiness, long timeoutMillis) throws IOException {
+    if (Thread.currentThread().isInterrupted()) { // the selector would not wait
+      throw new InterruptedIOException("interrupted while waiting for the other node");
+    }
     try {
       key.interestOps(readiness | (hasUnsent ? SelectionKey.OP_WRITE : 0));
       selector.select(timeoutMillis);

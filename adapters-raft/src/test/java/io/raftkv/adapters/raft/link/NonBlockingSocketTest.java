@@ -1,9 +1,11 @@
 package io.raftkv.adapters.raft.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.testkit.fuzz.Allocations;
+import java.io.InterruptedIOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -47,6 +49,20 @@ final class NonBlockingSocketTest {
         assertEquals(next, Objects.requireNonNull(receiver.read(TIMEOUT_MILLIS)).id());
       }
       assertTrue(flushed.get());
+    }
+  }
+
+  @Test
+  void anInterruptEndsAWait(@TempDir Path folder) throws Exception {
+    var address = UnixDomainSocketAddress.of(folder.resolve("s"));
+    try (var _ = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address);
+        var socket = new NonBlockingSocket(SocketChannel.open(address), null)) {
+      Thread.currentThread().interrupt();
+      try {
+        assertThrows(InterruptedIOException.class, () -> socket.read(5_000));
+      } finally {
+        assertTrue(Thread.interrupted());
+      }
     }
   }
 }
