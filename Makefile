@@ -4,7 +4,7 @@ REPORT ?= target/benchmarks.md
 DOCS ?=
 VERSION = $(shell sed -n 's|.*<version>\(.*\)</version>.*|\1|p' pom.xml | head -1)
 
-# The length of a soak test: the number of power losses, and the minutes of kills.
+# The number of power losses in a soak test. The minutes of its kills, or of a simulation.
 HISTORIES ?= 100000
 MINUTES ?= 10
 # The length of a chaos test, and its seed. A failure prints the seed, which repeats the test.
@@ -13,8 +13,9 @@ SEED ?=
 # The faults to inject, such as DAMAGE_END,KILL_ALL; empty for all.
 FAULTS ?=
 CHAOS = ChaosIT
+SEEDED = $(MVN) -q test -am -Dsurefire.failIfNoSpecifiedTests=false -Djunit.jupiter.execution.timeout.default=24h
 
-.PHONY: build run test test-rest test-integration test-chaos soak bench bench-quick bench-cluster bench-cluster-quick \
+.PHONY: build run test test-rest test-integration test-chaos simulate soak bench bench-quick bench-cluster bench-cluster-quick \
 	test-chaos-shards test-operator test-recipes test-upgrade bench-shards bench-shards-quick bench-encryption \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick test-coverage \
 	certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean
@@ -32,6 +33,10 @@ verify:             ## the same, and a core of the tests on real processes; need
 test-rest:          ## run all other tests; as root, installs what they need
 	@MVN="$(MVN)" .ci/rest
 test-integration: verify test-rest  ## both
+simulate:           ## draw new seeds for both simulations and the fuzzers: MINUTES=60; see docs/simulation.md
+	$(SEEDED) -pl architecture-tests/simulation -Dtest=ClusterSimulationTest -Draftkv.seconds=$$((36 * $(MINUTES)))
+	$(SEEDED) -pl architecture-tests/system -Dtest=RaftSimulationTest -Draftkv.seconds=$$((20 * $(MINUTES)))
+	$(SEEDED) -pl adapters-grpc/etcd,adapters-raft,bootstrap/kvcli -Dtest='*FuzzTest' -Draftkv.seconds=$$((($(MINUTES) + 3) / 4))
 test-chaos:         ## inject random faults into a cluster and check all responses: SECONDS=600 SEED=n
 	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=$(CHAOS) \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
