@@ -1,10 +1,14 @@
 package io.raftkv.application.shard.control;
 
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.shard.placement.ClusterView;
 import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.RetryBudget;
 import io.raftkv.domain.shard.Shard;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -15,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * that a shard needs for its quorum.
  */
 public final class ShardedCluster implements Cluster {
+  private static final ChangeReply ELECTING = new ChangeReply.Unavailable(Refusal.NO_LEADER);
+
   private final Cluster first;
   private final Supplier<? extends LocalReplicas> groups;
 
@@ -29,18 +35,35 @@ public final class ShardedCluster implements Cluster {
     if (groups.get().map().all().isEmpty()) {
       return first.remove(nodeId);
     }
-    return groups
-        .get()
-        .shardClient()
-        .stats()
-        .withFreshView(
-            view -> {
-              List<Shard> needing = view.needing(nodeId);
-              return needing.isEmpty() || view.node(nodeId) == null
-                  ? first.remove(nodeId)
-                  : CompletableFuture.completedFuture(refusal(nodeId, needing));
-            },
-            ChangeReply.Unavailable::new);
+    return new RetryBudget(groups.get())
+        .repeat(
+            () ->
+                groups
+                    .get()
+                    .shardClient()
+                    .stats()
+                    .withFreshView(
+                        view -> obstacle(nodeId, view),
+                        why -> Optional.of(new ChangeReply.Unavailable(why))),
+            Optional.of(ELECTING)::equals)
+        .thenCompose(
+            obstacle ->
+                obstacle
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> first.remove(nodeId)));
+  }
+
+  /** Returns the reply that prevents the removal of the node. */
+  private static CompletableFuture<Optional<ChangeReply>> obstacle(
+      String nodeId, ClusterView view) {
+    List<Shard> needing = view.needing(nodeId);
+    ChangeReply reply = null;
+    if (view.node(nodeId) != null && !needing.isEmpty()) {
+      reply = refusal(nodeId, needing);
+    } else if (view.node(nodeId) != null && view.hasLeaderlessShard(nodeId)) {
+      reply = ELECTING;
+    }
+    return CompletableFuture.completedFuture(Optional.ofNullable(reply));
   }
 
   private static ChangeReply refusal(String nodeId, List<Shard> needing) {

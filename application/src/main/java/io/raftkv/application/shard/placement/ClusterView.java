@@ -156,6 +156,16 @@ public final class ClusterView {
         .toList();
   }
 
+  /**
+   * Returns whether the node has a shard without a leader. The voters of such a shard are unknown,
+   * and may be fewer than the shard map names.
+   */
+  public boolean hasLeaderlessShard(String node) {
+    return map.all().stream()
+        .filter(shard -> shard.epoch() > 0 && group(shard.id()).leaderId() == null)
+        .anyMatch(shard -> shard.replicas().containsKey(node) || holders(shard).contains(node));
+  }
+
   private boolean needs(Collection<String> voters, String node) {
     return voters.contains(node)
         && 2 * voters.stream().filter(id -> !id.equals(node) && answers(id)).count()

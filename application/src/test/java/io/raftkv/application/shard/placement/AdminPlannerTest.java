@@ -4,7 +4,9 @@ import static io.raftkv.application.shard.placement.SimulatedCluster.MIB;
 import static io.raftkv.application.shard.placement.SimulatedCluster.options;
 import static io.raftkv.application.shard.placement.SimulatedCluster.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Shards;
@@ -12,6 +14,7 @@ import io.raftkv.application.api.admin.Shards.Reply;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -124,6 +127,16 @@ final class AdminPlannerTest {
     cluster.planner().merge(1, 0).commands().forEach(cluster::apply);
     assertEquals(
         1, cluster.planner().move(new Shards.MoveReplica(1, "n1", "n4")).commands().size());
+  }
+
+  @Test
+  void theVotersOfAShardAreUnknownUntilItsLeaderHasReported() {
+    ClusterView reported = cluster.clusterView();
+    ClusterView electing = new ClusterView(reported.nodes(), reported.map(), Map.of());
+
+    assertFalse(reported.hasLeaderlessShard("n1"));
+    assertTrue(electing.hasLeaderlessShard("n1"));
+    assertFalse(electing.hasLeaderlessShard("n4"));
   }
 
   @Test
