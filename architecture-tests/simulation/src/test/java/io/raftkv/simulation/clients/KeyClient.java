@@ -1,6 +1,7 @@
 package io.raftkv.simulation.clients;
 
 import io.raftkv.simulation.cluster.Server;
+import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.model.Operation;
 import io.raftkv.simulation.model.SimulatedUser;
 import java.time.Duration;
@@ -36,6 +37,12 @@ final class KeyClient implements Client {
       workload.attempt(workload.random.pick(repeatable), server);
       return;
     }
+    if (hasMissedMoves(server) && workload.random.chance(0.5)) {
+      workload.simulator.countIf(!repeatable.isEmpty(), RareEvent.RETRY_AT_NODE_WITH_OLD_MAP);
+      repeatable.reversed().stream()
+          .limit(15)
+          .forEach(operation -> workload.attemptInBackground(operation, server));
+    }
     Duration timeToLive = Duration.ofMillis(workload.random.between(100, 8_000));
     Operation operation =
         workload.judge.invoke(
@@ -52,5 +59,11 @@ final class KeyClient implements Client {
         repeatable.removeFirst();
       }
     }
+  }
+
+  /** Returns whether keys may have left a group and returned to it, unknown to this server. */
+  private boolean hasMissedMoves(Server server) {
+    return server.first().stateMachine().ownership().nextEpoch() + 2
+        <= workload.cluster.first().ownership().nextEpoch();
   }
 }

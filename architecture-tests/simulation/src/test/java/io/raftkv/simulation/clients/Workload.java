@@ -101,6 +101,8 @@ public final class Workload {
     }
     if (settings.fills()) {
       clients.add(new FillClient(this));
+    } else if (random.chance(0.3)) {
+      clients.add(new BurstClient(this));
     }
     clients.forEach(client -> process.start(() -> run(client)));
   }
@@ -241,6 +243,10 @@ public final class Workload {
   /** Makes one attempt of a request about keys. The judge gets the reply even if it comes late. */
   void attempt(Operation operation, Server server) {
     var _ = await(send(operation, operation.request(), server));
+  }
+
+  void attemptInBackground(Operation operation, Server server) {
+    var _ = send(operation, operation.request(), server);
   }
 
   private <R> CompletableFuture<Optional<Boolean>> send(
