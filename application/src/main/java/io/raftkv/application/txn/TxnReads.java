@@ -92,11 +92,14 @@ public final class TxnReads {
             || (reached.refusal() != Refusal.DIVERGED
                 && wrote
                 && state.view().revision() >= revision);
-    // A retry gets its remembered outcome even if some of its keys were in another shard.
+    // A retry gets its remembered outcome even if its keys were in another shard, or have been
+    // since.
     ShardOwnership ownership = state.ownership();
-    KeyRanges ownedThen = ownership.journal().ownedAt(revision, ownership.ownedRanges());
+    KeyRanges owned = ownership.ownedRanges();
     boolean wereHere =
-        ownedThen.isAll() || reads.get().map(KeyAccess::range).allMatch(ownedThen::covers);
+        reads
+            .get()
+            .allMatch(read -> ownership.journal().isIntactSince(revision, read.range(), owned));
     return isApplied && wereHere ? state.keySpace() : null;
   }
 }

@@ -16,6 +16,7 @@ public final class TransferJournal {
   /** The number of entries to remember. No watch can be resumed before the oldest. */
   private static final int ENTRIES_MAX = 1_000;
 
+  private volatile long lastIngest = -1;
   private volatile Entries entries = new Entries(List.of(), 0, 0);
 
   /**
@@ -66,6 +67,24 @@ public final class TransferJournal {
   @DomainOnly
   public void released(RangeTransfer transfer, KeyRange range, long revision) {
     add(transfer, range, false, revision + 1); // the group leaves the next revision out
+  }
+
+  /** Notes that keys of another group have replaced versions here, with their history. */
+  @DomainOnly
+  public void ingested(long revision) {
+    lastIngest = revision;
+  }
+
+  /**
+   * Returns whether the group served the keys at a revision, and no transfer has replaced their
+   * versions since.
+   *
+   * @param ownedRanges the keys that the group served at any later moment before this call
+   */
+  public boolean isIntactSince(long revision, KeyRange range, KeyRanges ownedRanges) {
+    return after(revision, range).isEmpty()
+        ? ownedRanges.covers(range)
+        : lastIngest < revision && ownedAt(revision, ownedRanges).covers(range);
   }
 
   private void add(RangeTransfer transfer, KeyRange range, boolean incoming, long revision) {

@@ -128,6 +128,7 @@ final class ShardApplier {
     }
     ingest.leases().forEach(leases::grantCopy);
     keys.reach(ingest.revision());
+    ownership.journal().ingested(keys.revision());
     for (TransferredKey transferredKey : ingest.transferredKeys()) {
       keys.transfer().ingest(transferredKey, keys.revision());
     }

@@ -30,6 +30,8 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.TransferredKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -242,6 +244,23 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
     Transaction transaction = writeAndRead(List.of("a"), "f");
     RequestId id = new RequestId("c", 1);
     assertEquals(1, lastRead(store().txn(transaction, id)).version());
+
+    TxnReply retry = groups.first().store().txn(transaction, id).join();
+
+    assertInstanceOf(TxnReply.Unread.class, retry);
+  }
+
+  @Test
+  void aRetryDoesNotReadAKeyWhoseHistoryATransferHasReplaced() throws InterruptedException {
+    put(store(), "x", "1");
+    Transaction transaction = writeAndRead(List.of("a"), "x");
+    RequestId id = new RequestId("c", 1);
+    assertEquals(1, lastRead(store().txn(transaction, id)).version());
+    split(range("x", "y"));
+    List<TransferredKey> returning = List.of(new TransferredKey(Key.of("x"), null));
+    ShardCommand ingest =
+        new ShardCommand.Ingest(state(0).ownership().nextEpoch(), List.of(), returning, 0);
+    groups.first().commit().submit(new Command.ShardOp(ingest)).join();
 
     TxnReply retry = groups.first().store().txn(transaction, id).join();
 
