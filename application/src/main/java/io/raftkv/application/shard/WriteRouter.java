@@ -3,6 +3,7 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.RetryBudget;
@@ -76,6 +77,32 @@ record WriteRouter(LocalReplicas groups, RequestContext context, TransactionCoun
           : new TwoPhaseCommit<>(groups, context, counts, route, request).run();
     }
     long holder = route.holders().keySet().iterator().next();
+    if (holder == 0 || context.authContext() == null || !readsBesidesCommand(request)) {
+      return sendTo(holder, route, request);
+    }
+    // Only this node authorizes such reads, so it must know every acknowledged revocation.
+    return groups
+        .first()
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            reached ->
+                reached.refusal() == null
+                    ? sendTo(holder, route, request)
+                    : CompletableFuture.completedFuture(request.refused(reached.refusal())));
+  }
+
+  /** Returns whether the reply has keys whose reading no state machine authorizes. */
+  private static boolean readsBesidesCommand(KvRequest.Write<?> request) {
+    return switch (request) {
+      case KvRequest.OrderedTxn(var transaction, _) -> transaction.onlyReads();
+      case KvRequest.DeleteRange(var deletion, _) -> deletion.previousBytes() > 0;
+      default -> false;
+    };
+  }
+
+  private <R> CompletableFuture<R> sendTo(
+      long holder, WriteRoute route, KvRequest.Write<R> request) {
     return lookupOutcome(route, request)
         .thenCompose(
             known -> {

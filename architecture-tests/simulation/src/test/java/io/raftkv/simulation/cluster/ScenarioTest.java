@@ -1,14 +1,24 @@
 package io.raftkv.simulation.cluster;
 
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.Shards;
+import io.raftkv.application.api.auth.AccountReply;
+import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
@@ -20,7 +30,9 @@ import io.raftkv.simulation.engine.Simulator;
 import io.raftkv.simulation.model.Judge;
 import io.raftkv.simulation.model.SimulatedUser;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +101,59 @@ class ScenarioTest {
             checkTimeToLive(server, "a", "s2");
           }
         });
+  }
+
+  @Test
+  void aTransactionThatOnlyReadsObeysARevocationAtNodesThatLag() {
+    play(
+        () -> {
+          Server leader = cluster.node(cluster.group(0).leaderName()).server();
+          String name = SimulatedUser.GUEST.userName();
+          asAdmin(
+              leader,
+              admin ->
+                  leader
+                      .accounts()
+                      .addUser(admin, new Accounts.NewUser(name, null, Role.READ, Scope.ALL)));
+          client.sleep(CALM);
+          Node lagging =
+              cluster.nodes().stream()
+                  .filter(node -> !cluster.group(SHARD).members().contains(node.name()))
+                  .findFirst()
+                  .orElseThrow();
+          assertNotEquals(leader.name(), lagging.name());
+          assertInstanceOf(OrderedTxnReply.Done.class, readAsGuest(lagging.server()));
+          lagging.disk().slowDown(Duration.ofSeconds(2));
+          UUID guest = cluster.first().authState().user(name).id();
+
+          asAdmin(leader, admin -> leader.accounts().setDisabled(admin, guest, true));
+
+          assertInstanceOf(OrderedTxnReply.Failed.class, readAsGuest(lagging.server()));
+        });
+  }
+
+  private static void asAdmin(
+      Server server, Function<Caller.Known, CompletableFuture<AccountReply<User>>> change) {
+    var reply =
+        server.serve(
+            SimulatedUser.ADMIN,
+            Action.MANAGE_ACCESS,
+            () -> "a change",
+            granted -> change.apply((Caller.Known) granted.caller()));
+    assertInstanceOf(AccountReply.Done.class, reply.join().orElseThrow());
+  }
+
+  private static OrderedTxnReply readAsGuest(Server server) {
+    var read = new OrderedTransaction.Operation.Read(KeyRange.of(Key.of("s1")), false, 1, false);
+    var transaction = new OrderedTransaction(List.of(), List.of(read), List.of());
+    return server
+        .serve(
+            SimulatedUser.GUEST,
+            Action.READ_KEYS,
+            () -> "a read",
+            granted -> granted.store().txn(transaction, null))
+        .join()
+        .orElseThrow();
   }
 
   private void checkTimeToLive(Server server, String... keys) {

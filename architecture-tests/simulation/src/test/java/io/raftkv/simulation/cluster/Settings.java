@@ -73,7 +73,7 @@ public record Settings(
         random.oneOf(1_500, 4_000, 10_000));
   }
 
-  /** Returns settings without faults, users or tight limits, in which no shard moves by itself. */
+  /** Returns settings without faults or tight limits, in which no shard moves by itself. */
   static Settings calm(int nodes) {
     Duration timeout = Duration.ofSeconds(5);
     BalancerOptions balancer =
@@ -81,7 +81,7 @@ public record Settings(
     return new Settings(
         nodes,
         /* hasShards= */ true,
-        /* hasUsers= */ false,
+        /* hasUsers= */ true,
         /* keys= */ 6,
         /* entryBytes= */ 16 << 10,
         /* valueBytes= */ 100,
