@@ -123,7 +123,8 @@ final class Simulation {
     if (backup != null) {
       workload.checkRestoredFrom(backup);
     }
-    simulator.every(Duration.ofMillis(200), rules::checkMemory);
+    simulator.every(Duration.ofMillis(500), rules::checkMemory);
+    simulator.every(Duration.ofMillis(20), rules::checkMemoryIfSuspect);
     workload.start();
     faults.start();
     clients.sleep(backup == null ? WITH_FAULTS : AFTER_RESTORE);

@@ -25,6 +25,19 @@ public final class ClusterRules {
     this.settings = cluster.settings();
   }
 
+  /** Checks the memory if some node says that its history is over the limit. That costs little. */
+  public void checkMemoryIfSuspect() {
+    for (Server server : cluster.servers()) {
+      long history =
+          server.groups().stream()
+              .mapToLong(group -> group.stateMachine().keySpace().historyBytes())
+              .sum();
+      if (history > settings.history().imageBytes()) {
+        checkMemory();
+      }
+    }
+  }
+
   /** Checks that no node has far more keys or history than its settings allow. */
   public void checkMemory() {
     for (Server server : cluster.servers()) {

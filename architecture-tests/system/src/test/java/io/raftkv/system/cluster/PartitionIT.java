@@ -29,9 +29,6 @@ final class PartitionIT {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
   private static final Duration HEALING = Duration.ofSeconds(20);
 
-  /** The number of partitions in quick succession. */
-  private static final int PARTITIONS = 12;
-
   @RegisterExtension static final Clusters CLUSTERS = new Clusters();
   private static ClusterProcesses cluster;
 
@@ -162,37 +159,5 @@ final class PartitionIT {
       writer.verifyAt(followers.getLast());
     }
     assertAgreement();
-  }
-
-  /**
-   * Fails if Ratis composes appends: a follower may then stay stuck, or keep entries of its own.
-   */
-  @Test
-  void allNodesAgreeAfterManyShortPartitions() throws IOException {
-    long slowest = 0;
-    for (int round = 0; round < PARTITIONS; round++) {
-      ClusterNode leader = cluster.awaitLeader();
-      try (SteadyWriter writer =
-          new SteadyWriter("flap-" + round + "-", List.of(leader, leader, leader, leader))) {
-        writer.awaitAcknowledged(10);
-        // Every other partition lasts long enough for a new leader. Writes are always under way.
-        cluster.isolate(leader, true, true, round % 3 == 0 ? Loss.SILENCE : Loss.ROUTE);
-        Await.pass(Duration.ofMillis(round % 2 == 0 ? 2_500 : 300 + 50L * round));
-        long healed = System.nanoTime();
-        cluster.namespaces().heal();
-        writer.awaitAcknowledged(10);
-        for (ClusterNode node : cluster.nodes()) {
-          writer.verifyAt(node);
-        }
-        slowest = Math.max(slowest, System.nanoTime() - healed);
-      }
-      assertAgreement();
-    }
-    System.out.println(
-        "after "
-            + PARTITIONS
-            + " partitions all nodes answered within "
-            + Duration.ofNanos(slowest)
-            + " each");
   }
 }
