@@ -34,8 +34,8 @@ test-rest:          ## run all other tests; as root, installs what they need
 	@MVN="$(MVN)" .ci/rest
 test-integration: verify test-rest  ## both
 simulate:           ## draw new seeds for both simulations and the fuzzers: MINUTES=60; see docs/simulation.md
-	$(SEEDED) -pl architecture-tests/simulation -Dtest=ClusterSimulationTest -Draftkv.seconds=$$((36 * $(MINUTES)))
-	$(SEEDED) -pl architecture-tests/system -Dtest=RaftSimulationTest -Draftkv.seconds=$$((20 * $(MINUTES)))
+	$(SEEDED) -pl architecture-tests/simulation,architecture-tests/system -Dtest=ClusterSimulationTest,RaftSimulationTest \
+	  -Dsimulation.jit=-XX:+TieredCompilation -Draftkv.seconds=$$((60 * $(MINUTES)))
 	$(SEEDED) -pl adapters-grpc/etcd,adapters-raft,bootstrap/kvcli -Dtest='*FuzzTest' -Draftkv.seconds=$$((($(MINUTES) + 3) / 4))
 test-chaos:         ## inject random faults into a cluster and check all responses: SECONDS=600 SEED=n
 	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=$(CHAOS) \

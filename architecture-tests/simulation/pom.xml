@@ -11,11 +11,10 @@
   <name>RaftKV simulation</name>
 
   <properties>
-    <!--
-      The simulator runs virtual threads itself, and abandons those of a crashed node. The tests compute long enough to
-      benefit from the optimising compiler.
-    -->
-    <brief.jvm>-XX:+UseSerialGC -Xms1g --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</brief.jvm>
+    <!-- The optimising compiler pays off only after a minute. make simulate switches it on. -->
+    <simulation.jit>-XX:TieredStopAtLevel=1</simulation.jit>
+    <!-- The simulator runs virtual threads itself, and abandons those of a crashed node. -->
+    <brief.jvm>-XX:+UseSerialGC -Xms1g ${simulation.jit} --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</brief.jvm>
   </properties>
 
   <dependencies>

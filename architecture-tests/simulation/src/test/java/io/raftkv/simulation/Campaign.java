@@ -1,112 +1,58 @@
 package io.raftkv.simulation;
 
 import io.raftkv.simulation.engine.RareEvent;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
-/** Runs seeds on all cores until the first failure, and adds up what they reach. Thread-safe. */
+/**
+ * Runs seeds, and adds up what they reach. Two runs must never overlap in one JVM: a virtual thread
+ * of one could wait for a lock of the JVM that the other holds.
+ */
 final class Campaign {
   /** The real time after which a run counts as blocked. Most runs need a hundredth. */
   private static final Duration RUN_MAX = Duration.ofMinutes(2);
 
-  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
-
   private final Map<RareEvent, Long> counts = new EnumMap<>(RareEvent.class);
   private Duration simulated = Duration.ZERO;
-  private long processorNanos;
-  private int started;
-  private @Nullable AssertionError failure;
+  private int seeds;
 
-  /**
-   * Runs the seeds.
-   *
-   * @throws AssertionError with the first seed that fails
-   */
-  void run(LongStream seeds) throws InterruptedException {
-    PrimitiveIterator.OfLong remaining = seeds.iterator();
-    List<Thread> workers = new ArrayList<>();
-    for (int core = 0; core < Runtime.getRuntime().availableProcessors(); core++) {
-      workers.add(Thread.ofPlatform().daemon().start(() -> work(remaining)));
-    }
-    for (Thread worker : workers) {
-      worker.join();
-    }
-    synchronized (this) {
-      if (failure != null) {
-        throw failure;
-      }
-    }
-  }
-
-  private void work(PrimitiveIterator.OfLong seeds) {
-    for (OptionalLong seed = next(seeds); seed.isPresent(); seed = next(seeds)) {
-      runWithTimeout(seed.getAsLong());
-    }
-  }
-
-  private synchronized OptionalLong next(PrimitiveIterator.OfLong seeds) {
-    if (failure != null || !seeds.hasNext()) {
-      return OptionalLong.empty();
-    }
-    started++;
-    return OptionalLong.of(seeds.nextLong());
-  }
-
-  private void runWithTimeout(long seed) {
-    FutureTask<?> run = new FutureTask<>(() -> add(Simulation.run(seed)), null);
+  /** Runs a seed, and throws if a rule is broken. */
+  void run(long seed) throws InterruptedException {
+    FutureTask<List<Simulation.Result>> run = new FutureTask<>(() -> Simulation.run(seed));
     Thread thread = Thread.ofPlatform().daemon().start(run);
     try {
-      run.get(RUN_MAX.toSeconds(), TimeUnit.SECONDS);
+      for (Simulation.Result result : run.get(RUN_MAX.toSeconds(), TimeUnit.SECONDS)) {
+        simulated = simulated.plus(result.simulated());
+        result.counts().forEach((event, count) -> counts.merge(event, count, Long::sum));
+      }
+      seeds++;
     } catch (ExecutionException e) {
-      fail(seed, e.getCause());
-    } catch (TimeoutException | InterruptedException e) {
-      AssertionError blocked = new AssertionError("a task that must not block or loop does so");
+      throw new AssertionError(String.valueOf(e.getCause()), e.getCause());
+    } catch (TimeoutException e) {
+      AssertionError blocked = new AssertionError("a task that must not block or loop does so", e);
       blocked.setStackTrace(thread.getStackTrace());
-      fail(seed, blocked);
+      throw blocked;
     }
   }
 
-  private synchronized void add(List<Simulation.Result> results) {
-    processorNanos += THREADS.getCurrentThreadCpuTime();
-    for (Simulation.Result result : results) {
-      simulated = simulated.plus(result.simulated());
-      result.counts().forEach((event, count) -> counts.merge(event, count, Long::sum));
-    }
-  }
-
-  private synchronized void fail(long seed, @Nullable Throwable cause) {
-    if (failure == null) {
-      failure =
-          new AssertionError(
-              "one of %d runs failed; repeat it with -Draftkv.seed=%d".formatted(started, seed),
-              cause);
-    }
-  }
-
-  synchronized Set<RareEvent> unreached() {
+  Set<RareEvent> unreached() {
     Set<RareEvent> events = EnumSet.allOf(RareEvent.class);
     events.removeAll(counts.keySet());
     return events;
   }
 
   @Override
-  public synchronized String toString() {
-    return "%d seeds, %d simulated seconds in %d s of their threads' processor time: %s"
-        .formatted(started, simulated.toSeconds(), processorNanos / 1_000_000_000, counts);
+  public String toString() {
+    Duration processor = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+    return "%d seeds, %d simulated seconds in %d s of processor time: %s"
+        .formatted(seeds, simulated.toSeconds(), processor.toSeconds(), counts);
   }
 }

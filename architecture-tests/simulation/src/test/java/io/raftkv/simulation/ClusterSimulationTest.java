@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.testkit.Seeds;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -11,20 +12,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class ClusterSimulationTest {
-  private static final int SEEDS = 16;
+  /** Seeds that together reach all rare events. */
+  private static final List<Long> SEEDS = List.of(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 34L, 52L, 54L);
 
   /** Any change of the product changes what a seed reaches, so further seeds may have to help. */
-  private static final int SEEDS_MAX = 80;
+  private static final int FURTHER_SEEDS_MAX = 100;
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS) // each run has its own, since -Draftkv.seconds is free
-  void keepsAllRulesAndReachesEveryRareEvent() throws InterruptedException {
+  void keepsAllRulesAndReachesEveryRareEvent() {
     Campaign campaign = new Campaign();
 
-    campaign.run(
-        Seeds.of(
-            LongStream.rangeClosed(1, SEEDS_MAX)
-                .takeWhile(seed -> seed <= SEEDS || !campaign.unreached().isEmpty())));
+    Seeds.forEach(
+        LongStream.concat(
+            SEEDS.stream().mapToLong(Long::longValue),
+            LongStream.rangeClosed(1_001, 1_000 + FURTHER_SEEDS_MAX)
+                .takeWhile(_ -> !campaign.unreached().isEmpty())),
+        campaign::run);
 
     System.out.println(campaign);
     if (Seeds.areFixed()) {

@@ -145,7 +145,8 @@ final class Simulation {
 
   private void awaitEnd(Duration timeout, Supplier<Optional<String>> unfinished) {
     long sinceNanos = simulator.nanos();
-    while (unfinished.get().orElse(null) instanceof String what) {
+    for (Optional<String> left = unfinished.get(); left.isPresent(); left = unfinished.get()) {
+      String what = left.get();
       simulator.check(!simulator.hasPassed(timeout, sinceNanos), () -> "without faults, " + what);
       clients.sleep(Duration.ofMillis(250));
     }

@@ -64,7 +64,8 @@ public final class ReplicaReconciler {
     if (groups.map().all().isEmpty()) {
       return;
     }
-    if (groups.first().replication().log().unavailableReason() instanceof Refusal why) {
+    Refusal why = groups.first().replication().log().unavailableReason();
+    if (why != null) {
       if (LASTING.contains(why)) {
         stepDownEverywhere();
       }
@@ -105,7 +106,8 @@ public final class ReplicaReconciler {
    */
   private void stepDownEverywhere() {
     for (Shard shard : groups.map().all()) {
-      if (led(shard.id()) instanceof Cluster cluster) {
+      Cluster cluster = led(shard.id());
+      if (cluster != null) {
         changes.computeIfAbsent(shard.id(), _ -> cluster.stepDown());
       }
     }

@@ -48,6 +48,7 @@ public final class Fuzzer<T> {
   }
 
   /** Runs the seed on another thread, so that a parser that never returns is reported too. */
+  @SuppressWarnings("ReferenceEquality") // an equal input may be the next one
   private void runWatched(long seed) throws InterruptedException, ExecutionException {
     FutureTask<Boolean> task = new FutureTask<>(() -> tryInputs(seed), true);
     Thread thread = Thread.ofPlatform().name("fuzzer").daemon().start(task);

@@ -160,15 +160,13 @@ final class WatchClient implements Client {
     void changePace() {
       isReady = !workload.isActive() || random.chance(0.8);
       if (isReady) {
-        tell(random.nextBoolean() ? Watch::ready : both());
+        tell(random.nextBoolean() ? Watch::ready : Connection::resumeWithProgress);
       }
     }
 
-    private static Consumer<Watch> both() {
-      return open -> {
-        open.ready();
-        open.requestProgress();
-      };
+    private static void resumeWithProgress(Watch open) {
+      open.ready();
+      open.requestProgress();
     }
 
     void close() {

@@ -63,7 +63,10 @@ public final class ClusterRules {
             () -> server.name() + " has " + bytes + " bytes of " + what + ", over " + limit);
   }
 
-  /** Adds up the older values that the keys still hold, without the store's own count. */
+  /**
+   * Adds up the overwritten values that the keys still hold, without the store's own count. Deleted
+   * ones are left out: a deletion may keep any amount for its response.
+   */
   private static long replacedBytes(KeySpace keys) {
     long[] bytes = {0};
     keys.scan(
@@ -75,9 +78,9 @@ public final class ClusterRules {
           for (VersionedValue old = later.previous();
               old != null;
               later = old, old = old.previous()) {
-            boolean isShared =
-                old.isTombstone() || (!later.isTombstone() && old.value().equals(later.value()));
-            bytes[0] += isShared ? 0 : old.value().size();
+            boolean counts =
+                !old.isTombstone() && !later.isTombstone() && !old.value().equals(later.value());
+            bytes[0] += counts ? old.value().size() : 0;
           }
           return true;
         });

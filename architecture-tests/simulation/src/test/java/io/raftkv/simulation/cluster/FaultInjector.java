@@ -15,11 +15,15 @@ import java.util.List;
  * transactions, where they hurt most. Each fault ends by itself.
  */
 public final class FaultInjector {
+  /** The time after which a request to remove a node has taken effect, or never will. */
+  private static final Duration REMOVAL_MAX = Duration.ofSeconds(15);
+
   private final SimulatedCluster cluster;
   private final Simulator simulator;
   private final SeededRandom random;
   private final List<Fault> faults;
   private boolean isActive;
+  private long removalNanos = -1;
 
   public FaultInjector(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -119,7 +123,8 @@ public final class FaultInjector {
   }
 
   private void pause(Node node, Duration time) {
-    if (node.server() instanceof Server server) {
+    Server server = node.server();
+    if (server != null) {
       simulator.count(RareEvent.PAUSE);
       server.process().pause();
       simulator.after(time, server.process()::resume);
@@ -194,12 +199,20 @@ public final class FaultInjector {
     return group.canLose(node.name())
         && (!group.members().contains(node.name())
             || !present.contains(node.name())
-            || present.containsAll(group.members()));
+            || (!mayBeRemoving() && present.containsAll(group.members())));
   }
 
+  /** Removes a node as the manual says: only while no group lacks a replica. */
   private void remove(Node node) {
-    if (cluster.group(0).members().size() > 3 && !cluster.servers().isEmpty()) {
+    List<String> present = cluster.group(0).members();
+    if (present.size() > 3
+        && !cluster.servers().isEmpty()
+        && !mayBeRemoving()
+        && cluster.groups().stream()
+            .allMatch(
+                group -> group.canLose(node.name()) && present.containsAll(group.members()))) {
       Server server = random.pick(cluster.servers());
+      removalNanos = simulator.nanos();
       var _ =
           server.serve(
               SimulatedUser.ADMIN,
@@ -207,6 +220,10 @@ public final class FaultInjector {
               () -> "a removal",
               _ -> server.members().remove(node.name()));
     }
+  }
+
+  private boolean mayBeRemoving() {
+    return removalNanos >= 0 && !simulator.hasPassed(REMOVAL_MAX, removalNanos);
   }
 
   /** Gives removed nodes a new disk, as an operator would, so that they can join again. */

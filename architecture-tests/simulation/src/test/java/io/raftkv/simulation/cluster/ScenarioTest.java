@@ -1,6 +1,6 @@
 package io.raftkv.simulation.cluster;
 
-import java.util.List;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -30,6 +30,7 @@ import io.raftkv.simulation.engine.Simulator;
 import io.raftkv.simulation.model.Judge;
 import io.raftkv.simulation.model.SimulatedUser;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -68,7 +69,8 @@ class ScenarioTest {
           steps.run();
           end.complete(null);
         });
-    if (simulator.runUntil(end) instanceof Throwable failure) {
+    Throwable failure = simulator.runUntil(end);
+    if (failure != null) {
       throw new AssertionError(simulator.trace().whole(), failure);
     }
   }
@@ -77,11 +79,12 @@ class ScenarioTest {
   void aRemovedNodeThatKeepsRunningLeavesTheShardThatItLeads() {
     play(
         () -> {
-          String leader = cluster.group(SHARD).leaderName();
+          String leader = leaderOf(SHARD).name();
+          Server other = serverOtherThan(leader);
           for (int attempt = 0;
               attempt < 3 && cluster.group(0).members().contains(leader);
               attempt++) {
-            cluster.servers().getFirst().members().remove(leader).join();
+            other.members().remove(leader).join();
             client.sleep(CALM);
           }
 
@@ -95,7 +98,7 @@ class ScenarioTest {
   void aWrongClockChangesNoTimeToLiveInAnyShard(int wrong) {
     play(
         () -> {
-          cluster.node("n" + wrong).setClockError(-Duration.ofHours(2).toMillis());
+          cluster.nodes().get(wrong - 1).setClockError(-Duration.ofHours(2).toMillis());
           for (Server server : cluster.servers()) {
             checkTimeToLive(server, "s1");
             checkTimeToLive(server, "a", "s2");
@@ -107,7 +110,7 @@ class ScenarioTest {
   void aTransactionThatOnlyReadsObeysARevocationAtNodesThatLag() {
     play(
         () -> {
-          Server leader = cluster.node(cluster.group(0).leaderName()).server();
+          Server leader = leaderOf(0);
           String name = SimulatedUser.GUEST.userName();
           asAdmin(
               leader,
@@ -122,14 +125,27 @@ class ScenarioTest {
                   .findFirst()
                   .orElseThrow();
           assertNotEquals(leader.name(), lagging.name());
-          assertInstanceOf(OrderedTxnReply.Done.class, readAsGuest(lagging.server()));
+          assertInstanceOf(
+              OrderedTxnReply.Done.class, readAsGuest(requireNonNull(lagging.server())));
           lagging.disk().slowDown(Duration.ofSeconds(2));
-          UUID guest = cluster.first().authState().user(name).id();
+          UUID guest = requireNonNull(cluster.first().authState().user(name)).id();
 
           asAdmin(leader, admin -> leader.accounts().setDisabled(admin, guest, true));
 
-          assertInstanceOf(OrderedTxnReply.Failed.class, readAsGuest(lagging.server()));
+          assertInstanceOf(
+              OrderedTxnReply.Failed.class, readAsGuest(requireNonNull(lagging.server())));
         });
+  }
+
+  private Server leaderOf(long group) {
+    return requireNonNull(requireNonNull(cluster.node(cluster.group(group).leaderName())).server());
+  }
+
+  private Server serverOtherThan(String name) {
+    return cluster.servers().stream()
+        .filter(one -> !one.name().equals(name))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static void asAdmin(

@@ -92,7 +92,8 @@ public final class Server implements ReplicaFactory {
   private final ShardServer shardServer;
   private final ApiKeyUsage keyUsage;
   private final AdmissionControl admission;
-  private final Map<Object, Supplier<String>> unanswered = new LinkedHashMap<>();
+  private final Map<Long, Supplier<String>> unanswered = new LinkedHashMap<>();
+  private long requests;
 
   Server(SimulatedCluster cluster, SimulatedProcess process, NodeDisk disk) {
     this.cluster = cluster;
@@ -254,8 +255,11 @@ public final class Server implements ReplicaFactory {
   private void joinWhileNoMember() {
     while (process.isAlive()) {
       process.sleep(PLANNING);
-      if (first.replication().participation().joining()
-          || !cluster.group(0).members().contains(name())) {
+      if (!first.replication().participation().joining()
+          && cluster.group(0).members().contains(name())) {
+        disk.noteJoined();
+      }
+      if (!disk.hasJoined()) {
         Server other = process.simulator().random().pick(cluster.servers());
         Cluster.JoinRequest request = new Cluster.JoinRequest(name(), name());
         cluster
@@ -346,8 +350,9 @@ public final class Server implements ReplicaFactory {
         CompletableFuture.supplyAsync(
                 () -> admission.admit(credentials(user), ORIGIN, action, "request"), process.pool())
             .thenCompose(decision -> admitted(user, decision, use));
-    unanswered.put(reply, description);
-    failOnError(reply.thenRun(() -> unanswered.remove(reply)));
+    long number = requests++;
+    unanswered.put(number, description);
+    failOnError(reply.thenRun(() -> unanswered.remove(number)));
     return reply;
   }
 

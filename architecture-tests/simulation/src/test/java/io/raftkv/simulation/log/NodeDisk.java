@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeDisk implements ReplicaFiles {
   private final SortedMap<Long, ReplicaDisk> replicas = new TreeMap<>();
   private Duration delay = Duration.ZERO;
+  private boolean hasJoined;
 
   @Nullable ReplicaDisk get(long group) {
     return replicas.get(group);
@@ -34,11 +35,22 @@ public final class NodeDisk implements ReplicaFiles {
 
   /** Returns whether the node has learned that it was removed from the cluster. */
   public boolean isRemovedFromCluster() {
-    return get(0) instanceof ReplicaDisk first && first.isRemoved;
+    ReplicaDisk first = get(0);
+    return first != null && first.isRemoved;
+  }
+
+  /** Returns whether the node has once been a member of the cluster with this disk. */
+  public boolean hasJoined() {
+    return hasJoined;
+  }
+
+  public void noteJoined() {
+    hasJoined = true;
   }
 
   /** Deletes all files. */
   public void wipe() {
+    hasJoined = false;
     List.copyOf(replicas.keySet()).forEach(this::delete);
   }
 

@@ -41,7 +41,7 @@ public final class SimulatedGroup {
   private final NavigableMap<Long, List<String>> membersByIndex = new TreeMap<>();
   private final List<Entry> log = new ArrayList<>();
   private final List<Proposal> uncommitted = new ArrayList<>();
-  private final SortedMap<String, SimulatedReplica> replicas = new TreeMap<>();
+  private final NavigableMap<String, SimulatedReplica> replicas = new TreeMap<>();
   private final SortedMap<String, ReplicaDisk> initialVoters = new TreeMap<>();
   private SortedMap<String, ReplicaDisk> voters = initialVoters;
   private long firstIndex = 1;

@@ -201,7 +201,9 @@ public final class SimulatedReplica implements Replication, ReplicatedLog {
   /** Stays out from now on, if the replica was a member and still asks this leader for reports. */
   void learnRemovalFrom(String leader) {
     List<String> known = group.membersKnownTo(files);
-    if (files != null && known.contains(name()) && known.contains(leader) && !isNewcomer(files)) {
+    if (files != null
+        && known.contains(leader)
+        && (!isNewcomer(files) || (group.id == 0 && disk.hasJoined()))) {
       files.isRemoved = true;
       ledTerm = null;
       leaderName = null;

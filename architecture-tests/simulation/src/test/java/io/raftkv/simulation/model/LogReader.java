@@ -163,8 +163,9 @@ public final class LogReader implements CommitObserver {
             resolve(group, resolve.id(), revision);
         case Command.ShardOp(ShardCommand.Acquire _) -> {
           readUpTo(group, revision - 1);
+          Changes at = group.state.history().at(revision);
           simulator.countIf(
-              group.state.history().at(revision) instanceof Changes at
+              at != null
                   && group.revision < revision
                   && at.changes().getFirst().kind() == KeyChange.Kind.EXPIRE,
               RareEvent.LEASE_ENDED_DURING_TRANSFER);

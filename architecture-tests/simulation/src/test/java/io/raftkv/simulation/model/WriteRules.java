@@ -54,7 +54,8 @@ final class WriteRules {
     }
     boolean isFirst = !operation.isDecided();
     operation.decided = isFirst ? timeline.now() : operation.decided;
-    if (rangeInSteps(operation) instanceof KeyRange range) {
+    KeyRange range = rangeInSteps(operation);
+    if (range != null) {
       checkDeleted(operation, range);
     } else if (observation.results() == null) {
       simulator.count(RareEvent.RESULTS_UNREAD);
@@ -121,7 +122,12 @@ final class WriteRules {
 
   private void checkRights(Operation operation) {
     boolean writes =
-        !(operation.request instanceof KvRequest.OrderedTxn(var txn, _) && txn.onlyReads());
+        switch (operation.request) {
+          case KvRequest.OrderedTxn(var txn, _) -> !txn.onlyReads();
+          case KvRequest.Txn(var txn, _) ->
+              !txn.command().then().isEmpty() || !txn.command().otherwise().isEmpty();
+          default -> true;
+        };
     simulator.check(
         !rights.lacks(operation.user, writes, operation.invokedNanos, simulator.nanos()),
         () -> operation + " uses a revoked right");
@@ -180,7 +186,8 @@ final class WriteRules {
     withoutResults.forEach(Runnable::run);
     List<Operation> inDoubt = new ArrayList<>();
     for (Operation operation : operations) {
-      if (rangeInSteps(operation) instanceof KeyRange range) {
+      KeyRange range = rangeInSteps(operation);
+      if (range != null) {
         explainDeletions(operation, range);
       } else if (!operation.isDecided() && operation.attemptsInDoubt > 0) {
         inDoubt.add(operation);

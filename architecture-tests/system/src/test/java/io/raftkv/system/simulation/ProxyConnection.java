@@ -8,6 +8,7 @@ import io.raftkv.system.harness.Await;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -109,7 +110,7 @@ final class ProxyConnection {
     }
     // The proxy greets even for a node that is down, or the caller would try gRPC.
     new Message(HELLO, 0, new byte[0]).write(fromCaller);
-    toTarget.connect(new InetSocketAddress("127.0.0.1", target.port()));
+    toTarget.connect(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), target.port()));
     toTarget.getOutputStream().write(MAGIC);
     DataInputStream responses = input(toTarget);
     var _ = Message.read(responses);

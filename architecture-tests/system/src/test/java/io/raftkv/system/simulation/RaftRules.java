@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -24,7 +25,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 final class RaftRules {
   private final List<SimulatedNode> nodes;
   private final Trace trace;
-  private final Map<SimulatedNode, TreeMap<Long, String>> votes = new HashMap<>(); // by term
+  private final Map<SimulatedNode, NavigableMap<Long, String>> votes = new HashMap<>(); // by term
   private final Map<Long, Leader> leaders = new HashMap<>(); // by term
   private final Map<Long, Commit> commits = new HashMap<>(); // by index
   private final Map<SimulatedNode, Set<TermIndex>> sent = new HashMap<>();
@@ -71,7 +72,7 @@ final class RaftRules {
     }
   }
 
-  private TreeMap<Long, String> votesOf(SimulatedNode voter) {
+  private NavigableMap<Long, String> votesOf(SimulatedNode voter) {
     return votes.computeIfAbsent(voter, _ -> new TreeMap<>(Map.of(0L, "")));
   }
 
