@@ -65,7 +65,8 @@ final class Simulation {
     Simulator simulator = new Simulator(seed);
     Simulation first = new Simulation(seed, simulator, Settings.draw(simulator.random()), null);
     Result result = first.run();
-    if (first.lastBackup == null || !simulator.random().chance(0.2)) {
+    if (first.lastBackup == null
+        || !simulator.random().chance(first.settings.hasShards() ? 0.2 : 0.8)) {
       return List.of(result);
     }
     return List.of(

@@ -102,6 +102,6 @@ final class ShardModule {
     return new ShardedSnapshots(
         groups,
         new TemporarySnapshots(configuration.value(Settings.DATA_DIR), keys),
-        Thread.ofVirtual().name("backup")::start);
+        groups.parallel());
   }
 }

@@ -187,6 +187,11 @@ public final class ReplicaHost implements LocalReplicas {
     shareMemory(shardMap);
   }
 
+  /** Returns an executor that starts each task at once, on a thread that may block. */
+  public Executor parallel() {
+    return threads.parallel();
+  }
+
   private void resume() {
     try {
       // All are known before the first one opens, so that each gets its part of the history.

@@ -1,5 +1,6 @@
 package io.raftkv.simulation.cluster;
 
+import io.raftkv.application.shard.txn.IntentResolver;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.simulation.engine.RareEvent;
@@ -55,6 +56,15 @@ public final class FaultInjector {
     Node leader = cluster.node(cluster.group(group).leaderName());
     if (isActive && leader != null && random.chance(probability)) {
       simulator.after(random.millis(0.01, 5), () -> inject(leader));
+    }
+  }
+
+  /** Pauses any node for longer than a transaction may take, with this probability. */
+  void perhapsStallCoordinator(double probability) {
+    if (isActive && faults.contains(Fault.PAUSE) && random.chance(probability)) {
+      Node node = random.pick(cluster.nodes());
+      simulator.trace().cluster(() -> "fault PAUSE at " + node.name() + " during a transaction");
+      pause(node, IntentResolver.ABANDONED.plusSeconds(2));
     }
   }
 

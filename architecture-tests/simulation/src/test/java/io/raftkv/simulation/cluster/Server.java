@@ -317,7 +317,7 @@ public final class Server implements ReplicaFactory {
 
   public Snapshots snapshots() {
     return new ShardedSnapshots(
-        host, state -> StoredSnapshot.of(state).asSnapshot(), process::start);
+        host, state -> StoredSnapshot.of(state).asSnapshot(), host.parallel());
   }
 
   public Accounts accounts() {

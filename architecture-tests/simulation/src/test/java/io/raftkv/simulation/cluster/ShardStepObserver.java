@@ -97,6 +97,11 @@ public final class ShardStepObserver implements CommitObserver {
         step instanceof TwoPhaseCommand.Commit && outcome instanceof Outcome.ShardCommandRejected,
         RareEvent.COMMIT_AFTER_ABORT);
     perhapsHit(group, 0.001);
+    if (faults != null
+        && step instanceof TwoPhaseCommand.Prepare
+        && outcome instanceof Outcome.ShardCommandApplied) {
+      faults.perhapsStallCoordinator(0.01);
+    }
   }
 
   private void perhapsHit(long group, double probability) {
