@@ -35,7 +35,7 @@ public final class Lease implements AutoCloseable {
   private Duration timeToLive;
   private long renewsAt;
   private long endsAt;
-  private @Nullable RaftKvException lastFailure; // of the last renewal
+  private @Nullable RaftKvException lastFailure; // since the last successful renewal
   private @Nullable Future<?> timer;
   private boolean over; // whether the lease counts as gone, which is final
   private boolean ended; // whether the renewals have ended
@@ -180,7 +180,10 @@ public final class Lease implements AutoCloseable {
     long left;
     lock.lock();
     try {
-      lastFailure = why;
+      // The last attempt may have only milliseconds, so its timeout must not hide the cause.
+      if (lastFailure == null || !why.code().equals(RaftKvException.DEADLINE_EXCEEDED)) {
+        lastFailure = why;
+      }
       left = endsAt - System.nanoTime();
     } finally {
       lock.unlock();
