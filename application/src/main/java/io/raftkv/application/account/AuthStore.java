@@ -221,12 +221,7 @@ public final class AuthStore {
   private <T> CompletableFuture<AccountReply<T>> replyOnceApplied(
       boolean onlyAdds, Function<AuthState, @Nullable T> result, @Nullable T lastSeen) {
     return readGate
-        .whenReadable(ReadConsistency.LINEARIZABLE)
-        .thenCompose(
-            reached ->
-                reached.refusal() == null
-                    ? propagate.get().thenApply(all -> all || onlyAdds)
-                    : CompletableFuture.completedFuture(false))
+        .whenCurrent(() -> propagate.get().thenApply(all -> all || onlyAdds), _ -> false)
         .thenApply(
             everywhere -> {
               if (!everywhere) {

@@ -4,6 +4,8 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.port.log.ReadBarrier;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,22 @@ public final class ReadGate {
             : CompletableFuture.completedFuture(new ReadBarrier.Reached(refusal));
       }
     };
+  }
+
+  /**
+   * Takes a step once the state has everything that was acknowledged before this call. Does not
+   * block.
+   *
+   * @param refused makes the result if the state does not get there
+   */
+  public <T> CompletableFuture<T> whenCurrent(
+      Supplier<CompletableFuture<T>> step, Function<Refusal, T> refused) {
+    return whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            reached ->
+                reached.refusal() == null
+                    ? step.get()
+                    : CompletableFuture.completedFuture(refused.apply(reached.refusal())));
   }
 
   /** Returns why the state is wrong or will stay old; null if it is neither. Never waits. */

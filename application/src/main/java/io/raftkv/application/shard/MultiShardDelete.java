@@ -5,7 +5,6 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.RangeDeletionReply;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.RetryBudget;
 import io.raftkv.application.shard.routing.ShardSpan;
@@ -188,13 +187,11 @@ final class MultiShardDelete {
     return groups
         .first()
         .readGate()
-        .whenReadable(ReadConsistency.LINEARIZABLE)
-        .thenCompose(
-            reached ->
-                reached.refusal() == null
-                    ? WriteRoute.of(deletion.ranges(), groups)
-                        .thenCompose(route -> lookupOutcome(route, requestId))
-                    : refused(reached.refusal()));
+        .whenCurrent(
+            () ->
+                WriteRoute.of(deletion.ranges(), groups)
+                    .thenCompose(route -> lookupOutcome(route, requestId)),
+            why -> new ShardResponse.StoredOutcome(null, why));
   }
 
   private CompletableFuture<ShardResponse.StoredOutcome> lookupOutcome(

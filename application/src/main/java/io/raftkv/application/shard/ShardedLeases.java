@@ -5,7 +5,6 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.LeaseReply;
 import io.raftkv.application.api.kv.Leases;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.shard.routing.LeaseCopies;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.RetryBudget;
@@ -60,13 +59,9 @@ final class ShardedLeases implements Leases {
     return groups
         .first()
         .readGate()
-        .whenReadable(ReadConsistency.LINEARIZABLE)
-        .thenCompose(
-            reached ->
-                reached.refusal() == null
-                    ? revoke(id, groups.first().stateMachine().leases().get(id))
-                    : CompletableFuture.completedFuture(
-                        new LeaseReply.Failed<>(new WriteReply.Refused(reached.refusal()))));
+        .whenCurrent(
+            () -> revoke(id, groups.first().stateMachine().leases().get(id)),
+            why -> new LeaseReply.Failed<>(new WriteReply.Refused(why)));
   }
 
   private CompletableFuture<LeaseReply<Ended>> revoke(long id, @Nullable Lease lease) {

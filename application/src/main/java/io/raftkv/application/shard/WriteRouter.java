@@ -3,7 +3,6 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTxnReply;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.RetryBudget;
@@ -84,12 +83,7 @@ record WriteRouter(LocalReplicas groups, RequestContext context, TransactionCoun
     return groups
         .first()
         .readGate()
-        .whenReadable(ReadConsistency.LINEARIZABLE)
-        .thenCompose(
-            reached ->
-                reached.refusal() == null
-                    ? sendTo(holder, route, request)
-                    : CompletableFuture.completedFuture(request.refused(reached.refusal())));
+        .whenCurrent(() -> sendTo(holder, route, request), request::refused);
   }
 
   /** Returns whether the reply has keys whose reading no state machine authorizes. */

@@ -4,7 +4,6 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Shards.Reply;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.problem.ClusterProblems;
 import io.raftkv.application.shard.placement.AdminPlanner;
 import io.raftkv.application.shard.routing.LocalReplicas;
@@ -138,13 +137,7 @@ final class TransferCancellation {
     return groups
         .first()
         .readGate()
-        .whenReadable(ReadConsistency.LINEARIZABLE)
-        .thenCompose(
-            reached ->
-                reached.refusal() == null
-                    ? begin(asked)
-                    : CompletableFuture.completedFuture(
-                        ShardAdminService.unavailable(reached.refusal())));
+        .whenCurrent(() -> begin(asked), ShardAdminService::unavailable);
   }
 
   private CompletableFuture<Reply> begin(Shard asked) {

@@ -51,17 +51,15 @@ public final class LeaseCopies {
     return groups
         .first()
         .readGate()
-        .whenReadable(ReadConsistency.LINEARIZABLE)
-        .thenCompose(
-            reached ->
-                reached.refusal() == null
-                    ? register(replica.id(), named)
-                        .thenCompose(
-                            registerFailure ->
-                                registerFailure == null
-                                    ? copy(replica.group(), named)
-                                    : CompletableFuture.completedFuture(registerFailure))
-                    : CompletableFuture.completedFuture(new WriteReply.Refused(reached.refusal())))
+        .whenCurrent(
+            () ->
+                register(replica.id(), named)
+                    .thenCompose(
+                        registerFailure ->
+                            registerFailure == null
+                                ? copy(replica.group(), named)
+                                : CompletableFuture.completedFuture(registerFailure)),
+            WriteReply.Refused::new)
         .thenCompose(
             failure ->
                 failure == null
