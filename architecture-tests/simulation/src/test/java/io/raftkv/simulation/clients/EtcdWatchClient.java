@@ -12,7 +12,7 @@ import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.api.admin.StoreStatistics;
-import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.application.budget.Reservation;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.key.Key;
@@ -78,6 +78,7 @@ final class EtcdWatchClient implements Client {
   private final class EtcdStream extends ServerCallStreamObserver<WatchResponse> {
     private final Server server;
     private final SimulatedExecutor transport;
+    private final Reservation reservation;
     private final Queue<WatchRequest> requests = new ArrayDeque<>();
     private final SortedMap<Long, Watched> watches = new TreeMap<>();
     private Consumer<WatchRequest> service = _ -> {};
@@ -90,6 +91,7 @@ final class EtcdWatchClient implements Client {
     EtcdStream(Server server) {
       this.server = server;
       this.transport = new SimulatedExecutor(server.process());
+      this.reservation = server.connections().open(this::close);
       transport.execute(() -> context().run(() -> service = newService().watch(this)::onNext));
     }
 
@@ -119,8 +121,7 @@ final class EtcdWatchClient implements Client {
               null,
               false,
               new RequestTrace("request", null, false));
-      ResponseBudget budget =
-          new ResponseBudget(4L * workload.settings.valueBytes(), 1 << 20, server.process());
+
       return Context.ROOT.withValues(
           CallContext.CURRENT,
           new CallContext(
@@ -132,7 +133,7 @@ final class EtcdWatchClient implements Client {
               false,
               null),
           CallMemory.RESERVATION,
-          budget.open(this::close));
+          reservation);
     }
 
     boolean isAlive() {
@@ -189,7 +190,11 @@ final class EtcdWatchClient implements Client {
 
     void close() {
       isClosed = true;
-      transport.execute(() -> onCancel.run());
+      transport.execute(
+          () -> {
+            reservation.close();
+            onCancel.run();
+          });
     }
 
     @Override

@@ -5,12 +5,14 @@ import io.raftkv.application.api.watch.Watch;
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.api.watch.Watcher;
+import io.raftkv.application.budget.Reservation;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.simulation.cluster.Server;
 import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.engine.SeededRandom;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * connection ends, by a revision or by a token.
  */
 final class WatchClient implements Client {
+  /** The signals that fit into a connection whose client does not read. */
+  private static final int UNREAD_SIGNALS_MAX = 2;
+
   private final Workload workload;
   private final SeededRandom random;
   private final SimulatedUser user;
@@ -103,13 +109,16 @@ final class WatchClient implements Client {
     private final Position at;
     private final Server server;
     private final CompletableFuture<Watch> watch = new CompletableFuture<>();
-    private boolean isReady = true;
+    private final Reservation reservation;
+    private final List<Long> unread = new ArrayList<>(); // the bytes of each signal
+    private boolean reads = true;
     private boolean isClosed;
     private @Nullable RareEvent resumption; // counts once a change has come
 
     Connection(Position at, Server server) {
       this.at = at;
       this.server = server;
+      this.reservation = server.connections().open(this::disconnect);
     }
 
     void open() {
@@ -134,7 +143,11 @@ final class WatchClient implements Client {
                   user,
                   Action.READ_KEYS,
                   () -> name,
-                  caller -> CompletableFuture.completedFuture(caller.watches().open(query, this)))
+                  caller ->
+                      CompletableFuture.completedFuture(
+                          reservation
+                              .forWatches(unread::isEmpty)
+                              .open(caller.watches(), query, false, this)))
               .thenAccept(opened -> opened.ifPresentOrElse(watch::complete, () -> isClosed = true));
     }
 
@@ -158,8 +171,9 @@ final class WatchClient implements Client {
     }
 
     void changePace() {
-      isReady = !workload.isActive() || random.chance(0.8);
-      if (isReady) {
+      reads = !workload.isActive() || random.chance(0.7);
+      if (reads) {
+        dropUnread();
         tell(random.nextBoolean() ? Watch::ready : Connection::resumeWithProgress);
       }
     }
@@ -169,8 +183,20 @@ final class WatchClient implements Client {
       open.requestProgress();
     }
 
+    private void dropUnread() {
+      unread.forEach(server.connections()::eventLeft);
+      unread.clear();
+    }
+
+    private void disconnect() {
+      workload.simulator.count(RareEvent.SLOW_WATCHER_DISCONNECTED);
+      close();
+    }
+
     void close() {
       isClosed = true;
+      dropUnread();
+      server.process().pool().execute(reservation::close);
       tell(Watch::cancel);
     }
 
@@ -180,7 +206,7 @@ final class WatchClient implements Client {
 
     @Override
     public boolean isReady() {
-      return isReady;
+      return unread.size() < UNREAD_SIGNALS_MAX;
     }
 
     @Override
@@ -196,6 +222,10 @@ final class WatchClient implements Client {
     private void take(WatchSignal signal, @Nullable ResumeToken after) {
       if (isClosed) {
         return;
+      }
+      if (!reads) {
+        unread.add(valueBytes(signal));
+        server.connections().eventSent(unread.getLast());
       }
       switch (signal) {
         case WatchSignal.Opened(long revision) -> {
@@ -232,6 +262,16 @@ final class WatchClient implements Client {
         }
         case WatchSignal.Ended why -> end(why);
       }
+    }
+
+    private static long valueBytes(WatchSignal signal) {
+      Stream<VersionedValue> values =
+          switch (signal) {
+            case WatchSignal.Initial part -> part.entries().stream().map(KeyEntry::versioned);
+            case WatchSignal.Changed changed -> changed.shown().stream().map(KeyChange::now);
+            default -> Stream.empty();
+          };
+      return values.filter(one -> !one.isTombstone()).mapToLong(one -> one.value().size()).sum();
     }
 
     private void reach(long revision, @Nullable ResumeToken after) {

@@ -1,10 +1,13 @@
 package io.raftkv.simulation.clients;
 
 import io.raftkv.application.admission.Admission;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
@@ -259,7 +262,7 @@ public final class Workload {
             operation.user(),
             onlyReads ? Action.READ_KEYS : Action.WRITE_KEYS,
             operation::toString,
-            granted -> granted.store().execute(request))
+            granted -> execute(request, granted, server))
         .thenAccept(judge.attempt(operation, request, server.name()))
         .handle(
             (_, error) -> {
@@ -268,5 +271,21 @@ public final class Workload {
               }
               return Optional.of(true);
             });
+  }
+
+  private static <R> CompletableFuture<R> execute(
+      KvRequest<R> request, Admission.Granted caller, Server server) {
+    if (!(request instanceof KvRequest.Scan)) {
+      return caller.store().execute(request);
+    }
+    return server
+        .connections()
+        .read(
+            () -> caller.store().execute(request),
+            reply ->
+                reply instanceof PageReply.Page page
+                    ? ResponseBudget.bytesOf(page.entries(), true)
+                    : 0)
+        .thenApply(reply -> reply.orElseGet(() -> request.refused(Refusal.OVERLOADED)));
   }
 }

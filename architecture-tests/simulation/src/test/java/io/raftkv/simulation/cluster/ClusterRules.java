@@ -87,12 +87,14 @@ public final class ClusterRules {
     return bytes[0];
   }
 
-  /** Returns a request without a reply, an intent, or a lease or key that should have expired. */
+  /** Returns a request without a reply, its memory, an intent, or what should have expired. */
   public Optional<String> lingering() {
     Stream<String> ofGroups =
         cluster.groups().stream().map(SimulatedGroup::reference).flatMap(this::lingering);
     return Stream.concat(
-            cluster.servers().stream().flatMap(server -> server.unanswered().stream()), ofGroups)
+            cluster.servers().stream()
+                .flatMap(server -> server.unanswered().or(server.connections()::held).stream()),
+            ofGroups)
         .findFirst();
   }
 
@@ -112,7 +114,6 @@ public final class ClusterRules {
 
   /** Returns a move of keys or of a replica that has not ended, or a group that lacks a replica. */
   public Optional<String> unsettled() {
-
     for (Shard shard : cluster.map().all()) {
       SimulatedGroup group = cluster.group(shard.id());
       if (shard.isMoving()

@@ -92,6 +92,7 @@ public final class Server implements ReplicaFactory {
   private final ShardServer shardServer;
   private final ApiKeyUsage keyUsage;
   private final AdmissionControl admission;
+  private final Connections connections;
   private final Map<Long, Supplier<String>> unanswered = new LinkedHashMap<>();
   private long requests;
 
@@ -136,6 +137,7 @@ public final class Server implements ReplicaFactory {
             AuthObserver.NONE,
             environment);
     admission = new AdmissionControl(access, RateLimiter.NONE, process);
+    connections = new Connections(process, 2L * settings.valueBytes());
   }
 
   @Override
@@ -305,6 +307,10 @@ public final class Server implements ReplicaFactory {
 
   public AdmissionControl admission() {
     return admission;
+  }
+
+  public Connections connections() {
+    return connections;
   }
 
   public Cluster members() {
