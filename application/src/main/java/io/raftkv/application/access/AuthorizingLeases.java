@@ -52,7 +52,8 @@ final class AuthorizingLeases implements Leases {
   public CompletableFuture<LeaseReply<Held>> grant(Duration timeToLive, long id) {
     Key root = caller.root();
     return write(
-        () -> root == null ? leases.grant(timeToLive, id) : grantInQuota(root, timeToLive, id));
+        () -> root == null ? leases.grant(timeToLive, id) : grantInQuota(root, timeToLive, id),
+        now -> now.grant(timeToLive, id));
   }
 
   private CompletableFuture<LeaseReply<Held>> grantInQuota(Key root, Duration timeToLive, long id) {
@@ -66,7 +67,9 @@ final class AuthorizingLeases implements Leases {
   /** Renews a lease if the caller may change all its keys, since their lives depend on it. */
   @Override
   public CompletableFuture<LeaseReply<Held>> renew(long id) {
-    return write(() -> unless(leaseAccess().rejectionToUse(id), () -> leases.renew(id)));
+    return write(
+        () -> unless(leaseAccess().rejectionToUse(id), () -> leases.renew(id)),
+        now -> now.renew(id));
   }
 
   @Override
@@ -75,7 +78,8 @@ final class AuthorizingLeases implements Leases {
         () ->
             unless(
                 leaseAccess().rejectionToFind(id, caller.rights().writable()),
-                () -> leases.revoke(id)));
+                () -> leases.revoke(id)),
+        now -> now.revoke(id));
   }
 
   private LeaseAccess leaseAccess() {
@@ -92,18 +96,36 @@ final class AuthorizingLeases implements Leases {
                 : CompletableFuture.completedFuture(new LeaseReply.Failed<>(why)));
   }
 
+  /**
+   * Sends a request that needs the right to write. The store denies it if it knows a newer auth
+   * state than the one by which the lease's keys were checked here. It is then made again.
+   */
   private <T> CompletableFuture<LeaseReply<T>> write(
-      Supplier<CompletableFuture<LeaseReply<T>>> request) {
+      Supplier<CompletableFuture<LeaseReply<T>>> request,
+      Function<Leases, CompletableFuture<LeaseReply<T>>> again) {
     return AccessPolicy.decide(caller.rights(), Action.WRITE_KEYS)
             instanceof Decision.Denied(Denial why)
         ? CompletableFuture.completedFuture(denied(Action.WRITE_KEYS, why))
         : request
             .get()
-            .thenApply(
+            .thenCompose(
                 reply ->
                     reply instanceof LeaseReply.Failed<T>(WriteReply.Denied(Denial why))
-                        ? denied(Action.WRITE_KEYS, why)
-                        : reply);
+                        ? afterDenial(why, again)
+                        : CompletableFuture.completedFuture(reply));
+  }
+
+  private <T> CompletableFuture<LeaseReply<T>> afterDenial(
+      Denial why, Function<Leases, CompletableFuture<LeaseReply<T>>> again) {
+    if (access.callers().isCurrent(caller)) {
+      return CompletableFuture.completedFuture(denied(Action.WRITE_KEYS, why));
+    }
+    return switch (access.callers().refreshed(caller)) {
+      case CallerRevalidator.Refreshed.Rejected(Denial gone) ->
+          CompletableFuture.completedFuture(denied(Action.WRITE_KEYS, gone));
+      case CallerRevalidator.Refreshed.Valid(Caller now) ->
+          again.apply(access.authorizing(now).leases().within(visible));
+    };
   }
 
   @Override

@@ -230,7 +230,8 @@ final class AuthorizingStore implements KeyValueStore {
   private CompletableFuture<RangeDeletionReply> deleteWritable(KvRequest.DeleteRange delete) {
     RangeDeletion deletion = delete.deletion();
     return audited(
-        delete, null, store.deleteRange(deletion.withRanges(writable(deletion)), delete.id()));
+            delete, null, store.deleteRange(deletion.withRanges(writable(deletion)), delete.id()))
+        .thenApply(reply -> rechecked(deletion, reply));
   }
 
   private List<KeyRange> writable(RangeDeletion deletion) {
@@ -273,6 +274,14 @@ final class AuthorizingStore implements KeyValueStore {
                   new ReadFailure.Denied(denied(Action.READ_KEYS, null, gone)));
           case CallerRevalidator.Refreshed.Valid(Caller now) -> access.authorizing(now).scan(query);
         };
+  }
+
+  private RangeDeletionReply rechecked(RangeDeletion deletion, RangeDeletionReply reply) {
+    return reply instanceof RangeDeletionReply.Done done
+            && !done.previous().isEmpty()
+            && laterDenial(writable(deletion).stream().map(KeyAccess::toRead)) != null
+        ? new RangeDeletionReply.Done(done.revision(), done.keys(), List.of(), false)
+        : reply;
   }
 
   private TxnReply rechecked(Transaction transaction, TxnReply reply) {

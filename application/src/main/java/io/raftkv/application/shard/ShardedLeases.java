@@ -51,7 +51,8 @@ final class ShardedLeases implements Leases {
 
   /**
    * Ends the lease and its copies. The first group authorizes the caller only by the keys that it
-   * has itself, so the others are authorized here.
+   * has itself, so the others are authorized here. A caller with outdated rights is denied, and may
+   * try again.
    */
   @Override
   public CompletableFuture<LeaseReply<Ended>> revoke(long id) {
@@ -65,6 +66,11 @@ final class ShardedLeases implements Leases {
   }
 
   private CompletableFuture<LeaseReply<Ended>> revoke(long id, @Nullable Lease lease) {
+    if (caller instanceof Caller.Known
+        && caller.authRevision() < groups.first().stateMachine().authState().revision()) {
+      return CompletableFuture.completedFuture(
+          new LeaseReply.Failed<>(new WriteReply.Denied(Denial.SCOPE)));
+    }
     List<ShardHandle> holders = new LeaseCopies(groups).holders(id);
     return hasOnly(id, caller.rights().writable())
         .thenCompose(

@@ -8,16 +8,10 @@ import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.lease.LeaseRenewalBatcher;
 import io.raftkv.application.lease.LeaseRenewalBatcher.Reply;
 import io.raftkv.application.port.Environment;
-import io.raftkv.domain.access.AccessPolicy;
-import io.raftkv.domain.access.Action;
-import io.raftkv.domain.access.Actor;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.AuthState;
-import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.LeaseOwner;
-import io.raftkv.domain.access.Principal;
-import io.raftkv.domain.access.Resolution;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
@@ -171,31 +165,21 @@ final class ReplicatedLeases implements Leases {
   }
 
   /**
-   * Authorizes the caller by the auth state of this node, and renews the lease if the caller may.
-   * The leader renews nothing if its auth state is newer; then this node catches up and authorizes
-   * again.
+   * Renews the lease by the auth state of this node. The leader renews nothing if its auth state is
+   * newer; then this node catches up and comes here again. A user who was authorized by an older
+   * auth state is denied, since its keys must be checked again.
    */
   private CompletableFuture<LeaseReply<Held>> renewIfAllowed(long id) {
     AuthState authState = machine.authState();
     long revision = authState.revision(); // read first: a concurrent change is checked again
-    Denial denial =
-        authContext == null ? anonymous(authState) : denial(authState, authContext.actor());
-    return denial == null ? renew(id, revision) : failed(new WriteReply.Denied(denial));
-  }
-
-  private static @Nullable Denial anonymous(AuthState authState) {
-    return authState.isAuthEnabled() ? Denial.NO_CREDENTIAL : null;
-  }
-
-  private @Nullable Denial denial(AuthState authState, Actor actor) {
-    return switch (authState.resolve(actor, environment.clock().millis())) {
-      case Resolution.Rejected(Denial why) -> why;
-      case Resolution.Known(Principal caller) ->
-          AccessPolicy.decide(caller.rights(), Action.WRITE_KEYS)
-                  instanceof Decision.Denied(Denial why)
-              ? why
-              : null;
-    };
+    if (authContext == null) {
+      return authState.isAuthEnabled()
+          ? failed(new WriteReply.Denied(Denial.NO_CREDENTIAL))
+          : renew(id, revision);
+    }
+    return authContext.authRevision() == revision
+        ? renew(id, revision)
+        : failed(new WriteReply.Denied(Denial.SCOPE));
   }
 
   /** Returns the lease if the leader knows it, with the time to live that this node knows. */

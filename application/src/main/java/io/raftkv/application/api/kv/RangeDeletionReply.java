@@ -14,8 +14,8 @@ public sealed interface RangeDeletionReply {
    * @param keys the number of deleted keys
    * @param previous the deleted keys with their last values, if the caller asked for them
    * @param hasAllPrevious whether {@code previous} has all deleted keys. Some are missing if they
-   *     are larger than the caller allowed, if history no longer has them, or if an earlier attempt
-   *     of the same request deleted them
+   *     are larger than the caller allowed, if it may no longer read them, if history no longer has
+   *     them, or if an earlier attempt of the same request deleted them
    */
   record Done(long revision, long keys, List<KeyEntry> previous, boolean hasAllPrevious)
       implements RangeDeletionReply {

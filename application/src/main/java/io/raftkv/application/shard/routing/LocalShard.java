@@ -11,6 +11,7 @@ import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.application.shard.transfer.RangeTransferWorker;
+import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.TwoPhaseCommand;
@@ -78,10 +79,25 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
         .thenApply(reply -> groups.shardClient().watermarks().noteLocal(id, reply))
         .thenApply(
             reply ->
+                lacksCredential(context, request) ? request.denied(Denial.NO_CREDENTIAL) : reply)
+        .thenApply(
+            reply ->
                 hasLeft(request.refusal(reply))
                         || (wasBehind && request.failure(reply) instanceof WriteReply.Denied)
                     ? request.refused(Refusal.MOVED)
                     : reply);
+  }
+
+  /**
+   * Returns whether a caller without credentials has read in a transaction, although the group
+   * requires them. The caller's node may not know that yet, and no state machine sees such a
+   * transaction.
+   */
+  private boolean lacksCredential(RequestContext context, KvRequest.Write<?> request) {
+    return context.authContext() == null
+        && request instanceof KvRequest.OrderedTxn(var transaction, _)
+        && transaction.onlyReads()
+        && group.stateMachine().authState().isAuthEnabled();
   }
 
   /**

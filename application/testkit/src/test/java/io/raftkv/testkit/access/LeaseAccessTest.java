@@ -1,6 +1,7 @@
 package io.raftkv.testkit.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.raftkv.application.api.Caller;
@@ -10,16 +11,22 @@ import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.AuthReply;
 import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.api.auth.Sessions;
+import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.LeaseReply;
 import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.kv.RangeDeletion;
+import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.testkit.ScriptedLog;
@@ -32,7 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The leases as callers with different rights see them. */
+/** The leases and their keys as callers with different rights see them. */
 final class LeaseAccessTest {
   private static final Origin HERE = Origin.of("127.0.0.1", true, "r1");
   private static final Duration LONG = Duration.ofMinutes(5);
@@ -144,5 +151,51 @@ final class LeaseAccessTest {
     assertDenied(Denial.USER_DISABLED, before.renew(lease));
     assertDenied(Denial.USER_DISABLED, before.show(lease, 1));
     assertDenied(Denial.USER_DISABLED, before.revoke(lease));
+  }
+
+  @Test
+  void nobodyRenewsALeaseWhoseKeysHaveLeftTheirScope() {
+    User ann = add("ann", Role.WRITE, Scope.ALL);
+    Leases before = leases(login("ann"));
+
+    var _ =
+        done(
+            live.access()
+                .accounts()
+                .setScope(admin(), ann.id(), Scope.of(List.of(Key.of("app/"))))
+                .join());
+
+    assertDenied(Denial.SCOPE, before.renew(leaseWith("other")));
+    assertEquals(LONG, done(before.renew(leaseWith("app/a"))).timeToLive());
+  }
+
+  @Test
+  void aDeletionShowsNoValueToACallerWhoMayNoLongerRead() {
+    User ann = add("ann", Role.WRITE, Scope.NONE);
+    KeyRange range = KeyRange.of(Key.of("a"));
+    Roles roles = live.access().roles();
+    var _ =
+        done(
+            roles
+                .add(admin(), "writers", List.of(new Permission(Permission.Type.WRITE, range)))
+                .join());
+    var _ =
+        done(
+            roles
+                .add(admin(), "readers", List.of(new Permission(Permission.Type.READ, range)))
+                .join());
+    var _ = done(roles.grantRole(admin(), ann.id(), "writers").join());
+    var _ = done(roles.grantRole(admin(), ann.id(), "readers").join());
+    KeyValueStore before = live.access().access().store(login("ann"));
+    var _ = leaseWith("a");
+
+    var _ = done(roles.revokeRole(admin(), ann.id(), "readers").join());
+    RangeDeletionReply reply =
+        before.deleteRange(new RangeDeletion(List.of(range), 0, 1 << 10, 0, null), null).join();
+
+    RangeDeletionReply.Done deleted = assertInstanceOf(RangeDeletionReply.Done.class, reply);
+    assertEquals(1, deleted.keys());
+    assertEquals(List.of(), deleted.previous());
+    assertFalse(deleted.hasAllPrevious());
   }
 }
