@@ -6,6 +6,7 @@ import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.shard.placement.ClusterView;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.RetryBudget;
+import io.raftkv.application.shard.routing.ShardStatsCollector;
 import io.raftkv.domain.shard.Shard;
 import java.util.List;
 import java.util.Optional;
@@ -54,13 +55,15 @@ public final class ShardedCluster implements Cluster {
   }
 
   /** Returns the reply that prevents the removal of the node. */
-  private static CompletableFuture<Optional<ChangeReply>> obstacle(
-      String nodeId, ClusterView view) {
+  private CompletableFuture<Optional<ChangeReply>> obstacle(String nodeId, ClusterView view) {
+    ShardStatsCollector stats = groups.get().shardClient().stats();
     List<Shard> needing = view.needing(nodeId);
     ChangeReply reply = null;
     if (view.node(nodeId) != null && !needing.isEmpty()) {
       reply = refusal(nodeId, needing);
-    } else if (view.node(nodeId) != null && view.hasLeaderlessShard(nodeId)) {
+    } else if (view.node(nodeId) != null
+        && view.withUnknownVoters().stream()
+            .anyMatch(shard -> stats.mayHaveReplica(nodeId, shard))) {
       reply = ELECTING;
     }
     return CompletableFuture.completedFuture(Optional.ofNullable(reply));

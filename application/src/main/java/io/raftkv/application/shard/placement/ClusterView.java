@@ -157,13 +157,15 @@ public final class ClusterView {
   }
 
   /**
-   * Returns whether the node has a shard without a leader. The voters of such a shard are unknown,
-   * and may be fewer than the shard map names.
+   * Returns the shards of which no leader has reported. Their voters may be fewer or others than
+   * the shard map names.
    */
-  public boolean hasLeaderlessShard(String node) {
+  public List<Shard> withUnknownVoters() {
     return map.all().stream()
-        .filter(shard -> shard.epoch() > 0 && group(shard.id()).leaderId() == null)
-        .anyMatch(shard -> shard.replicas().containsKey(node) || holders(shard).contains(node));
+        .filter(shard -> shard.epoch() > 0)
+        .filter(
+            shard -> group(shard.id()).leaderId() == null || group(shard.id()).members().isEmpty())
+        .toList();
   }
 
   private boolean needs(Collection<String> voters, String node) {

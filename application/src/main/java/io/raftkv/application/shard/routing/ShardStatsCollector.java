@@ -86,9 +86,18 @@ public final class ShardStatsCollector {
     return descriptions.get(shard.id());
   }
 
+  /**
+   * Returns whether the node may have a replica of the shard: its report says so, or is missing.
+   */
+  public boolean mayHaveReplica(String node, Shard shard) {
+    Received received = reports.get(node);
+    return received == null
+        || shard.replicas().containsKey(node)
+        || received.report.groups().stream().anyMatch(group -> group.id() == shard.id());
+  }
+
   /** Measures this node's load, and asks the other nodes. Call this method every second. */
   public void tick() {
-
     Map<Long, Group> own = own();
     rates.keySet().retainAll(own.keySet());
     own.forEach(
@@ -242,12 +251,9 @@ public final class ShardStatsCollector {
     return groups
         .first()
         .readGate()
-        .whenReadable(ReadConsistency.LINEARIZABLE)
-        .thenCompose(
-            reached ->
-                reached.refusal() != null
-                    ? CompletableFuture.completedFuture(otherwise.apply(reached.refusal()))
-                    : refresh().thenComposeAsync(_ -> then.apply(clusterView()), groups.waiting()));
+        .whenCurrent(
+            () -> refresh().thenComposeAsync(_ -> then.apply(clusterView()), groups.waiting()),
+            otherwise);
   }
 
   private List<Member> members() {

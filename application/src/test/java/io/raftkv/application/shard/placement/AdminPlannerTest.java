@@ -4,13 +4,13 @@ import static io.raftkv.application.shard.placement.SimulatedCluster.MIB;
 import static io.raftkv.application.shard.placement.SimulatedCluster.options;
 import static io.raftkv.application.shard.placement.SimulatedCluster.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Shards.Reply;
+import io.raftkv.application.shard.rpc.StatsResponse.ShardStats;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
 import java.util.List;
@@ -134,9 +134,15 @@ final class AdminPlannerTest {
     ClusterView reported = cluster.clusterView();
     ClusterView electing = new ClusterView(reported.nodes(), reported.map(), Map.of());
 
-    assertFalse(reported.hasLeaderlessShard("n1"));
-    assertTrue(electing.hasLeaderlessShard("n1"));
-    assertFalse(electing.hasLeaderlessShard("n4"));
+    ClusterView byFollower =
+        new ClusterView(
+            reported.nodes(),
+            reported.map(),
+            Map.of(1L, new ShardStats(1, 0, 0, 0, 1, "n1", List.of(), 0, 0)));
+
+    assertEquals(List.of(), reported.withUnknownVoters());
+    assertTrue(electing.withUnknownVoters().contains(reported.map().find(1)));
+    assertTrue(byFollower.withUnknownVoters().contains(reported.map().find(1)));
   }
 
   @Test
