@@ -5,7 +5,7 @@ import io.raftkv.domain.mvcc.KeyEntry;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -67,7 +67,7 @@ public final class ResponseBudget {
   /** A part of the budget. */
   static final class Pool {
     private final long limit;
-    private final Set<Reservation> holders = new HashSet<>();
+    private final Set<Reservation> holders = new LinkedHashSet<>();
     private final Queue<Waiter> written = new ArrayDeque<>(); // responses of writes come first
     private final Queue<Waiter> waiting = new ArrayDeque<>();
     private long taken;

@@ -4,18 +4,22 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.api.auth.Accounts;
+import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.LeaseReply;
 import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
@@ -31,6 +35,7 @@ import io.raftkv.simulation.model.Judge;
 import io.raftkv.simulation.model.SimulatedUser;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -40,8 +45,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The orders of events in which random seeds have found bugs, written out. A seed itself stops
- * reaching its order when the product changes.
+ * The orders of events in which random seeds or readers have found bugs, written out. A seed itself
+ * stops reaching its order when the product changes.
  */
 class ScenarioTest {
   private static final long SHARD = 1;
@@ -49,10 +54,14 @@ class ScenarioTest {
 
   private final Simulator simulator = new Simulator(1);
   private final SimulatedProcess client = new SimulatedProcess(simulator, "client", 1);
-  private final SimulatedCluster cluster =
-      new SimulatedCluster(simulator, Settings.calm(4), new Judge(simulator, 0).logs());
+  private SimulatedCluster cluster = newCluster(3, true);
 
-  /** Plays the steps on a cluster whose keys with the prefix "s" are a shard on three nodes. */
+  private SimulatedCluster newCluster(int replicas, boolean hasUsers) {
+    return new SimulatedCluster(
+        simulator, Settings.calm(4, replicas, hasUsers), new Judge(simulator, 0).logs());
+  }
+
+  /** Plays the steps on a cluster whose keys with the prefix "s" are a shard. */
   private void play(Runnable steps) {
     CompletableFuture<?> end = new CompletableFuture<>();
     client.start(
@@ -111,30 +120,110 @@ class ScenarioTest {
     play(
         () -> {
           Server leader = leaderOf(0);
-          String name = SimulatedUser.GUEST.userName();
-          asAdmin(
-              leader,
-              admin ->
-                  leader
-                      .accounts()
-                      .addUser(admin, new Accounts.NewUser(name, null, Role.READ, Scope.ALL)));
-          client.sleep(CALM);
-          Node lagging =
-              cluster.nodes().stream()
-                  .filter(node -> !cluster.group(SHARD).members().contains(node.name()))
-                  .findFirst()
-                  .orElseThrow();
-          assertNotEquals(leader.name(), lagging.name());
-          assertInstanceOf(
-              OrderedTxnReply.Done.class, readAsGuest(requireNonNull(lagging.server())));
-          lagging.disk().slowDown(Duration.ofSeconds(2));
-          UUID guest = requireNonNull(cluster.first().authState().user(name)).id();
+          UUID guest = addGuest(leader);
+          assertInstanceOf(OrderedTxnReply.Done.class, readAsGuest(outsideShard()));
+          Server lagging = slowedDown(outsideShard());
 
           asAdmin(leader, admin -> leader.accounts().setDisabled(admin, guest, true));
 
-          assertInstanceOf(
-              OrderedTxnReply.Failed.class, readAsGuest(requireNonNull(lagging.server())));
+          assertInstanceOf(OrderedTxnReply.Failed.class, readAsGuest(lagging));
         });
+  }
+
+  @Test
+  void aTransactionThatOnlyReadsNeedsCredentialsAtNodesThatLag() {
+    cluster = newCluster(3, false);
+    play(
+        () -> {
+          Server leader = leaderOf(0);
+          assertInstanceOf(OrderedTxnReply.Done.class, readAsGuest(outsideShard()));
+          Server lagging = slowedDown(outsideShard());
+          Caller anybody = new Caller.Unchecked(Origin.of("client", true, "request"));
+          var root = new Accounts.NewUser("root", "a-long-password", Role.ADMIN, Scope.ALL);
+          assertInstanceOf(
+              AccountReply.Done.class, leader.accounts().addUser(anybody, root).join());
+
+          assertInstanceOf(AccountReply.Done.class, leader.roles().enableAuth(anybody).join());
+
+          assertEquals(
+              new OrderedTxnReply.Failed(new WriteReply.Denied(Denial.NO_CREDENTIAL)),
+              readAsGuest(lagging));
+        });
+  }
+
+  @Test
+  void aLeaseKeepsKeysInShardsThatHaveLeftTheScopeAtNodesThatLag() {
+    play(
+        () -> {
+          Server leader = leaderOf(0);
+          UUID guest = addGuest(leader);
+          long lease = 7;
+          var put =
+              new Command.Put(
+                  Key.of("s1"), Value.EMPTY, Command.NO_DEADLINE, Precondition.NONE, lease);
+          assertInstanceOf(
+              LeaseReply.Done.class,
+              asGuest(leader, store -> store.leases().grant(Duration.ofHours(1), lease)));
+          assertInstanceOf(
+              WriteReply.Applied.class, asGuest(leader, store -> store.put(put, null)));
+          Server lagging = slowedDown(outsideShard());
+
+          asAdmin(
+              leader,
+              admin -> leader.accounts().setScope(admin, guest, Scope.of(List.of(Key.of("z")))));
+
+          assertEquals(
+              new LeaseReply.Failed<>(new WriteReply.Denied(Denial.SCOPE)),
+              asGuest(lagging, store -> store.leases().revoke(lease)));
+        });
+  }
+
+  @Test
+  void aNodeThatHasTheOnlyCopyOfAShardIsNotRemovedWhileItIsDown() {
+    cluster = newCluster(1, true);
+    play(
+        () -> {
+          Node holder = requireNonNull(cluster.node(leaderOf(SHARD).name()));
+          Node asked = requireNonNull(cluster.node(outsideShard().name()));
+          var move = new Shards.MoveReplica(SHARD, holder.name(), asked.name());
+          var _ = leaderOf(0).shards().change(move).join();
+          cluster.nodes().forEach(Node::crash); // so that no node has a report of the holder
+          cluster.nodes().stream().filter(node -> !node.equals(holder)).forEach(Node::start);
+          client.sleep(CALM);
+          assertEquals(List.of(holder.name()), cluster.group(SHARD).members());
+          assertEquals(
+              Set.of(asked.name()), requireNonNull(cluster.map().find(SHARD)).replicas().keySet());
+
+          var _ = requireNonNull(asked.server()).members().remove(holder.name()).join();
+
+          assertTrue(cluster.group(0).members().contains(holder.name()));
+        });
+  }
+
+  private UUID addGuest(Server server) {
+    String name = SimulatedUser.GUEST.userName();
+    asAdmin(
+        server,
+        admin ->
+            server
+                .accounts()
+                .addUser(admin, new Accounts.NewUser(name, null, Role.WRITE, Scope.ALL)));
+    client.sleep(CALM);
+    return requireNonNull(cluster.first().authState().user(name)).id();
+  }
+
+  /** Returns a server that has no replica of the shard, and does not lead the first group. */
+  private Server outsideShard() {
+    return cluster.servers().stream()
+        .filter(
+            one -> !cluster.group(SHARD).members().contains(one.name()) && !one.equals(leaderOf(0)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private Server slowedDown(Server server) {
+    requireNonNull(cluster.node(server.name())).disk().slowDown(Duration.ofSeconds(2));
+    return server;
   }
 
   private Server leaderOf(long group) {
@@ -162,12 +251,16 @@ class ScenarioTest {
   private static OrderedTxnReply readAsGuest(Server server) {
     var read = new OrderedTransaction.Operation.Read(KeyRange.of(Key.of("s1")), false, 1, false);
     var transaction = new OrderedTransaction(List.of(), List.of(read), List.of());
+    return asGuest(server, store -> store.txn(transaction, null));
+  }
+
+  private static <T> T asGuest(Server server, Function<KeyValueStore, CompletableFuture<T>> use) {
     return server
         .serve(
             SimulatedUser.GUEST,
-            Action.READ_KEYS,
-            () -> "a read",
-            granted -> granted.store().txn(transaction, null))
+            Action.WRITE_KEYS,
+            () -> "a request",
+            granted -> use.apply(granted.store()))
         .join()
         .orElseThrow();
   }

@@ -7,6 +7,7 @@ import io.raftkv.application.access.UserAuth;
 import io.raftkv.application.account.AccountService;
 import io.raftkv.application.account.AdminBootstrap;
 import io.raftkv.application.account.AuthStore;
+import io.raftkv.application.account.RoleService;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.api.Origin;
@@ -15,6 +16,7 @@ import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.health.ReadWarmup;
 import io.raftkv.application.lease.LeaseExpirer;
@@ -137,7 +139,7 @@ public final class Server implements ReplicaFactory {
             AuthObserver.NONE,
             environment);
     admission = new AdmissionControl(access, RateLimiter.NONE, process);
-    connections = new Connections(process, 2L * settings.valueBytes());
+    connections = new Connections(process, settings.responseBytes());
   }
 
   @Override
@@ -327,16 +329,23 @@ public final class Server implements ReplicaFactory {
   }
 
   public Accounts accounts() {
-    AuthStore store =
-        new AuthStore(
-            true,
-            first.stateMachine()::authState,
-            first.commit(),
-            first.readGate(),
-            new AuthStatePropagator(host)::propagateToAll,
-            AuditLog.NONE,
-            environment.clock());
-    return new AccountService(store, new PlainPasswords(), keyUsage, host.tenants(), environment);
+    return new AccountService(
+        authStore(), new PlainPasswords(), keyUsage, host.tenants(), environment);
+  }
+
+  Roles roles() {
+    return new RoleService(authStore(), environment);
+  }
+
+  private AuthStore authStore() {
+    return new AuthStore(
+        settings.hasUsers(),
+        first.stateMachine()::authState,
+        first.commit(),
+        first.readGate(),
+        new AuthStatePropagator(host)::propagateToAll,
+        AuditLog.NONE,
+        environment.clock());
   }
 
   public Credentials credentials(SimulatedUser user) {

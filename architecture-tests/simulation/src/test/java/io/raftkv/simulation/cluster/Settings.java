@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param keys the number of ordinary keys of each owner
  * @param entryBytes the size of the largest entry in the log of a shard
  * @param valueBytes the size of the largest value. It may fit only into an entry of the first group
+ * @param responseBytes the memory of a node for all responses
  * @param fills whether a client keeps adding keys, far beyond the quota
  * @param clockErrorMillis how far a clock that counts can be from the true time
  * @param faultPauseMillis the longest time between two faults
@@ -30,6 +31,7 @@ public record Settings(
     int valueBytes,
     Retention history,
     long quotaBytes,
+    long responseBytes,
     boolean fills,
     int snapshotEvery,
     int batchCommands,
@@ -63,6 +65,7 @@ public record Settings(
         random.oneOf(entryBytes * 2 / 3, entryBytes * 2),
         new Retention(random.oneOf(50, 1_000, 100_000), historyBytes, 2 * historyBytes),
         fills ? 48L * entryBytes : 1L << 30,
+        random.oneOf(2, 2, 16) * 2L * entryBytes,
         fills,
         random.oneOf(30, 300, 3_000),
         random.oneOf(1, 4, 100),
@@ -74,19 +77,20 @@ public record Settings(
   }
 
   /** Returns settings without faults or tight limits, in which no shard moves by itself. */
-  static Settings calm(int nodes) {
+  static Settings calm(int nodes, int replicas, boolean hasUsers) {
     Duration timeout = Duration.ofSeconds(5);
     BalancerOptions balancer =
-        new BalancerOptions(3, 1, timeout, Duration.ZERO, 0, 0, Duration.ZERO);
+        new BalancerOptions(replicas, 1, timeout, Duration.ZERO, 0, 0, Duration.ZERO);
     return new Settings(
         nodes,
         /* hasShards= */ true,
-        /* hasUsers= */ true,
+        hasUsers,
         /* keys= */ 6,
         /* entryBytes= */ 16 << 10,
         /* valueBytes= */ 100,
         new Retention(1_000, 1 << 20, 2 << 20),
         /* quotaBytes= */ 1 << 30,
+        /* responseBytes= */ 1 << 20,
         /* fills= */ false,
         /* snapshotEvery= */ 300,
         /* batchCommands= */ 100,

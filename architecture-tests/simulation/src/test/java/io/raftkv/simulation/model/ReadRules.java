@@ -111,6 +111,11 @@ public final class ReadRules {
             && keys.stream().allMatch(range::contains)
             && (page.hasMore() ? keys.size() == query.limit() : keys.size() <= query.limit()),
         () -> operation + " gets a malformed page: " + Descriptions.of(page));
+    simulator.check(
+        keys.isEmpty()
+            || query.consistency() == ReadConsistency.STALE
+            || !rights.lacks(operation.user, false, operation.invokedNanos, simulator.nanos()),
+        () -> operation + " uses a revoked right");
     Map<Key, VersionedValue> seen = new HashMap<>();
     page.entries()
         .forEach(entry -> seen.put(operation.user.toStore(entry.key()), entry.versioned()));
