@@ -2,6 +2,8 @@ package io.raftkv.simulation.cluster;
 
 import io.raftkv.application.group.Group;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.ChangeHistory;
+import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.Shard;
@@ -9,7 +11,10 @@ import io.raftkv.domain.state.StateMachine;
 import io.raftkv.simulation.log.SimulatedGroup;
 import io.raftkv.simulation.model.Descriptions;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -43,15 +48,19 @@ public final class ClusterRules {
     for (Server server : cluster.servers()) {
       long keys = 0;
       long history = 0;
-      for (Group group : server.groups()) {
-        keys += group.stateMachine().bytes();
-        history += replacedBytes(group.stateMachine().keySpace());
+      for (long id : cluster.groupIds()) {
+        Group group = server.group(id);
+        if (group != null) {
+          keys += group.stateMachine().bytes();
+          history +=
+              replacedBytes(
+                  group.stateMachine().keySpace(), cluster.group(id).reference().history());
+        }
       }
       // Writes under way are still applied, and a transfer has keys in two groups.
       long underWay = 16L * settings.valueBytes();
       check(server, "keys", keys, 2 * settings.quotaBytes() + underWay);
-      check(
-          server, "history", history, settings.history().imageBytes() + 2L * settings.valueBytes());
+      check(server, "history", history, settings.history().imageBytes() + settings.valueBytes());
     }
   }
 
@@ -64,11 +73,13 @@ public final class ClusterRules {
   }
 
   /**
-   * Adds up the overwritten values that the keys still hold, without the store's own count. Deleted
-   * ones are left out: a deletion may keep any amount for its response.
+   * Adds up the values that the keys held before, without the store's own count. Those of deletions
+   * and of the largest entry are left out: a write may keep any amount for its response.
+   *
+   * @param all the group's whole history, which says what entry has made a revision
    */
-  private static long replacedBytes(KeySpace keys) {
-    long[] bytes = {0};
+  private static long replacedBytes(KeySpace keys, ChangeHistory all) {
+    Map<Long, Long> byEntry = new TreeMap<>();
     keys.scan(
         KeyRange.ALL,
         Long.MAX_VALUE,
@@ -78,13 +89,16 @@ public final class ClusterRules {
           for (VersionedValue old = later.previous();
               old != null;
               later = old, old = old.previous()) {
-            boolean counts =
-                !old.isTombstone() && !later.isTombstone() && !old.value().equals(later.value());
-            bytes[0] += counts ? old.value().size() : 0;
+            if (!old.isTombstone() && !later.isTombstone() && !old.value().equals(later.value())) {
+              Changes changes = all.at(later.modRevision());
+              byEntry.merge(
+                  changes == null ? 0 : changes.index(), (long) old.value().size(), Long::sum);
+            }
           }
           return true;
         });
-    return bytes[0];
+    LongSummaryStatistics bytes = byEntry.values().stream().mapToLong(n -> n).summaryStatistics();
+    return bytes.getSum() - Math.max(0, bytes.getMax());
   }
 
   /** Returns a request without a reply, its memory, an intent, or what should have expired. */

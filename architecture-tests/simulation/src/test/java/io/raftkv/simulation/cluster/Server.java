@@ -297,6 +297,10 @@ public final class Server implements ReplicaFactory {
     return first;
   }
 
+  @Nullable Group group(long id) {
+    return id == 0 ? first : host.of(id);
+  }
+
   List<Group> groups() {
     List<Group> groups = new ArrayList<>(host.shards());
     groups.addFirst(first);

@@ -10,6 +10,7 @@ import io.raftkv.simulation.log.CommitObserver;
 import io.raftkv.simulation.log.SimulatedGroup;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -77,6 +78,11 @@ public final class SimulatedCluster {
   SimulatedGroup group(long id) {
     return groups.computeIfAbsent(
         id, _ -> new SimulatedGroup(id, settings.log(id), simulator, network, observer));
+  }
+
+  /** Returns the ids of all groups that have ever existed. */
+  Set<Long> groupIds() {
+    return groups.keySet();
   }
 
   /** Returns the first group and those of the shards in the map. */
