@@ -4,6 +4,7 @@ import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -33,7 +34,12 @@ public final class KeySpace {
   private final VersionTree newest = new VersionTree();
   private final ArrayDeque<Superseded> history = new ArrayDeque<>();
   private final Supplier<Retention> limits;
-  private final Set<Image> images = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The open images, and whether history is still kept for each. A transfer must spoil all of them.
+   */
+  private final Map<Image, Boolean> images = new ConcurrentHashMap<>();
+
   private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
   private long historyBytes;
   private volatile long publishedHistoryBytes;
@@ -192,7 +198,7 @@ public final class KeySpace {
   /** Keeps the history that the image needs until the image is released. Apply thread only. */
   @DomainOnly
   public void retain(Image image) {
-    images.add(image);
+    images.put(image, true);
   }
 
   @DomainOnly
@@ -206,7 +212,7 @@ public final class KeySpace {
    */
   @DomainOnly
   public void spoilImages(Key key, VersionedValue next) {
-    images.removeIf(image -> image.spoil(key, next));
+    images.keySet().removeIf(image -> image.spoil(key, next));
   }
 
   /** Returns the memory of the older versions as of the last entry, in bytes. Thread-safe. */
@@ -276,15 +282,17 @@ public final class KeySpace {
   /** Returns the oldest revision that images and pins need. They end if they take too much. */
   private long keptFrom(long publishedRevision, Retention retention) {
     if (historyBytes > retention.imageBytes()) {
-      images.clear(); // holds() tells the images
+      images.replaceAll((_, _) -> false); // holds() tells an image if it then loses a version
     }
     // A deletion of any size can return its values: they took the same memory before it.
     if (historyBytes - largestEntryBytes > retention.imageBytes()) {
       pins.clear();
     }
     long keptFrom = publishedRevision;
-    for (Image image : images) {
-      keptFrom = Math.min(keptFrom, image.revision());
+    for (Map.Entry<Image, Boolean> image : images.entrySet()) {
+      if (image.getValue()) {
+        keptFrom = Math.min(keptFrom, image.getKey().revision());
+      }
     }
     for (Pin pin : pins) {
       keptFrom = Math.min(keptFrom, pin.from);

@@ -11,14 +11,18 @@ import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.shard.RangeTransfer;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class StateImageTest {
@@ -96,6 +100,33 @@ final class StateImageTest {
       write(bounded, ++index);
     }
     assertTrue(bounded.keySpace().floor() >= bounded.view().revision() - 4);
+  }
+
+  @Test
+  void aTransferSpoilsAnImageForWhichNoMoreHistoryIsKept() {
+    StateMachine bounded =
+        new StateMachine(new Retention(100, 10_000, 10_000), ChangeListener.NONE);
+    Consumer<Command> apply =
+        command -> {
+          var _ = bounded.apply(new LogEntry(++index, new CommandBatch(0, List.of(command))));
+        };
+    Command put = new Command.Put(Key.of("a"), Value.wrap(new byte[6_000]), 0, Precondition.NONE);
+    Command other = new Command.Put(Key.of("a"), Value.wrap(new byte[6_001]), 0, Precondition.NONE);
+    KeyRange moved = KeyRange.of(Key.of("m"));
+    apply.accept(put);
+    apply.accept(other);
+    apply.accept(new Command.Put(Key.of("m"), Value.EMPTY, 0, Precondition.NONE));
+    apply.accept(
+        new Command.ShardOp(new ShardCommand.Release(1, new RangeTransfer(1, false), moved)));
+    try (StateImage image = bounded.image()) {
+      apply.accept(put); // over the limit, until the version that the image does not need has gone
+      assertFalse(image.isVoid());
+
+      apply.accept(new Command.ShardOp(new ShardCommand.Discard(1, moved, 10)));
+
+      assertEquals(1, bounded.view().keys());
+      assertTrue(image.isVoid());
+    }
   }
 
   @Test

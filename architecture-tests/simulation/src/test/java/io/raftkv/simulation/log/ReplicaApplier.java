@@ -124,6 +124,7 @@ final class ReplicaApplier {
   private SnapshotReply write(StateImage image) {
     try (image) {
       StoredSnapshot snapshot = StoredSnapshot.of(image);
+      snapshot.verify(); // now, since most snapshots are never loaded
       replica.requireFiles().add(snapshot);
       return new SnapshotReply.Taken(snapshot.asSnapshot());
     } catch (IOException isVoid) {

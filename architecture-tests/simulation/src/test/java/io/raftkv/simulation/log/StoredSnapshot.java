@@ -30,6 +30,10 @@ public record StoredSnapshot(AppliedState view, Value file) {
     return new StoredSnapshot(load(file, new StateCheck()), Value.wrap(file));
   }
 
+  void verify() {
+    var _ = load(file.unsafeArray(), new StateCheck());
+  }
+
   long index() {
     return view.appliedIndex();
   }
