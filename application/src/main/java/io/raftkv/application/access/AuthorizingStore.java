@@ -31,7 +31,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -98,14 +97,10 @@ final class AuthorizingStore implements KeyValueStore {
           request.futureOf(set, audited(set, set.key(), store.execute(set)));
       case KvRequest.Txn txn ->
           request.futureOf(
-              txn,
-              withLeases(txn, missing -> store.txn(missing.replacedIn(txn.transaction()), txn.id()))
-                  .thenApply(reply -> rechecked(txn.transaction(), reply)));
+              txn, withLeases(txn).thenApply(reply -> rechecked(txn.transaction(), reply)));
       case KvRequest.OrderedTxn txn ->
           request.futureOf(
-              txn,
-              withLeases(txn, missing -> store.txn(missing.replacedIn(txn.transaction()), txn.id()))
-                  .thenApply(reply -> rechecked(txn.transaction(), reply)));
+              txn, withLeases(txn).thenApply(reply -> rechecked(txn.transaction(), reply)));
       case KvRequest.DeleteRange delete -> request.futureOf(delete, deleteWritable(delete));
       case KvRequest.Compact compact ->
           request.futureOf(
@@ -200,10 +195,9 @@ final class AuthorizingStore implements KeyValueStore {
     return reply;
   }
 
-  private <R> CompletableFuture<R> withLeases(
-      KvRequest.Write<R> write, Function<MissingLeases, CompletableFuture<R>> send) {
+  private <R> CompletableFuture<R> withLeases(KvRequest.Write<R> write) {
     return new LeaseAccess(store.leases(), caller, access.tenants(), access.random())
-        .attach(write.leases(), send, write::failed);
+        .attach(write.leases(), missing -> store.execute(missing.replacedIn(write)), write::failed);
   }
 
   private CompletableFuture<WriteReply> forwardPut(KvRequest.Put request) {
@@ -211,19 +205,14 @@ final class AuthorizingStore implements KeyValueStore {
     return audited(
         request,
         put.key(),
-        put.lease() == Command.NO_LEASE
-            ? store.execute(request)
-            : withLeases(request, missing -> store.put(missing.replacedIn(put), request.id())));
+        put.lease() == Command.NO_LEASE ? store.execute(request) : withLeases(request));
   }
 
   private CompletableFuture<WriteReply> forwardBatch(KvRequest.Batch batch) {
     List<Command.Change> changes = batch.changes();
     return changes.isEmpty()
         ? store.execute(batch)
-        : audited(
-            batch,
-            changes.getFirst().key(),
-            withLeases(batch, missing -> store.batch(missing.replacedIn(changes), batch.id())));
+        : audited(batch, changes.getFirst().key(), withLeases(batch));
   }
 
   /** Deletes those keys of the ranges that the caller may change. */

@@ -4,6 +4,7 @@ import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.LeaseReply;
 import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.lease.MissingLeases;
 import io.raftkv.application.namespace.Namespace;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Outcome;

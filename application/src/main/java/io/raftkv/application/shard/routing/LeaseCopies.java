@@ -1,9 +1,8 @@
 package io.raftkv.application.shard.routing;
 
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.lease.MissingLeases;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.lease.Lease;
@@ -13,10 +12,12 @@ import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.TransferredKey;
 import io.raftkv.domain.state.StateMachine;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,17 +38,21 @@ public final class LeaseCopies {
   /**
    * Sends a write to the group once it has copies of the leases.
    *
+   * @param write gets the leases that have ended. The group may still have copies of them, or get
+   *     some from an earlier request that is late
    * @param failed returns the reply to a write that failed like this
    */
   <T> CompletableFuture<T> withCopies(
       LocalShard replica,
       Stream<Long> leases,
-      Supplier<CompletableFuture<T>> write,
+      Function<MissingLeases, CompletableFuture<T>> write,
       Function<WriteReply, T> failed) {
     List<Long> named = leases.filter(id -> id != Command.NO_LEASE).distinct().toList();
+    RandomGenerator random = groups.environment().random();
     if (named.isEmpty() || replica.id() == 0) {
-      return write.get();
+      return write.apply(new MissingLeases(Set.of(), random));
     }
+    MissingLeases ended = new MissingLeases(new HashSet<>(), random);
     return groups
         .first()
         .readGate()
@@ -57,13 +62,13 @@ public final class LeaseCopies {
                     .thenCompose(
                         registerFailure ->
                             registerFailure == null
-                                ? copy(replica.group(), named)
+                                ? copy(replica.group(), named, ended.ids())
                                 : CompletableFuture.completedFuture(registerFailure)),
             WriteReply.Refused::new)
         .thenCompose(
             failure ->
                 failure == null
-                    ? write.get()
+                    ? write.apply(ended)
                     : CompletableFuture.completedFuture(failed.apply(failure)));
   }
 
@@ -85,20 +90,18 @@ public final class LeaseCopies {
         .thenApply(reply -> reply instanceof WriteReply.Applied ? null : reply);
   }
 
-  /** Copies the leases, and returns the reply that prevents it, or null. */
-  private CompletableFuture<@Nullable WriteReply> copy(Group group, List<Long> leases) {
+  /**
+   * Copies the leases, or adds them to the ended ones. Returns the reply that prevents it, or null.
+   */
+  private CompletableFuture<@Nullable WriteReply> copy(
+      Group group, List<Long> leases, Set<Long> ended) {
     CompletableFuture<@Nullable WriteReply> failure = CompletableFuture.completedFuture(null);
     for (long id : leases) {
       Lease lease = groups.first().stateMachine().leases().get(id);
       Lease known = group.stateMachine().leases().get(id);
       if (lease == null) {
-        failure =
-            failure.thenCompose(
-                before ->
-                    before == null ? drop(group, id) : CompletableFuture.completedFuture(before));
-        continue;
-      }
-      if (known == null || known.timeToLiveMillis() != lease.timeToLiveOfCopies()) {
+        ended.add(id);
+      } else if (known == null || known.timeToLiveMillis() != lease.timeToLiveOfCopies()) {
         ShardCommand copy = new ShardCommand.CopyLease(copyOf(lease));
         failure =
             failure.thenCompose(
@@ -109,27 +112,6 @@ public final class LeaseCopies {
       }
     }
     return failure;
-  }
-
-  /**
-   * Ends the copy of a lease that has ended. The group then evaluates the write itself: it may be a
-   * retry, or name the lease in a list that does not run.
-   */
-  private CompletableFuture<@Nullable WriteReply> drop(Group group, long id) {
-    return group
-        .readGate()
-        .whenReadable(ReadConsistency.LINEARIZABLE)
-        .<@Nullable WriteReply>thenApply(
-            reached -> {
-              if (reached.refusal() != null) {
-                return new WriteReply.Refused(reached.refusal());
-              }
-              if (group.stateMachine().leases().get(id) == null) {
-                return null;
-              }
-              var _ = end(group);
-              return new WriteReply.Refused(Refusal.MOVED);
-            });
   }
 
   public static TransferredKey.LeaseCopy copyOf(Lease lease) {

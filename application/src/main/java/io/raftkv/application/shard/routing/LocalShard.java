@@ -75,7 +75,10 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
     boolean wasBehind = isBehind(context);
     return new LeaseCopies(groups)
         .withCopies(
-            this, request.leases(), () -> propose(context, request, nextEpoch), request::failed)
+            this,
+            request.leases(),
+            ended -> propose(context, ended.replacedIn(request), nextEpoch),
+            request::failed)
         .thenApply(reply -> groups.shardClient().watermarks().noteLocal(id, reply))
         .thenApply(
             reply ->
@@ -154,7 +157,7 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
   public CompletableFuture<Vote> prepare(ShardRequest.PrepareAndRead request) {
     TwoPhaseCommand.Prepare prepare = request.prepare();
     return new LeaseCopies(groups)
-        .withCopies(this, request.leases().stream(), () -> submit(prepare), failed -> failed)
+        .withCopies(this, request.leases().stream(), _ -> submit(prepare), failed -> failed)
         .thenCompose(
             reply ->
                 reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied _)

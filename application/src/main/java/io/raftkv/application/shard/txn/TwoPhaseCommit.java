@@ -6,6 +6,7 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.TxnReply;
+import io.raftkv.application.lease.MissingLeases;
 import io.raftkv.application.shard.routing.ClusterTime;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
@@ -34,9 +35,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +72,7 @@ public final class TwoPhaseCommit<R> {
   private final Map<Long, KeyRanges> keys = new LinkedHashMap<>();
   private final Map<Long, ShardHandle.Vote> votes = new ConcurrentHashMap<>();
   private final List<Long> leases;
-  private List<Long> existingLeases = List.of();
+  private Set<Long> endedLeases = Set.of();
 
   public TwoPhaseCommit(
       LocalReplicas groups,
@@ -101,8 +104,10 @@ public final class TwoPhaseCommit<R> {
         .thenCompose(
             reached -> {
               LeaseTable existing = groups.first().stateMachine().leases();
-              existingLeases =
-                  leases.stream().filter(lease -> existing.get(lease) != null).toList();
+              endedLeases =
+                  leases.stream()
+                      .filter(lease -> existing.get(lease) == null)
+                      .collect(Collectors.toSet());
               return reached.refusal() == null
                   ? prepareAll()
                   : abort(request.refused(reached.refusal()));
@@ -188,7 +193,10 @@ public final class TwoPhaseCommit<R> {
   }
 
   private CompletableFuture<R> decide(ShardResponse.StoredOutcome earlier) {
-    Command command = KvRequests.command(request);
+    // A key that has not left with its lease yet would bring that lease into the dry run.
+    Command command =
+        KvRequests.command(
+            new MissingLeases(endedLeases, groups.environment().random()).replacedIn(request));
     AuthContext authContext = context.authContext();
     boolean onlyReads = request instanceof KvRequest.OrderedTxn(var txn, _) && txn.onlyReads();
     Denial denial =
@@ -210,7 +218,7 @@ public final class TwoPhaseCommit<R> {
     }
     List<KeyEntry> entries =
         keys.keySet().stream().flatMap(group -> prepared(group).entries().stream()).toList();
-    DryRun dryRun = new DryRun(command, entries, existingLeases);
+    DryRun dryRun = new DryRun(command, entries, leases);
     for (long group : keys.keySet()) {
       if (dryRun.addedBytes(keysOf(group)) > prepared(group).roomBytes()) {
         return abort(request.refused(groups.shardClient().stats().whyFull(group)));

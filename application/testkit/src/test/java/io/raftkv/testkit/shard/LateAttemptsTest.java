@@ -19,6 +19,7 @@ import io.raftkv.application.shard.transfer.RangeTransferWorker;
 import io.raftkv.application.shard.txn.IntentResolver;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.command.TwoPhaseCommand;
@@ -191,6 +192,33 @@ final class LateAttemptsTest extends ShardsTestCase {
     RangeDeletionReply retry = store().deleteRange(EVERYTHING, ID).join();
     assertEquals(4, assertInstanceOf(RangeDeletionReply.Done.class, retry).keys());
     assertNotNull(state(shard).recall(ID.client(), ID.sequence()));
+  }
+
+  @Test
+  void aLateCopyOfARevokedLeaseTakesNoKey() throws InterruptedException {
+    long shard = split(range("a", "d"));
+    long lease = 7;
+    Command.Put leased = new Command.Put(Key.of("a"), Value.EMPTY, 0, Precondition.NONE, lease);
+    store().leases().grant(Duration.ofHours(1), lease).join();
+    AtomicReference<CommandBatch> copy = new AtomicReference<>();
+    groups.fail(
+        shard,
+        batch -> {
+          copy.compareAndSet(null, batch);
+          return new AppendReply.Unknown("held back");
+        });
+    store().put(leased, null).join();
+    store().leases().revoke(lease).join();
+    groups.fail(
+        shard,
+        _ -> { // the copy arrives just before the next write
+          groups.fail(shard, _ -> null);
+          Objects.requireNonNull(groups.of(shard)).replication().log().append(copy.get()).join();
+          return null;
+        });
+
+    assertEquals(
+        new WriteReply.Applied(new Outcome.LeaseNotFound()), store().put(leased, null).join());
   }
 
   @Test
