@@ -42,6 +42,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,7 +73,7 @@ final class HostedReplicaTest {
   private final ScheduledExecutorService watching = Executors.newSingleThreadScheduledExecutor();
   private ShardFolders folders;
   private HostedReplica hosted;
-  private boolean removed;
+  private BooleanSupplier isRemoved = () -> false;
   private long nanos;
 
   @BeforeEach
@@ -94,7 +95,7 @@ final class HostedReplicaTest {
         "n1",
         folders,
         this::create,
-        _ -> removed,
+        _ -> isRemoved.getAsBoolean(),
         Runnable::run,
         () -> nanos,
         new Log4jServerLog());
@@ -171,9 +172,25 @@ final class HostedReplicaTest {
     hosted.reconcile(forming, true);
     tickLater(elsewhere);
     assertNotNull(hosted.group());
-    removed = true;
+    isRemoved = () -> true;
     tickLater(elsewhere);
     assertFalse(folders.hasMember(1));
+  }
+
+  @Test
+  void aReplicaThatIsAdmittedAgainRightAfterTheCheckKeepsItsFiles() {
+    hosted.reconcile(forming, true);
+    isRemoved =
+        () -> {
+          isRemoved = () -> false;
+          return true;
+        };
+
+    tickLater(serving.withReplicas(Map.of("n2", absent)));
+    tickLater(serving);
+
+    assertTrue(folders.hasMember(1));
+    assertNotNull(hosted.group());
   }
 
   @Test
@@ -184,7 +201,7 @@ final class HostedReplicaTest {
     tickLater(serving);
     assertTrue(folders.hasMember(1));
     assertFalse(hosted.isStarting());
-    removed = true;
+    isRemoved = () -> true;
     tickLater(serving);
     assertTrue(hosted.isGone());
   }

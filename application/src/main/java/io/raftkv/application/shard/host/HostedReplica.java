@@ -137,13 +137,27 @@ public final class HostedReplica {
     } else if (isDue && (open == null || !isWanted)) {
       begin(
           () -> {
-            if ((!isWanted || lastError != null) && removalCheck.test(shard.replicas().values())) {
+            if ((!isWanted || lastError != null) && isRemoved(shard.replicas().values())) {
               leave();
             } else if (open == null) {
               open(bootstraps ? shard.replicas() : Map.of());
             }
           });
     }
+  }
+
+  /**
+   * Returns whether the group goes on without this replica. While the answer is under way, the
+   * group may admit an open replica again. So the last check is made after closing it.
+   */
+  private boolean isRemoved(Collection<String> addresses) {
+    if (group != null) {
+      if (!removalCheck.test(addresses)) {
+        return false;
+      }
+      close();
+    }
+    return removalCheck.test(addresses);
   }
 
   private void catchUp(Group open) {
