@@ -200,11 +200,11 @@ final class LateAttemptsTest extends ShardsTestCase {
     long lease = 7;
     Command.Put leased = new Command.Put(Key.of("a"), Value.EMPTY, 0, Precondition.NONE, lease);
     store().leases().grant(Duration.ofHours(1), lease).join();
-    AtomicReference<CommandBatch> copy = new AtomicReference<>();
+    CompletableFuture<CommandBatch> copy = new CompletableFuture<>();
     groups.fail(
         shard,
         batch -> {
-          copy.compareAndSet(null, batch);
+          copy.complete(batch);
           return new AppendReply.Unknown("held back");
         });
     store().put(leased, null).join();
@@ -213,7 +213,7 @@ final class LateAttemptsTest extends ShardsTestCase {
         shard,
         _ -> { // the copy arrives just before the next write
           groups.fail(shard, _ -> null);
-          Objects.requireNonNull(groups.of(shard)).replication().log().append(copy.get()).join();
+          Objects.requireNonNull(groups.of(shard)).replication().log().append(copy.join()).join();
           return null;
         });
 
