@@ -69,7 +69,8 @@ final class ShardedStore implements KeyValueStore {
 
   @Override
   public Leases leases() {
-    return groups.map().live().isEmpty()
+    // The first shard may be unknown here yet, and have keys that the caller must not touch.
+    return groups.map().live().isEmpty() && caller.rights().writable().isAll()
         ? groups.first().store().forSender(context).leases()
         : new ShardedLeases(groups, caller, KeyRanges.ALL);
   }
