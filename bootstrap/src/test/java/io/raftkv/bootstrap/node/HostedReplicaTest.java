@@ -187,7 +187,6 @@ final class HostedReplicaTest {
         };
 
     tickLater(serving.withReplicas(Map.of("n2", absent)));
-    tickLater(serving);
 
     assertTrue(folders.hasMember(1));
     assertNotNull(hosted.group());

@@ -139,7 +139,7 @@ public final class HostedReplica {
           () -> {
             if ((!isWanted || lastError != null) && isRemoved(shard.replicas().values())) {
               leave();
-            } else if (open == null) {
+            } else if (group == null) {
               open(bootstraps ? shard.replicas() : Map.of());
             }
           });

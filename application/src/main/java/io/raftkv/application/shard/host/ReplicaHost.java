@@ -123,6 +123,16 @@ public final class ReplicaHost implements LocalReplicas {
     return shards.values().stream().map(HostedReplica::group).filter(Objects::nonNull).toList();
   }
 
+  @Override
+  public boolean hasResumed() {
+    return hasResumed;
+  }
+
+  @Override
+  public List<Long> unopened() {
+    return shards.keySet().stream().filter(id -> of(id) == null).toList();
+  }
+
   private boolean isWanted(Shard shard) {
     return shard.replicas().containsKey(options.nodeId());
   }

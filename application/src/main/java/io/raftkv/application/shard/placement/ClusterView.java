@@ -95,7 +95,7 @@ public final class ClusterView {
   /** Returns the state of a group. An unknown group is empty and has no leader. */
   public ShardStats group(long id) {
     ShardStats known = groups.get(id);
-    return known != null ? known : new ShardStats(id, 0, 0, 0, 0, null, List.of(), 0, 0);
+    return known != null ? known : ShardStats.unknown(id);
   }
 
   /** Returns whether the group has a leader and a quorum, so that it can change its members. */

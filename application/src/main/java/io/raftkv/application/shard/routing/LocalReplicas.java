@@ -3,6 +3,7 @@ package io.raftkv.application.shard.routing;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.Environment;
 import io.raftkv.domain.shard.ShardMap;
+import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,16 @@ public interface LocalReplicas {
 
   /** Returns the group of the shard; null if this node has not opened it. */
   @Nullable Group of(long shardId);
+
+  /** Returns whether this node has found the replicas on its disk since its start. */
+  default boolean hasResumed() {
+    return true;
+  }
+
+  /** Returns the shards of which this node has a replica that is not open. */
+  default List<Long> unopened() {
+    return List.of();
+  }
 
   /** Returns the client for the groups in which only other nodes take part. */
   ShardClient shardClient();

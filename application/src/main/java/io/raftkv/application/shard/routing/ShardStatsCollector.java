@@ -292,7 +292,9 @@ public final class ShardStatsCollector {
   /** Responds to another node. */
   public CompletableFuture<ShardResponse> respond(LocalShard replica, StatsRequest request) {
     return switch (request) {
-      case StatsRequest.Describe _ -> CompletableFuture.completedFuture(report());
+      case StatsRequest.Describe _ ->
+          CompletableFuture.completedFuture(
+              groups.hasResumed() ? report() : new ShardResponse.NoReplica());
       case StatsRequest.FindSplitKey(boolean byWrites, int percent) ->
           findSplitPoint(replica.group(), byWrites, percent);
     };
@@ -311,7 +313,13 @@ public final class ShardStatsCollector {
 
   private StatsResponse.Report report() {
     List<ShardStats> all = new ArrayList<>();
-    own().forEach((id, group) -> all.add(describe(id, group)));
+    List<Long> unopened =
+        groups.unopened(); // first, so that a replica that opens now is in one of the two
+    Map<Long, Group> own = own();
+    own.forEach((id, group) -> all.add(describe(id, group)));
+    unopened.stream()
+        .filter(id -> !own.containsKey(id))
+        .forEach(id -> all.add(ShardStats.unknown(id)));
     long left = groups.first().store().statistics().quotaBytes(); // what the shards leave
     long taken = all.stream().filter(group -> group.id() != 0).mapToLong(ShardStats::bytes).sum();
     return new StatsResponse.Report(zone, Math.max(left, left + taken), replicasMax, all);

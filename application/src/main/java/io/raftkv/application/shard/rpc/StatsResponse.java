@@ -51,6 +51,11 @@ public sealed interface StatsResponse extends ShardResponse {
       members = List.copyOf(members);
     }
 
+    /** Returns a group of which nothing is known. It is empty, and has no leader. */
+    public static ShardStats unknown(long id) {
+      return new ShardStats(id, 0, 0, 0, 0, null, List.of(), 0, 0);
+    }
+
     /** Returns the keys read and written in a second. */
     public long load() {
       return reads + writes;

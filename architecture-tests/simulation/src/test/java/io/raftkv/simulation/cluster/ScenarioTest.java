@@ -63,17 +63,23 @@ class ScenarioTest {
 
   /** Plays the steps on a cluster whose keys with the prefix "s" are a shard. */
   private void play(Runnable steps) {
+    playWithoutShard(
+        () -> {
+          split();
+          steps.run();
+        });
+  }
+
+  private void split() {
+    leaderOf(0).shards().change(new Shards.Split(KeyRange.prefix(new byte[] {'s'}))).join();
+    client.sleep(CALM);
+  }
+
+  private void playWithoutShard(Runnable steps) {
     CompletableFuture<?> end = new CompletableFuture<>();
     client.start(
         () -> {
           cluster.start(null);
-          client.sleep(CALM);
-          cluster
-              .servers()
-              .getFirst()
-              .shards()
-              .change(new Shards.Split(KeyRange.prefix(new byte[] {'s'})))
-              .join();
           client.sleep(CALM);
           steps.run();
           end.complete(null);
@@ -200,6 +206,67 @@ class ScenarioTest {
         });
   }
 
+  @Test
+  void aNodeThatHasNotHeardOfTheFirstShardChecksTheKeysOfALeaseThere() {
+    playWithoutShard(
+        () -> {
+          Server leader = leaderOf(0);
+          UUID guest = addGuest(leader);
+          asAdmin(
+              leader,
+              admin -> leader.accounts().setScope(admin, guest, Scope.of(List.of(Key.of("z")))));
+          client.sleep(CALM);
+          Server lagging = serverOtherThan(leader.name());
+          lagging.process().pause();
+          split();
+          long lease = 7;
+          var put =
+              new Command.Put(
+                  Key.of("s1"), Value.EMPTY, Command.NO_DEADLINE, Precondition.NONE, lease);
+          assertInstanceOf(
+              LeaseReply.Done.class,
+              as(
+                  SimulatedUser.ADMIN,
+                  leader,
+                  store -> store.leases().grant(Duration.ofHours(1), lease)));
+          assertInstanceOf(
+              WriteReply.Applied.class,
+              as(SimulatedUser.ADMIN, leader, store -> store.put(put, null)));
+          slowedDown(lagging).process().resume();
+
+          assertEquals(
+              new LeaseReply.Failed<>(new WriteReply.Denied(Denial.SCOPE)),
+              asGuest(lagging, store -> store.leases().revoke(lease)));
+        });
+  }
+
+  @Test
+  void aNodeThatHasTheOnlyCopyOfAShardIsNotRemovedWhileItStarts() {
+    cluster = newCluster(1, true);
+    play(
+        () -> {
+          Node holder = requireNonNull(cluster.node(leaderOf(SHARD).name()));
+          Server asked = outsideShard();
+          if (holder.name().equals(leaderOf(0).name())) {
+            var _ = asked.members().stepDown().join();
+            client.sleep(CALM);
+          }
+          var _ =
+              asked
+                  .shards()
+                  .change(new Shards.MoveReplica(SHARD, holder.name(), asked.name()))
+                  .join();
+          holder.crash();
+          holder.start();
+
+          var _ = asked.members().remove(holder.name()).join();
+
+          assertTrue(
+              cluster.group(0).members().contains(holder.name())
+                  || cluster.group(SHARD).members().contains(asked.name()));
+        });
+  }
+
   private UUID addGuest(Server server) {
     String name = SimulatedUser.GUEST.userName();
     asAdmin(
@@ -255,12 +322,13 @@ class ScenarioTest {
   }
 
   private static <T> T asGuest(Server server, Function<KeyValueStore, CompletableFuture<T>> use) {
+    return as(SimulatedUser.GUEST, server, use);
+  }
+
+  private static <T> T as(
+      SimulatedUser user, Server server, Function<KeyValueStore, CompletableFuture<T>> use) {
     return server
-        .serve(
-            SimulatedUser.GUEST,
-            Action.WRITE_KEYS,
-            () -> "a request",
-            granted -> use.apply(granted.store()))
+        .serve(user, Action.WRITE_KEYS, () -> "a request", granted -> use.apply(granted.store()))
         .join()
         .orElseThrow();
   }
