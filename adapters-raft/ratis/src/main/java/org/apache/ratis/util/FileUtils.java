@@ -83,28 +83,44 @@ public interface FileUtils {
     return channel.get();
   }
 
-  /** Opens a file to write. The content is on disk once the stream is closed. */
+  /**
+   * Opens a file to write. The content is on disk once the stream is closed. Closing fails if a
+   * write has failed, since Ratis would else rename the incomplete file over the old one.
+   */
   static OutputStream newOutputStreamForceAtClose(File file, OpenOption... options)
       throws IOException {
     FileChannel channel = newFileChannel(file, options);
     OutputStream out = Channels.newOutputStream(channel);
     return new OutputStream() {
+      private boolean isIncomplete;
+      private boolean isClosed;
+
       @Override
       public void write(int b) throws IOException {
-        out.write(b);
+        write(new byte[] {(byte) b}, 0, 1);
       }
 
       @Override
       public void write(byte[] bytes, int offset, int length) throws IOException {
-        out.write(bytes, offset, length);
+        try {
+          out.write(bytes, offset, length);
+        } catch (IOException e) {
+          isIncomplete = true;
+          throw e;
+        }
       }
 
       @Override
       public void close() throws IOException {
+        if (isClosed) {
+          return;
+        }
+        isClosed = true;
         try (channel) {
-          if (channel.isOpen()) {
-            channel.force(true);
+          if (isIncomplete) {
+            throw new IOException(file + " is incomplete, since a write has failed");
           }
+          channel.force(true);
         }
       }
     };
