@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
@@ -53,6 +54,21 @@ final class FileNamesTest {
     }
     assertEquals("term=2", Files.readString(vote.toPath()));
     assertEquals("raft-meta", synced.getLast());
+  }
+
+  /** A full disk fails a write too, and so does an interrupt. */
+  @Test
+  void fileIsNotReplacedAfterAFailedWrite() throws IOException {
+    File vote = folder.resolve("raft-meta").toFile();
+    Files.writeString(vote.toPath(), "term=1");
+    OutputStream out = new AtomicFileOutputStream(vote);
+    Thread.currentThread().interrupt();
+    assertThrows(IOException.class, () -> out.write("term=2".getBytes(StandardCharsets.UTF_8)));
+    assertTrue(Thread.interrupted());
+
+    assertThrows(IOException.class, out::close);
+
+    assertEquals("term=1", Files.readString(vote.toPath()));
   }
 
   @Test
