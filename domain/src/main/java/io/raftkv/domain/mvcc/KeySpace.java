@@ -46,6 +46,7 @@ public final class KeySpace {
   private int supersededSinceCompaction;
   private long bytesSinceCompaction;
   private long largestEntryBytes; // the most that one entry has superseded while over the limit
+  private long largestEntryRevision;
   private long lastAddedRevision;
   private int longestKeyBytes; // of all keys so far; apply thread only
   private long compactedTo; // by a command; apply thread only
@@ -242,7 +243,10 @@ public final class KeySpace {
   public void compact(long publishedRevision) {
     int versions = DROPPED_PER_SUPERSEDED * (1 + supersededSinceCompaction);
     long bytesLeft = historyBytes - DROPPED_PER_SUPERSEDED * bytesSinceCompaction;
-    largestEntryBytes = Math.max(largestEntryBytes, bytesSinceCompaction);
+    if (bytesSinceCompaction > largestEntryBytes) {
+      largestEntryBytes = bytesSinceCompaction;
+      largestEntryRevision = publishedRevision;
+    }
     supersededSinceCompaction = 0;
     bytesSinceCompaction = 0;
     compact(publishedRevision, versions, bytesLeft);
@@ -273,7 +277,8 @@ public final class KeySpace {
       historyBytes -= oldest.bytes();
       drop(oldest);
     }
-    if (historyBytes <= retention.bytes()) {
+    if (historyBytes <= retention.bytes()
+        || history.element().sinceRevision() > largestEntryRevision) {
       largestEntryBytes = 0;
     }
     publishedHistoryBytes = historyBytes;

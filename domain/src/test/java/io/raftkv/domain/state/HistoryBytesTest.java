@@ -111,15 +111,37 @@ final class HistoryBytesTest {
   }
 
   @Test
-  void pinKeepsOneDeletionOfAnySizeButNotEndlessWrites() {
+  void aLaterPinGetsNoRoomForADeletionThatHasLeftTheHistory() {
+    Command deletion = deletionOfLargeKeys();
+    KeySpace keys = machine.keySpace();
+    apply(put(ONE, LIMIT + LARGE)); // once it is replaced, the history stays over its limit
+    try (KeySpace.Pin _ = keys.pin(51)) {
+      apply(deletion);
+    }
+    try (KeySpace.Pin _ = keys.pin(52)) {
+      for (int i = 0; i < 60; i++) {
+        apply(put(ONE, LARGE));
+        assertTrue(keys.historyBytes() <= 2 * LIMIT + 2 * LARGE, "after write " + i);
+      }
+    }
+  }
+
+  /** Writes 50 large keys, and returns their deletion. */
+  private Command deletionOfLargeKeys() {
     List<Command.Change> deletes = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       apply(put(Key.of("k" + i), LARGE));
       deletes.add(new Command.Delete(Key.of("k" + i), Precondition.NONE));
     }
+    return new Command.Batch(deletes);
+  }
+
+  @Test
+  void pinKeepsOneDeletionOfAnySizeButNotEndlessWrites() {
+    Command deletion = deletionOfLargeKeys();
     KeySpace keys = machine.keySpace();
     try (KeySpace.Pin pin = keys.pin(50)) {
-      apply(new Command.Batch(deletes));
+      apply(deletion);
       apply(put(ONE, LARGE));
       assertTrue(pin.covers(keys, 50));
       for (int i = 0; i < 30; i++) {
