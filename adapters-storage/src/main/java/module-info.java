@@ -11,10 +11,12 @@ module io.raftkv.adapters.storage {
   exports io.raftkv.adapters.storage.cache;
   exports io.raftkv.adapters.storage.cipher;
   exports io.raftkv.adapters.storage.codec;
+  exports io.raftkv.adapters.storage.disk;
   exports io.raftkv.adapters.storage.keyring;
   exports io.raftkv.adapters.storage.member;
   exports io.raftkv.adapters.storage.offline;
   exports io.raftkv.adapters.storage.offline.inspect;
   exports io.raftkv.adapters.storage.offline.restore;
+  exports io.raftkv.adapters.storage.value;
   exports io.raftkv.adapters.storage.wal;
 }

@@ -318,6 +318,8 @@ final class WallsTest {
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.node.GroupFactory")
         .and()
+        .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.time.SystemScheduler") // end when idle
+        .and()
         .doNotHaveFullyQualifiedName("io.raftkv.client.ClientThreads")
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.client.testing.FakeRaftKv")

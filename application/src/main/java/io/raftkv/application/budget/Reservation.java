@@ -1,10 +1,15 @@
 package io.raftkv.application.budget;
 
 import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.domain.key.StoredValue;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The part of the {@link ResponseBudget} that one request holds, from before its response is built
  * until the response has left the node. Thread-safe; no method blocks. After a wait, the futures
- * complete on a thread of the common pool.
+ * complete on a thread of the common pool, or on one that reads values from disk.
  */
 public final class Reservation implements AutoCloseable {
   /** The most that a write reserves for its list of keys, before it knows their sizes. */
@@ -22,7 +27,9 @@ public final class Reservation implements AutoCloseable {
   private final Runnable disconnect;
   private volatile boolean isUsed; // until then, nothing needs the budget's lock
   private volatile boolean isCancelled;
+  private volatile boolean isClosed;
   private volatile @Nullable WatchBuffer events;
+  private final AtomicReference<@Nullable LoadedValues> loaded = new AtomicReference<>();
 
   // Guarded by the budget.
   ResponseBudget.@Nullable Pool pool;
@@ -45,6 +52,18 @@ public final class Reservation implements AutoCloseable {
   public <T> CompletableFuture<Optional<T>> read(
       Supplier<CompletableFuture<T>> read, ToLongFunction<T> size) {
     return read(read, size, OptionalLong.empty());
+  }
+
+  /**
+   * Works as the method above, and then loads the values that the response shows.
+   *
+   * @param values returns those that lie on disk; see {@link ResponseValues}
+   */
+  public <T> CompletableFuture<Optional<T>> read(
+      Supplier<CompletableFuture<T>> read,
+      ToLongFunction<T> size,
+      Function<T, List<StoredValue>> values) {
+    return load(read(read, size), values);
   }
 
   private <T> CompletableFuture<Optional<T>> read(
@@ -83,14 +102,58 @@ public final class Reservation implements AutoCloseable {
     return resize(first) ? made.get() : await(first, budget.deadline(), made);
   }
 
+  /** Works as the method above, and then loads the values that the response shows. */
+  public <T> CompletableFuture<Optional<T>> write(
+      long keys,
+      Supplier<CompletableFuture<T>> write,
+      ToLongFunction<T> size,
+      Function<T, List<StoredValue>> values) {
+    return load(write(keys, write, size), values);
+  }
+
   /**
    * Runs a transaction as a {@link #read} if it writes nothing, and otherwise as a {@link #write}.
    */
-  public <T> CompletableFuture<Optional<T>> run(
-      OrderedTransaction transaction, Supplier<CompletableFuture<T>> run, ToLongFunction<T> size) {
-    return transaction.onlyReads()
-        ? read(run, size)
-        : write(transaction.readKeysAtMost(), run, size);
+  public CompletableFuture<Optional<OrderedTxnReply>> run(
+      OrderedTransaction transaction,
+      Supplier<CompletableFuture<OrderedTxnReply>> run,
+      ToLongFunction<OrderedTxnReply> size) {
+    return load(
+        transaction.onlyReads() ? read(run, size) : write(transaction.readKeysAtMost(), run, size),
+        ResponseValues::of);
+  }
+
+  /**
+   * Keeps the values of a reply in memory, until the next reply or the end of the request. Only a
+   * single value enters the cache, so that a long range pushes no hot value out.
+   */
+  private <T> CompletableFuture<Optional<T>> load(
+      CompletableFuture<Optional<T>> granted, Function<T, List<StoredValue>> values) {
+    return granted.thenCompose(
+        reply -> {
+          List<StoredValue> stored = reply.isEmpty() ? List.of() : values.apply(reply.get());
+          if (stored.isEmpty()) {
+            return granted;
+          }
+          replace(null);
+          return LoadedValues.load(stored, stored.size() == 1, budget.disk)
+              .thenApply(
+                  next -> {
+                    next.hold();
+                    replace(next);
+                    if (isClosed) {
+                      replace(null);
+                    }
+                    return reply;
+                  });
+        });
+  }
+
+  private void replace(@Nullable LoadedValues next) {
+    LoadedValues before = loaded.getAndSet(next);
+    if (before != null) {
+      before.release();
+    }
   }
 
   private <T> CompletableFuture<Optional<T>> written(T reply, long needed) {
@@ -153,7 +216,7 @@ public final class Reservation implements AutoCloseable {
    * @param isRead returns whether the client has read most of what was sent; any thread may ask
    */
   public WatchBuffer forWatches(BooleanSupplier isRead) {
-    WatchBuffer buffer = new WatchBuffer(budget.watches, isRead, disconnect);
+    WatchBuffer buffer = new WatchBuffer(budget.watches, budget.disk, isRead, disconnect);
     events = buffer;
     if (isCancelled) {
       buffer.close();
@@ -192,6 +255,8 @@ public final class Reservation implements AutoCloseable {
   @Override
   public void close() {
     isCancelled = true;
+    isClosed = true;
+    replace(null);
     if (isUsed) {
       budget.release(this);
     }

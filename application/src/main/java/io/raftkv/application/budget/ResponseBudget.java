@@ -53,6 +53,9 @@ public final class ResponseBudget {
   /** The memory for events. It is apart, so that stalled watches never delay requests. */
   final WatchBudget watches;
 
+  /** The threads that read values from disk. */
+  final Executor disk;
+
   private final Pool small;
   private final Pool large;
   private final long largestBytes;
@@ -124,6 +127,7 @@ public final class ResponseBudget {
       Executor later,
       Scheduler scheduler) {
     this.threads = scheduler.pool();
+    this.disk = scheduler.disk();
     this.small = new Pool(bytes / 8);
     this.large = new Pool(bytes - small.limit);
     this.largestBytes = Math.max(bytes, largestBytes);

@@ -66,8 +66,7 @@ final class WatchBudget {
       List.copyOf(holders).forEach(this::releaseIfRead);
     }
     if (taken < limit && (hasTurn || waiting.isEmpty())) {
-      add(buffer, bytes);
-      buffer.isSending = false;
+      force(buffer, bytes);
       return true;
     }
     if (hasTurn) {
@@ -77,6 +76,15 @@ final class WatchBudget {
     }
     checkLater();
     return false;
+  }
+
+  /** Counts an event that must not wait any more, even beyond the budget. */
+  synchronized void force(WatchBuffer buffer, long bytes) {
+    if (!buffer.isClosed) {
+      releaseIfRead(buffer);
+      add(buffer, bytes);
+      buffer.isSending = false;
+    }
   }
 
   /** Notes that the transport has all events for which the buffer has taken memory. */

@@ -6,19 +6,23 @@ import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.application.api.watch.Watches;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The events of one stream that its client has not read yet, as a part of the node's budget for
  * them. A large signal reaches its watcher, which copies the values, only when there is memory for
- * it. Small signals never wait. Thread-safe.
+ * it. Small signals never wait for memory. Values on disk are loaded next, by another thread.
+ * Thread-safe.
  */
 public final class WatchBuffer {
   /** The largest signal that needs no memory from the budget. */
@@ -31,6 +35,7 @@ public final class WatchBuffer {
   private static final int EVENT_BYTES = 128;
 
   private final WatchBudget budget;
+  private final Executor disk;
   private final BooleanSupplier isRead;
   private final Runnable disconnect;
 
@@ -40,7 +45,8 @@ public final class WatchBuffer {
   boolean isClosed;
   long readDeadline;
 
-  WatchBuffer(WatchBudget budget, BooleanSupplier isRead, Runnable disconnect) {
+  WatchBuffer(WatchBudget budget, Executor disk, BooleanSupplier isRead, Runnable disconnect) {
+    this.disk = disk;
     this.budget = budget;
     this.isRead = isRead;
     this.disconnect = disconnect;
@@ -101,6 +107,9 @@ public final class WatchBuffer {
     private final Deque<Held> held = new ArrayDeque<>(1);
     private boolean hasTaken; // since the last pause
 
+    /** The values of the next signal, once that signal has its memory; null if none are on disk. */
+    private @Nullable CompletableFuture<LoadedValues> loading;
+
     CountedWatcher(Watcher watcher, boolean withPrevious) {
       this.withPrevious = withPrevious;
       this.watcher = watcher;
@@ -160,11 +169,44 @@ public final class WatchBuffer {
         }
         held.clear();
       }
+      loading = null;
       watcher.next(signal);
       startSending();
     }
 
+    /** Returns whether the signal, which is the next one, can be passed now. */
     private boolean take(WatchSignal signal) {
+      if (loading != null) {
+        boolean isLoaded = loading.isDone();
+        long needed = bytes(signal, withPrevious);
+        if (isLoaded && needed > SMALL_BYTES) {
+          budget.force(WatchBuffer.this, needed);
+          hasTaken = true;
+        }
+        return isLoaded;
+      }
+      if (!reserve(signal)) {
+        return false;
+      }
+      List<StoredValue> stored = ResponseValues.of(signal, withPrevious);
+      if (stored.isEmpty()) {
+        return true;
+      }
+      loading = LoadedValues.load(stored, false, disk);
+      if (loading.isDone()) {
+        return true;
+      }
+      var _ =
+          loading.whenComplete(
+              (_, _) -> {
+                budget.startSending(
+                    WatchBuffer.this); // frees the memory even if the watch has ended
+                resume(); // a call of pause() follows
+              });
+      return false;
+    }
+
+    private boolean reserve(WatchSignal signal) {
       long needed = bytes(signal, withPrevious);
       if (needed <= SMALL_BYTES) {
         return true;
@@ -175,7 +217,23 @@ public final class WatchBuffer {
       return isTaken;
     }
 
+    /** Passes the signal on. A value that could not be read ends the watch by an exception. */
     private void pass(WatchSignal signal, @Nullable ResumeToken after) {
+      if (loading == null) {
+        deliver(signal, after);
+        return;
+      }
+      LoadedValues values = loading.join();
+      loading = null;
+      values.hold();
+      try {
+        deliver(signal, after);
+      } finally {
+        values.release();
+      }
+    }
+
+    private void deliver(WatchSignal signal, @Nullable ResumeToken after) {
       if (after == null) {
         watcher.next(signal);
       } else {
@@ -186,7 +244,7 @@ public final class WatchBuffer {
     @Override
     public void pause() {
       boolean wasHolding = !held.isEmpty();
-      while (!held.isEmpty() && hasRoom() && take(held.getFirst().signal())) {
+      while (!held.isEmpty() && (loading != null || hasRoom()) && take(held.getFirst().signal())) {
         Held first = held.removeFirst();
         pass(first.signal(), first.after());
       }
@@ -198,7 +256,7 @@ public final class WatchBuffer {
     }
 
     private void startSending() {
-      if (hasTaken) {
+      if (hasTaken && loading == null) {
         hasTaken = false;
         budget.startSending(WatchBuffer.this);
       }

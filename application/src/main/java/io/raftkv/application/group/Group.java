@@ -17,6 +17,7 @@ import io.raftkv.application.store.TtlSweeper;
 import io.raftkv.application.watch.ChangePublisher;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.snapshot.StateImage;
@@ -64,7 +65,8 @@ public final class Group {
     this.environment = environment;
     LongSupplier nanoTime = environment.scheduler()::nanoTime;
     ChangePublisher publisher = new ChangePublisher(cache);
-    stateMachine = new StateMachine(options.retention(), publisher);
+    stateMachine =
+        new StateMachine(options.retention(), RequestLimits.STANDARD, options.values(), publisher);
     state = ReplicatedState.of(stateMachine);
     this.replication = replication.apply(stateMachine::view);
     commit =
@@ -82,7 +84,9 @@ public final class Group {
             cache,
             environment,
             options.quotaBytes(),
-            this.replication.leaseRenewer(leaseExpirer));
+            this.replication.leaseRenewer(leaseExpirer),
+            options.values());
+    store.limitHeap(options.heapQuotaBytes());
     ttlSweeper =
         new TtlSweeper(
             stateMachine,

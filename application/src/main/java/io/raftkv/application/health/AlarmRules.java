@@ -70,7 +70,10 @@ public final class AlarmRules {
    * @param refusedForRoom the number of writes that were refused because the store was full
    */
   public void store(StoreStatistics store, long refusedForRoom) {
-    long share = percent(store.memoryBytes(), store.quotaBytes());
+    StoreStatistics.Heap heap = store.heap();
+    long ofHeap = percent(heap.bytes(), heap.quotaBytes());
+    long share = Math.max(ofHeap, percent(store.memoryBytes(), store.quotaBytes()));
+    boolean isDisk = share > ofHeap;
     if (refusedForRoom > refused && share >= FULL_FOR_SOME) {
       fullFrom = Math.min(share, fullFrom);
     }
@@ -79,9 +82,11 @@ public final class AlarmRules {
         "keys and values take "
             + share
             + " % of the "
-            + store.quotaBytes() / MIB
+            + (isDisk ? store.quotaBytes() : heap.quotaBytes()) / MIB
             + " MiB that they may take; ";
-    String advice = "delete keys, or raise storage.quota_bytes and the heap";
+    String advice =
+        "delete keys, or raise "
+            + (isDisk ? "storage.disk_quota_bytes" : "storage.quota_bytes and the heap");
     boolean full = exceeds(AlarmCode.STORE_FULL, share, fullFrom);
     fullFrom = full ? fullFrom : FULL;
     boolean almost =

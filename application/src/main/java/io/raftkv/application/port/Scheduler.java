@@ -29,6 +29,11 @@ public interface Scheduler {
   /** Returns the shared threads, for work that is too long or too deep for the caller's thread. */
   Executor pool();
 
+  /** Returns the threads that wait for the disk while values are read, and do little else. */
+  default Executor disk() {
+    return pool();
+  }
+
   /** Blocks the calling thread for the time. */
   void sleep(Duration time) throws InterruptedException;
 

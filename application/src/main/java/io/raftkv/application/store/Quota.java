@@ -1,5 +1,8 @@
 package io.raftkv.application.store;
 
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.command.Command;
@@ -10,13 +13,19 @@ import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.state.StateMachine;
 import org.jspecify.annotations.Nullable;
 
-/** The memory that the keys and the remembered requests of a store may use. Thread-safe. */
+/**
+ * The size that the keys and the remembered requests of a store may have. If large values lie on
+ * disk, the part in the heap has a limit of its own. Thread-safe.
+ */
 final class Quota {
   private final StateMachine state;
+  private final ValueLog values;
   private volatile long bytes;
+  private volatile long heapBytes = Long.MAX_VALUE;
   private volatile long ofPeers = Long.MAX_VALUE;
 
-  Quota(StateMachine state, long bytes) {
+  Quota(StateMachine state, ValueLog values, long bytes) {
+    this.values = values;
     this.state = state;
     this.bytes = bytes;
   }
@@ -29,6 +38,19 @@ final class Quota {
     bytes = now;
   }
 
+  void heapBytes(long now) {
+    heapBytes = now;
+  }
+
+  /** Returns what the store uses of the heap, and what it may use. */
+  StoreStatistics.Heap heap() {
+    return new StoreStatistics.Heap(usedHeap(), Math.min(bytes, heapBytes));
+  }
+
+  private long usedHeap() {
+    return state.heapBytes() + state.requestBytes();
+  }
+
   /** Sets what the store may use on the fullest of the other nodes that have a replica. */
   void ofPeers(long now) {
     ofPeers = now;
@@ -37,6 +59,11 @@ final class Quota {
   /** Returns what the store may still take on all its nodes; negative if it uses too much. */
   long room() {
     return Math.min(bytes, ofPeers) - used();
+  }
+
+  /** Works as {@link #room}, for the part of the store in this node's heap. */
+  long heapRoom() {
+    return heapBytes - usedHeap();
   }
 
   /** Returns what the store uses. */
@@ -49,9 +76,20 @@ final class Quota {
    * otherwise nobody could free memory in a full store.
    */
   boolean hasRoomFor(Command command) {
-    long room = room();
-    return MemoryEstimate.mostAdded(command) <= room
-        || MemoryEstimate.added(command, state.keySpace()) <= Math.max(0, room);
+    long most = MemoryEstimate.mostAdded(command);
+    return fits(command, most, room(), Integer.MAX_VALUE)
+        && fits(command, most, heapRoom(), values.thresholdBytes());
+  }
+
+  private boolean fits(Command command, long mostAdded, long room, int threshold) {
+    return mostAdded <= room
+        || MemoryEstimate.added(command, state.keySpace(), threshold) <= Math.max(0, room);
+  }
+
+  /** Returns why the command's values could not be written to disk; null if they could. */
+  @Nullable Refusal diskRefusal(Command command) {
+    Refusal why = values.unavailableReason();
+    return why == null || MemoryEstimate.mostAdded(command) < values.thresholdBytes() ? null : why;
   }
 
   /**
@@ -60,10 +98,11 @@ final class Quota {
    */
   boolean hasRoomForRequest(@Nullable AuthContext sender, RequestId id) {
     Key root = sender == null ? null : state.authState().rootOf(sender.actor().userId());
-    return state.requestBytes() <= bytes / 2
+    long most = Math.min(bytes, heapBytes) / 2;
+    return state.requestBytes() <= most
         && (root == null
             || isAlone(root)
-            || state.leavesRoomForRequests(root, DedupRules.clientOf(sender, id), bytes / 2));
+            || state.leavesRoomForRequests(root, DedupRules.clientOf(sender, id), most));
   }
 
   /** Returns whether the group serves no keys outside of the root. */

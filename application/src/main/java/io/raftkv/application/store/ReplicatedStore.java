@@ -25,6 +25,7 @@ import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.port.log.ReadBarrier;
+import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.txn.OrderedTxnValidator;
@@ -37,8 +38,10 @@ import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.MemoryEstimate;
+import io.raftkv.domain.mvcc.NeededValues;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.StateMachine;
 import java.time.InstantSource;
@@ -105,6 +108,27 @@ public final class ReplicatedStore implements KeyValueStore {
       Environment environment,
       long quotaBytes,
       LeaseRenewer leaseRenewer) {
+    this(
+        groupCommit,
+        readGate,
+        stateMachine,
+        cache,
+        environment,
+        quotaBytes,
+        leaseRenewer,
+        ValueLog.NONE);
+  }
+
+  /** Creates a store whose state keeps its large values in the value log. */
+  public ReplicatedStore(
+      GroupCommit groupCommit,
+      ReadGate readGate,
+      StateMachine stateMachine,
+      PointReadCache cache,
+      Environment environment,
+      long quotaBytes,
+      LeaseRenewer leaseRenewer,
+      ValueLog values) {
     this.groupCommit = groupCommit;
     this.readGate = readGate;
     this.stateMachine = stateMachine;
@@ -112,7 +136,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.clock = environment.clock();
     this.environment = environment;
     this.deadlines = new Deadlines(clock);
-    this.quota = new Quota(stateMachine, quotaBytes);
+    this.quota = new Quota(stateMachine, values, quotaBytes);
     Scheduler scheduler = environment.scheduler();
     this.throttle = new HistoryThrottle(stateMachine, quota, readGate, clock, scheduler);
     this.leaseBatcher =
@@ -150,6 +174,11 @@ public final class ReplicatedStore implements KeyValueStore {
   /** Sets the memory that keys and remembered requests may use from now on. */
   public void limit(long quotaBytes) {
     quota.bytes(quotaBytes);
+  }
+
+  /** Sets the part of the limit that may lie in the heap, if large values lie on disk. */
+  public void limitHeap(long heapBytes) {
+    quota.heapBytes(heapBytes);
   }
 
   /** Sets the memory that the other replicas have for keys and remembered requests. */
@@ -192,10 +221,27 @@ public final class ReplicatedStore implements KeyValueStore {
 
   /** Returns the memory that the keys may still take, in bytes. */
   public long roomBytes() {
-    return Math.max(0, quota.room());
+    return quota.heapRoom() <= 0 ? 0 : Math.max(0, quota.room());
   }
 
+  /**
+   * Proposes a command, once the values that it needs from disk have been read. The apply thread
+   * then finds them in a cache, and a damaged one fails this request instead of the log.
+   */
   CompletableFuture<WriteReply> submit(Command command, @Nullable RequestId id) {
+    boolean hasStored = stateMachine.heapBytes() < stateMachine.bytes();
+    List<StoredValue> needed =
+        hasStored ? NeededValues.of(command, stateMachine.keySpace()) : List.of();
+    if (needed.isEmpty() || needed.stream().allMatch(value -> value.peek() != null)) {
+      return submitFenced(command, id);
+    }
+    return CompletableFuture.runAsync(
+            () -> needed.forEach(value -> value.cache(value.unsafeArray())),
+            environment.scheduler().disk())
+        .thenCompose(_ -> submitFenced(command, id));
+  }
+
+  private CompletableFuture<WriteReply> submitFenced(Command command, @Nullable RequestId id) {
     boolean isFenced = id != null && stateMachine.ownership().requiresFences();
     Fence fence = isFenced ? new Fence(nextEpoch, null) : null;
     return throttle.submit(authContext, command, () -> submit(command, id, fence));
@@ -213,6 +259,10 @@ public final class ReplicatedStore implements KeyValueStore {
     if (!quota.hasRoomFor(command)) {
       counts.refusedForRoom.increment();
       return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.STORE_FULL));
+    }
+    Refusal ofDisk = quota.diskRefusal(command);
+    if (ofDisk != null) {
+      return CompletableFuture.completedFuture(new WriteReply.Refused(ofDisk));
     }
     if (id != null && !quota.hasRoomForRequest(authContext, id)) {
       return CompletableFuture.completedFuture(
@@ -438,6 +488,7 @@ public final class ReplicatedStore implements KeyValueStore {
         view.revision(),
         view.appliedIndex(),
         view.hash().hex(),
-        cache.statistics());
+        cache.statistics(),
+        quota.heap());
   }
 }

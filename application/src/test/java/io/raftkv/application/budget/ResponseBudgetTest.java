@@ -2,10 +2,16 @@ package io.raftkv.application.budget;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.port.RealTime;
+import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.Value;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +64,54 @@ final class ResponseBudgetTest {
     first.close();
     assertEquals(Optional.of(2), second.join());
     assertEquals(5 * MIB, budget.takenBytes());
+  }
+
+  private static CompletableFuture<Optional<StoredValue>> read(
+      Reservation reservation, StoredValue value) {
+    return reservation.read(() -> CompletableFuture.completedFuture(value), Value::size, List::of);
+  }
+
+  @Test
+  void valuesAreLoadedByAnotherThreadOnceThereIsMemory() {
+    Thread caller = Thread.currentThread();
+    AtomicInteger reads = new AtomicInteger();
+    StoredValue value =
+        ColdValues.of(
+            5 << 20,
+            () -> {
+              assertNotSame(caller, Thread.currentThread());
+              reads.incrementAndGet();
+              return new byte[5 << 20];
+            });
+    Reservation first = holding(5 * MIB);
+    Reservation second = open();
+    CompletableFuture<Optional<StoredValue>> reply = read(second, value);
+    assertEquals(0, reads.get());
+
+    first.close();
+    assertEquals(5 << 20, reply.join().orElseThrow().unsafeArray().length);
+    assertEquals(1, reads.get());
+    second.close();
+    assertNull(value.peek());
+  }
+
+  @Test
+  void valuesLeaveTheMemoryWithTheNextPageAndWithAClientThatIsGone() {
+    Reservation pages = open();
+    StoredValue first = ColdValues.of(1_500);
+    var _ = read(pages, first).join();
+    assertNotNull(first.peek());
+
+    StoredValue last =
+        ColdValues.of(
+            1_500,
+            () -> {
+              pages.close();
+              return new byte[1_500];
+            });
+    var _ = read(pages, last).join();
+    assertNull(first.peek());
+    assertNull(last.peek());
   }
 
   @Test

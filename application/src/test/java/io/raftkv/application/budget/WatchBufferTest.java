@@ -2,6 +2,8 @@ package io.raftkv.application.budget;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.watch.Watch;
@@ -10,6 +12,7 @@ import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
@@ -26,6 +29,7 @@ final class WatchBufferTest {
   private static final int LARGE = 100_000;
 
   private final List<Runnable> tasks = new ArrayList<>();
+  private final List<Runnable> reads = new ArrayList<>();
   private long nanos;
   private final WatchBudget budget = new WatchBudget(2 * LARGE, () -> nanos, tasks::add, () -> {});
 
@@ -38,7 +42,7 @@ final class WatchBufferTest {
 
     Client() {
       var _ =
-          new WatchBuffer(budget, () -> hasRead, () -> isDisconnected = true)
+          new WatchBuffer(budget, reads::add, () -> hasRead, () -> isDisconnected = true)
               .open(
                   (_, watcher) -> {
                     source = watcher;
@@ -63,6 +67,7 @@ final class WatchBufferTest {
     @Override
     public void next(WatchSignal signal) {
       delivered.add(signal);
+      ResponseValues.of(signal, true).forEach(value -> assertNotNull(value.peek()));
       hasRead = signal instanceof WatchSignal.Changed ? false : hasRead;
     }
 
@@ -79,7 +84,11 @@ final class WatchBufferTest {
   }
 
   private static WatchSignal change(long revision, int bytes) {
-    VersionedValue now = VersionedValue.copy(Value.of("x".repeat(bytes)), 1, 1, revision, 0, 0);
+    return change(revision, Value.of("x".repeat(bytes)));
+  }
+
+  private static WatchSignal change(long revision, Value value) {
+    VersionedValue now = VersionedValue.copy(value, 1, 1, revision, 0, 0);
     List<KeyChange> all = List.of(new KeyChange(KeyChange.Kind.PUT, Key.of("a"), now, false, null));
     return new WatchSignal.Changed(new Changes(revision, 1, 1, 0, all), all);
   }
@@ -113,6 +122,37 @@ final class WatchBufferTest {
     third.source.pause();
     assertEquals(List.of(large, new WatchSignal.Progress(1)), third.delivered);
     assertFalse(first.getLast().isDisconnected);
+  }
+
+  @Test
+  void anEventWaitsForItsValueAndIsNotOvertaken() {
+    StoredValue value = ColdValues.of(LARGE);
+    WatchSignal cold = change(1, value);
+    Client client = new Client().deliver(cold).deliver(new WatchSignal.Progress(1));
+    run();
+    assertEquals(List.of(), client.delivered);
+    assertFalse(client.source.isReady());
+
+    reads.removeFirst().run();
+    run();
+    client.hasRead = true;
+    client.source.pause();
+    assertEquals(List.of(cold, new WatchSignal.Progress(1)), client.delivered);
+    assertNull(value.peek());
+  }
+
+  @Test
+  void valuesAreReadOnlyWithMemoryWhichEndedWatchesGiveBack() {
+    List<Client> all = clients(3, change(1, ColdValues.of(LARGE)));
+    run();
+    assertEquals(2, reads.size());
+
+    all.forEach(client -> client.source = client); // as after a cancellation
+    List.copyOf(reads).forEach(Runnable::run);
+
+    run();
+    WatchSignal next = change(2, LARGE);
+    assertEquals(List.of(next), new Client().deliver(next).delivered);
   }
 
   @Test

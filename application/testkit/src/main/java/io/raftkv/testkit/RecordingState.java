@@ -4,6 +4,7 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.state.StateMachine;
@@ -42,6 +43,11 @@ public final class RecordingState implements ReplicatedState {
   @Override
   public StateImage image() {
     return state.image();
+  }
+
+  @Override
+  public boolean forEachStored(Consumer<StoredValue> visitor) {
+    return state.forEachStored(visitor);
   }
 
   @Override

@@ -23,14 +23,26 @@ public final class StoreGauges {
         registry,
         statistics,
         "kvstore_storage_memory_bytes",
-        "what the keys take in memory",
+        "what the keys take, with values on disk",
         StoreStatistics::memoryBytes);
     gauge(
         registry,
         statistics,
         "kvstore_storage_quota_bytes",
-        "what they may take in memory",
+        "what they may take",
         StoreStatistics::quotaBytes);
+    gauge(
+        registry,
+        statistics,
+        "raftkv_storage_heap_bytes",
+        "what the keys take in the heap",
+        found -> found.heap().bytes());
+    gauge(
+        registry,
+        statistics,
+        "raftkv_storage_heap_quota_bytes",
+        "what they may take in the heap",
+        found -> found.heap().quotaBytes());
     gauge(registry, statistics, "raftkv_cache_size", "cached keys", found -> found.cache().size());
     counter(registry, statistics, "raftkv_cache_hits", "cache hits", found -> found.cache().hits());
     counter(

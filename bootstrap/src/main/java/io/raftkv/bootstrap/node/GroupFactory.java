@@ -14,6 +14,7 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
+import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
 import io.raftkv.application.api.admin.NodeStatus;
@@ -41,6 +42,7 @@ import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.LeaseMeters;
 import io.raftkv.bootstrap.metrics.RaftMeters;
+import io.raftkv.bootstrap.metrics.ValueMeters;
 import io.raftkv.bootstrap.metrics.WalMeters;
 import io.raftkv.bootstrap.metrics.WatchMeters;
 import io.raftkv.bootstrap.startup.HeapGuard;
@@ -98,6 +100,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final Lazy<NodeState> status;
   private final LatestCondition condition;
   private final HeapGuard guard;
+  private final NodeValues nodeValues;
   private @Nullable PeerNetwork network;
 
   @Inject
@@ -124,6 +127,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.status = status;
     this.condition = condition;
     this.guard = new HeapGuard(configuration);
+    this.nodeValues = new NodeValues(configuration, heap);
   }
 
   /**
@@ -140,16 +144,18 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   /** Creates the group that holds all keys, and the users. */
   public Group create(PointReadCache cache) {
     WatchMeters meters = new WatchMeters(registry);
+    GroupValues values = nodeValues.ofGroup();
     Group group =
         new Group(
-            options(retention(), configuration.value(Settings.WAL_BATCH_BYTES)),
-            inCluster ? _ -> raft() : this::standalone,
+            options(retention(), configuration.value(Settings.WAL_BATCH_BYTES), values),
+            state -> inCluster ? raft(values) : standalone(state, values),
             cache,
             environment,
             watching,
             meters);
     group.observe(guard);
     meters.count(group.watches()::watches);
+    ValueMeters.bind(registry, nodeValues.environment());
     LeaseMeters.bind(registry, group.stateMachine(), group.leaseExpirer());
     return group;
   }
@@ -163,7 +169,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             new HostOptions(
                 configuration.value(Settings.NODE_ID),
                 retention(),
-                heap.quotaBytes(configuration),
+                heap.storeBytes(configuration),
+                nodeValues.heapQuotaBytes(),
                 shardsMax(),
                 shardEntryBytes()),
             folders(),
@@ -191,12 +198,14 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   public Group create(long shard, Map<String, String> initialMembers, int shards) {
     Retention whole = retention();
     long parts = 1L + shards;
+    GroupValues values = nodeValues.ofGroup();
     Group group =
         new Group(
             options(
                 new Retention(whole.revisions(), whole.bytes() / parts, whole.imageBytes() / parts),
-                Math.min(configuration.value(Settings.WAL_BATCH_BYTES), SHARD_BATCH_BYTES)),
-            _ -> raft(shard, initialMembers),
+                Math.min(configuration.value(Settings.WAL_BATCH_BYTES), SHARD_BATCH_BYTES),
+                values),
+            _ -> raft(shard, initialMembers, values),
             new NoPointReadCache(),
             environment,
             watching,
@@ -205,7 +214,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     return group;
   }
 
-  private Replication raft(long shard, Map<String, String> initialMembers) {
+  private Replication raft(long shard, Map<String, String> initialMembers, GroupValues values) {
     Path data = folders().data(shard);
     String own = initialMembers.get(configuration.value(Settings.NODE_ID));
     StartMode startMode =
@@ -219,7 +228,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     return new RaftGroup(
         raftOptions(nameOf(shard), folders().log(shard), data, startMode, shardEntryBytes()),
         network(),
-        new MemberSnapshots(data, keys, configuration.value(Settings.SNAPSHOT_EVERY), log),
+        new MemberSnapshots(data, keys, values, configuration.value(Settings.SNAPSHOT_EVERY), log),
         new StorageBatchCodec(),
         RaftMeters.ofShard(registry, log),
         environment.clock());
@@ -270,7 +279,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
         heap.imageBytes());
   }
 
-  private GroupOptions options(Retention retention, long batchBytes) {
+  private GroupOptions options(Retention retention, long batchBytes, GroupValues values) {
     return new GroupOptions(
         retention,
         new CommitOptions(
@@ -281,15 +290,18 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             QUEUE_COMMANDS_MAX,
             heap.queueBytes(),
             configuration.value(Settings.WRITE_TIMEOUT)),
-        heap.quotaBytes(configuration));
+        heap.storeBytes(configuration),
+        values,
+        nodeValues.heapQuotaBytes());
   }
 
-  private Replication standalone(Supplier<AppliedState> state) {
+  private Replication standalone(Supplier<AppliedState> state, GroupValues values) {
     Path data = configuration.value(Settings.DATA_DIR);
     WriteAheadLog wal =
         new WriteAheadLog(
             data,
             keys,
+            values,
             new WalOptions(
                 Math.toIntExact(configuration.value(Settings.WAL_SEGMENT_SIZE)),
                 configuration.value(Settings.SYNC_ON_WRITE),
@@ -315,14 +327,15 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     return notReady == null ? null : notReady.code();
   }
 
-  private Replication raft() {
+  private Replication raft(GroupValues values) {
     Path data = configuration.value(Settings.DATA_DIR);
     RaftGroup group =
         new RaftGroup(
             raftOptions(
                 "", configuration.raftFolder(), data, startMode(configuration), ENTRY_BYTES_MAX),
             network(),
-            new MemberSnapshots(data, keys, configuration.value(Settings.SNAPSHOT_EVERY), log),
+            new MemberSnapshots(
+                data, keys, values, configuration.value(Settings.SNAPSHOT_EVERY), log),
             new StorageBatchCodec(),
             new RaftMeters(registry, log),
             environment.clock());

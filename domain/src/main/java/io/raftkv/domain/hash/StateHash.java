@@ -164,6 +164,17 @@ public final class StateHash implements AuthStateListener {
   }
 
   private void digest(Key key, VersionedValue versioned) {
+    if (!(versioned instanceof VersionedValue.Stored stored)) {
+      digestBytes(key, versioned);
+    } else if (stored.hasDigest()) {
+      lanes.putLong(0, stored.digestHigh()).putLong(8, stored.digestLow());
+    } else {
+      digestBytes(key, stored);
+      stored.digest(lanes.getLong(0), lanes.getLong(8));
+    }
+  }
+
+  private void digestBytes(Key key, VersionedValue versioned) {
     begin(FIXED_BYTES + key.size());
     if (versioned.lease() != Command.NO_LEASE) {
       head.putInt(LEASED_KEY).putLong(versioned.lease());

@@ -6,12 +6,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable byte string, possibly empty. The store keeps values and never interprets them. */
-public final class Value implements Comparable<Value> {
+public sealed class Value implements Comparable<Value> permits StoredValue {
   public static final Value EMPTY = new Value(new byte[0]);
 
   private final byte[] bytes;
 
-  private Value(byte[] bytes) {
+  Value(byte[] bytes) {
     this.bytes = bytes;
   }
 
@@ -32,12 +32,12 @@ public final class Value implements Comparable<Value> {
 
   /** Returns a copy of the bytes. */
   public byte[] toByteArray() {
-    return bytes.clone();
+    return unsafeArray().clone();
   }
 
   /** Returns a read-only buffer over the bytes, positioned at the first byte. */
   public ByteBuffer asReadOnlyBuffer() {
-    return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
+    return ByteBuffer.wrap(unsafeArray()).asReadOnlyBuffer();
   }
 
   /**
@@ -48,30 +48,38 @@ public final class Value implements Comparable<Value> {
     return bytes;
   }
 
+  /** Returns an equal value that depends on no file. */
+  public Value inMemory() {
+    return this;
+  }
+
   /** Appends the bytes to the buffer. */
   public void writeTo(ByteBuffer target) {
-    target.put(bytes);
+    target.put(unsafeArray());
   }
 
   /** Compares the unsigned bytes. */
   @Override
   public int compareTo(Value other) {
-    return Arrays.compareUnsigned(bytes, other.bytes);
+    return Arrays.compareUnsigned(unsafeArray(), other.unsafeArray());
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return this == other || (other instanceof Value that && Arrays.equals(bytes, that.bytes));
+    return this == other
+        || (other instanceof Value that
+            && size() == that.size()
+            && Arrays.equals(unsafeArray(), that.unsafeArray()));
   }
 
   @Override
   public int hashCode() {
-    return Arrays.hashCode(bytes);
+    return Arrays.hashCode(unsafeArray());
   }
 
   /** Returns only the size, because values can be secret and this text may end up in a log. */
   @Override
   public String toString() {
-    return "Value[" + bytes.length + " bytes]";
+    return "Value[" + size() + " bytes]";
   }
 }

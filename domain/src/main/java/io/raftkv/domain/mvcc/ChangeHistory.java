@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +128,28 @@ public final class ChangeHistory {
     return chunk == null ? null : chunk.get(slot(revision));
   }
 
+  /** Passes the versions before and after each change to the visitor. Any thread may call this. */
+  @DomainOnly
+  public void forEachVersion(Consumer<VersionedValue> visitor) {
+    Kept now = all;
+    now.earlier().forEach(span -> forEachVersion(span.window(), visitor));
+    forEachVersion(now.window(), visitor);
+  }
+
+  private static void forEachVersion(Window window, Consumer<VersionedValue> visitor) {
+    for (AtomicReferenceArray<@Nullable Changes> chunk : window.chunks()) {
+      for (int i = 0; i < CHUNK; i++) {
+        Changes changes = chunk.get(i);
+        for (KeyChange change : changes == null ? List.<KeyChange>of() : changes.changes()) {
+          visitor.accept(change.now());
+          if (change.before() != null) {
+            visitor.accept(change.before());
+          }
+        }
+      }
+    }
+  }
+
   private static int slot(long revision) {
     return (int) (revision & (CHUNK - 1));
   }
@@ -166,7 +189,7 @@ public final class ChangeHistory {
   @DomainOnly
   public void countMoved(VersionedValue version) {
     if (at(version.modRevision()) != null) {
-      long size = MemoryEstimate.ofValue(version.value().size());
+      long size = MemoryEstimate.inHistory(version.value());
       movedBytes.merge(version.modRevision(), size, Long::sum);
       bytes.addAndGet(size);
       trim();

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +136,20 @@ public final class KeySpace {
         });
   }
 
+  /** Passes all versions of all keys to the visitor. Any thread may call this. */
+  @DomainOnly
+  public void forEachVersion(Consumer<VersionedValue> visitor) {
+    newest.scan(
+        KeyRange.ALL,
+        false,
+        (_, head) -> {
+          for (VersionedValue version = head; version != null; version = version.previous()) {
+            visitor.accept(version);
+          }
+          return true;
+        });
+  }
+
   /** Adds a new version of the key. Apply thread only. */
   @DomainOnly
   public void add(Key key, VersionedValue versioned) {
@@ -149,7 +164,7 @@ public final class KeySpace {
       bytes += versioned.bytesReplacedOf(previous);
       if (replaced != null && replaced != previous && !replaced.isTombstone()) {
         // No reader sees this version, but the history holds it.
-        bytes += MemoryEstimate.ofValue(replaced.value().size());
+        bytes += MemoryEstimate.inHistory(replaced.value());
       }
       history.add(new Superseded(versioned.isTombstone() ? key : null, versioned, bytes));
       historyBytes += bytes;

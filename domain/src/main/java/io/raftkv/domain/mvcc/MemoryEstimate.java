@@ -7,6 +7,7 @@ import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.dedup.ClientTable;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,9 @@ public final class MemoryEstimate {
 
   private static final int ARRAY_HEADER_BYTES = 16;
 
+  /** The memory that a value on disk takes for its location and its digest. */
+  private static final int STORED_VALUE_BYTES = 72;
+
   private MemoryEstimate() {}
 
   /**
@@ -66,6 +70,23 @@ public final class MemoryEstimate {
   @DomainOnly
   public static long of(Key key, VersionedValue versioned) {
     return of(key, versioned.value().size(), versioned.deadlineMillis(), versioned.lease());
+  }
+
+  /** Returns what a value counts as in the history. */
+  static long inHistory(Value value) {
+    return value instanceof StoredValue stored
+        ? STORED_VALUE_BYTES + stored.historyBytes()
+        : ofValue(value.size());
+  }
+
+  /** Returns by how much less memory than its estimate a version takes, since it lies on disk. */
+  @DomainOnly
+  public static long savedByDisk(VersionedValue versioned) {
+    return versioned instanceof VersionedValue.Stored ? savedByDisk(versioned.value(), 0) : 0;
+  }
+
+  private static long savedByDisk(Value value, int threshold) {
+    return value.size() < threshold ? 0 : ofValue(value.size()) - STORED_VALUE_BYTES;
   }
 
   private static long of(Key key, int valueBytes, long deadlineMillis, long lease) {
@@ -115,29 +136,39 @@ public final class MemoryEstimate {
    * replaces values with values of at most the same size.
    */
   public static long added(Command command, KeySpace keys) {
+    return added(command, keys, Integer.MAX_VALUE);
+  }
+
+  /** Works as {@link #added(Command, KeySpace)}, if values from this size on lie on disk. */
+  public static long added(Command command, KeySpace keys, int threshold) {
     return switch (command) {
-      case Command.Change change -> added(List.of(change), keys);
-      case Command.Batch batch -> added(batch.changes(), keys);
-      case Command.Txn txn -> Math.max(added(txn.then(), keys), added(txn.otherwise(), keys));
-      case Command.Idempotent idempotent -> added(idempotent.command(), keys);
-      case Command.Authenticated authenticated -> added(authenticated.command(), keys);
+      case Command.Change change -> added(List.of(change), keys, threshold);
+      case Command.Batch batch -> added(batch.changes(), keys, threshold);
+      case Command.Txn txn ->
+          Math.max(added(txn.then(), keys, threshold), added(txn.otherwise(), keys, threshold));
+      case Command.Idempotent idempotent -> added(idempotent.command(), keys, threshold);
+      case Command.Authenticated authenticated -> added(authenticated.command(), keys, threshold);
       case Command.SetDeadline _, Command.ChangeAccess _, Command.Internal _ -> 0;
       case Command.GrantLease _ -> LEASE_BYTES;
       case Command.RevokeLease _ -> 0;
       case Command.DeleteRange _, Command.Compact _, Command.BumpRevision _ -> 0;
-      case Command.OrderedTxn txn -> added(txn.branches(), keys);
+      case Command.OrderedTxn txn -> added(txn.branches(), keys, threshold);
     };
   }
 
-  private static long added(List<Command.Change> changes, KeySpace keys) {
+  private static long added(List<Command.Change> changes, KeySpace keys, int threshold) {
     Map<Key, Long> after = new HashMap<>(); // the last change of a key wins
     for (Command.Change change : changes) {
-      after.put(change.key(), of(change));
+      long saved = change instanceof Command.Put put ? savedByDisk(put.value(), threshold) : 0;
+      after.put(change.key(), of(change) - saved);
     }
     long sum = 0;
     for (Map.Entry<Key, Long> entry : after.entrySet()) {
       VersionedValue newest = keys.newest(entry.getKey());
-      long now = newest == null || newest.isTombstone() ? 0 : of(entry.getKey(), newest);
+      long now =
+          newest == null || newest.isTombstone()
+              ? 0
+              : of(entry.getKey(), newest) - savedByDisk(newest.value(), threshold);
       sum += entry.getValue() - now;
     }
     return sum;
@@ -149,9 +180,9 @@ public final class MemoryEstimate {
         sum(branches.otherwise(), MemoryEstimate::mostAdded, MemoryEstimate::of));
   }
 
-  private static long added(TxnTree branches, KeySpace keys) {
-    ToLongFunction<TxnTree> nested = inner -> added(inner, keys);
-    ToLongFunction<Command.Change> change = one -> added(List.of(one), keys);
+  private static long added(TxnTree branches, KeySpace keys, int threshold) {
+    ToLongFunction<TxnTree> nested = inner -> added(inner, keys, threshold);
+    ToLongFunction<Command.Change> change = one -> added(List.of(one), keys, threshold);
     return Math.max(
         sum(branches.then(), nested, change), sum(branches.otherwise(), nested, change));
   }

@@ -2,6 +2,7 @@ package io.raftkv.domain.mvcc;
 
 import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.TransferredKey;
 import java.lang.invoke.MethodHandles;
@@ -64,13 +65,17 @@ public sealed class VersionedValue {
       long deadlineMillis,
       long lease,
       @Nullable VersionedValue previous) {
+    if (value instanceof StoredValue) {
+      return new Stored(
+          value, version, createRevision, modRevision, deadlineMillis, lease, previous);
+    }
     return lease == Command.NO_LEASE
         ? new VersionedValue(value, version, createRevision, modRevision, deadlineMillis, previous)
         : new Leased(value, version, createRevision, modRevision, deadlineMillis, lease, previous);
   }
 
   /** A version with a lease. All other keys save the eight bytes. */
-  private static final class Leased extends VersionedValue {
+  private static sealed class Leased extends VersionedValue {
     private final long lease;
 
     Leased(
@@ -88,6 +93,46 @@ public sealed class VersionedValue {
     @Override
     public long lease() {
       return lease;
+    }
+  }
+
+  /**
+   * A version with a {@link StoredValue}. It remembers its part of the state hash, so that neither
+   * its removal nor a start reads the value.
+   */
+  public static final class Stored extends Leased {
+    // Written before the tree publishes the version. Two numbers take less memory than an object.
+    private long digestHigh;
+    private long digestLow;
+
+    private Stored(
+        Value value,
+        long version,
+        long createRevision,
+        long modRevision,
+        long deadlineMillis,
+        long lease,
+        @Nullable VersionedValue previous) {
+      super(value, version, createRevision, modRevision, deadlineMillis, lease, previous);
+    }
+
+    /** Returns whether the digest of the key with this version is known. */
+    public boolean hasDigest() {
+      return digestHigh != 0 || digestLow != 0;
+    }
+
+    public long digestHigh() {
+      return digestHigh;
+    }
+
+    public long digestLow() {
+      return digestLow;
+    }
+
+    /** Sets the digest, before other threads can see the version. */
+    public void digest(long high, long low) {
+      digestHigh = high;
+      digestLow = low;
     }
   }
 
@@ -169,7 +214,7 @@ public sealed class VersionedValue {
   long bytesReplacedOf(@Nullable VersionedValue older) {
     return older == null || older.value == null || older.value == value
         ? 0
-        : MemoryEstimate.ofValue(older.value.size());
+        : MemoryEstimate.inHistory(older.value);
   }
 
   @DomainOnly
@@ -184,6 +229,6 @@ public sealed class VersionedValue {
   /** Returns this version as it moves to another group. It must not be a tombstone. */
   public TransferredKey.Content content() {
     return new TransferredKey.Content(
-        value(), version(), createRevision(), modRevision(), deadlineMillis(), lease());
+        value().inMemory(), version(), createRevision(), modRevision(), deadlineMillis(), lease());
   }
 }

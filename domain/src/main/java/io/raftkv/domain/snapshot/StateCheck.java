@@ -74,7 +74,15 @@ public final class StateCheck implements StateSink {
       long modRevision,
       long deadlineMillis,
       long lease) {
-    var _ = checked(key, value, version, createRevision, modRevision, deadlineMillis, lease);
+    check(
+        key,
+        VersionedValue.of(
+            value, version, createRevision, modRevision, deadlineMillis, lease, null));
+  }
+
+  @Override
+  public void add(Key key, VersionedValue.Stored stored) {
+    check(key, stored);
   }
 
   @Override
@@ -97,30 +105,23 @@ public final class StateCheck implements StateSink {
     return authState;
   }
 
-  /** Checks and counts the key, and returns the version that a state stores for it. */
-  VersionedValue checked(
-      Key key,
-      Value value,
-      long version,
-      long createRevision,
-      long modRevision,
-      long deadlineMillis,
-      long lease) {
+  /** Checks, hashes and counts the key. */
+  void check(Key key, VersionedValue versioned) {
     if (last != null && last.compareTo(key) >= 0) {
       throw new IllegalArgumentException("keys out of order");
     }
-    if (version < 1 || createRevision < 1 || modRevision < createRevision || deadlineMillis < 0) {
+    if (versioned.version() < 1
+        || versioned.createRevision() < 1
+        || versioned.modRevision() < versioned.createRevision()
+        || versioned.deadlineMillis() < 0) {
       throw new IllegalArgumentException("impossible version, revision or deadline");
     }
-    if (lease != Command.NO_LEASE && leases.get(lease) == null) {
+    if (versioned.lease() != Command.NO_LEASE && leases.get(versioned.lease()) == null) {
       throw new IllegalArgumentException("a key with an unknown lease");
     }
-    VersionedValue versioned =
-        VersionedValue.of(value, version, createRevision, modRevision, deadlineMillis, lease, null);
     hash.add(key, versioned);
     keys++;
     last = key;
-    return versioned;
   }
 
   @Override

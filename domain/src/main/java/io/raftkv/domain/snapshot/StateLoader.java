@@ -16,6 +16,7 @@ import io.raftkv.domain.mvcc.DeadlineIndex;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.shard.ShardEntry;
@@ -33,11 +34,14 @@ public final class StateLoader implements StateSink {
   @DomainOnly public final ClientTable clientTable;
   @DomainOnly public final LeaseTable leases;
   @DomainOnly public final ShardOwnership ownership;
+  private final ValueStore values;
   private long bytes;
+  private long savedByDisk;
   private IntConsumer onKey = _ -> {};
 
   @DomainOnly
-  public StateLoader(Supplier<Retention> retention, RequestLimits limits) {
+  public StateLoader(Supplier<Retention> retention, RequestLimits limits, ValueStore values) {
+    this.values = values;
     keySpace = new KeySpace(retention);
     check = new StateCheck(limits);
     hash = check.hash;
@@ -77,12 +81,31 @@ public final class StateLoader implements StateSink {
       long deadlineMillis,
       long lease) {
     onKey.accept(key.size() + value.size());
-    VersionedValue versioned =
-        check.checked(key, value, version, createRevision, modRevision, deadlineMillis, lease);
+    values.awaitRoom();
+    load(
+        key,
+        VersionedValue.of(
+            values.keep(value), version, createRevision, modRevision, deadlineMillis, lease, null));
+    values.writeKept();
+  }
+
+  @Override
+  public void add(Key key, VersionedValue.Stored stored) {
+    if (stored.value().size() < values.thresholdBytes()) {
+      StateSink.super.add(key, stored);
+    } else {
+      onKey.accept(key.size());
+      load(key, stored);
+    }
+  }
+
+  private void load(Key key, VersionedValue versioned) {
+    check.check(key, versioned);
     keySpace.add(key, versioned);
     deadlines.add(key, versioned);
     leases.attach(key, versioned);
     bytes += MemoryEstimate.of(key, versioned);
+    savedByDisk += MemoryEstimate.savedByDisk(versioned);
   }
 
   @Override
@@ -104,6 +127,12 @@ public final class StateLoader implements StateSink {
   @DomainOnly
   public long bytes() {
     return bytes;
+  }
+
+  /** Returns the part of {@link #bytes} that the heap is spared by values on disk. */
+  @DomainOnly
+  public long savedByDisk() {
+    return savedByDisk;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardEntry;
 
 /** A receiver of a whole state, which counts and hashes the received data. Not thread-safe. */
@@ -41,6 +42,21 @@ public interface StateSink {
       long modRevision,
       long deadlineMillis,
       long lease);
+
+  /**
+   * Works as the method above, for a key whose value lies in a file. A sink may trust the version's
+   * digest, and leave the value unread.
+   */
+  default void add(Key key, VersionedValue.Stored stored) {
+    add(
+        key,
+        stored.value().inMemory(),
+        stored.version(),
+        stored.createRevision(),
+        stored.modRevision(),
+        stored.deadlineMillis(),
+        stored.lease());
+  }
 
   /**
    * Adds an entry of the {@link AuthState}. Users must be added before their API keys and tokens.

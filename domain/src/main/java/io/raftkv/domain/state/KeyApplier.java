@@ -21,6 +21,7 @@ import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.snapshot.StateLoader;
@@ -46,6 +47,7 @@ final class KeyApplier {
   private final ShardOwnership ownership;
   private final ChangeHistory history;
   private final KeyCounter counter;
+  private final ValueStore values;
   private final Map<Key, KeyChange> changed = new LinkedHashMap<>(); // by the current command
   private long revision;
   private long compacted = Command.Compact.NEVER;
@@ -55,28 +57,34 @@ final class KeyApplier {
       Supplier<Retention> retention,
       StateHash hash,
       ShardOwnership ownership,
+      ValueStore values,
       ChangeListener listener) {
+    this.values = values;
     this.ownership = ownership;
     this.keySpace = new KeySpace(retention);
-    this.indexes = new LiveKeyIndexes(hash, new DeadlineIndex(), new LeaseTable(), 0, 0);
+    this.indexes = new LiveKeyIndexes(hash);
     this.hash = hash;
     this.listener = listener;
     this.history = new ChangeHistory(retention, 0);
-    this.transfer = new TransferApplier(keySpace, history, indexes, ownership, listener);
+    this.transfer = new TransferApplier(keySpace, history, indexes, ownership, values, listener);
     this.counter = new KeyCounter(keySpace, history);
   }
 
   /** Creates an applier for a loaded state with this view. */
   KeyApplier(
-      Supplier<Retention> retention, StateLoader loaded, ChangeListener listener, AppliedState at) {
+      Supplier<Retention> retention,
+      StateLoader loaded,
+      ValueStore values,
+      ChangeListener listener,
+      AppliedState at) {
+    this.values = values;
     this.ownership = loaded.ownership;
     this.keySpace = loaded.keySpace;
-    this.indexes =
-        new LiveKeyIndexes(loaded.hash, loaded.deadlines, loaded.leases, at.keys(), loaded.bytes());
+    this.indexes = new LiveKeyIndexes(loaded);
     this.hash = loaded.hash;
     this.listener = listener;
     this.history = new ChangeHistory(retention, at.revision());
-    this.transfer = new TransferApplier(keySpace, history, indexes, ownership, listener);
+    this.transfer = new TransferApplier(keySpace, history, indexes, ownership, values, listener);
     this.counter = new KeyCounter(keySpace, history);
     keySpace.publishCounts(at.revision());
     this.revision = at.revision();
@@ -170,6 +178,10 @@ final class KeyApplier {
   /** Returns the {@link MemoryEstimate} of the existing keys. */
   long bytes() {
     return indexes.bytes();
+  }
+
+  long savedByDisk() {
+    return indexes.savedByDisk();
   }
 
   Outcome put(Command.Put put) {
@@ -352,7 +364,7 @@ final class KeyApplier {
     long created = current == null ? revision : current.createRevision();
     VersionedValue next =
         VersionedValue.of(
-            put.value(),
+            values.keep(put.value()),
             version,
             created,
             revision,

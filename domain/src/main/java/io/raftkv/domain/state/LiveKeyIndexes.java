@@ -6,6 +6,7 @@ import io.raftkv.domain.lease.LeaseTable;
 import io.raftkv.domain.mvcc.DeadlineIndex;
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.snapshot.StateLoader;
 
 /**
  * The counts, the hash and the indexes by deadline and by lease, which follow from the keys that
@@ -17,14 +18,22 @@ final class LiveKeyIndexes {
   private final LeaseTable leases;
   private long count;
   private long bytes;
+  private long savedByDisk;
 
-  LiveKeyIndexes(
-      StateHash hash, DeadlineIndex deadlines, LeaseTable leases, long count, long bytes) {
+  /** Creates the indexes of an empty key space. */
+  LiveKeyIndexes(StateHash hash) {
     this.hash = hash;
-    this.deadlines = deadlines;
-    this.leases = leases;
-    this.count = count;
-    this.bytes = bytes;
+    this.deadlines = new DeadlineIndex();
+    this.leases = new LeaseTable();
+  }
+
+  LiveKeyIndexes(StateLoader loaded) {
+    this.hash = loaded.hash;
+    this.deadlines = loaded.deadlines;
+    this.leases = loaded.leases;
+    this.count = loaded.keys();
+    this.bytes = loaded.bytes();
+    this.savedByDisk = loaded.savedByDisk();
   }
 
   DeadlineIndex deadlines() {
@@ -44,10 +53,16 @@ final class LiveKeyIndexes {
     return bytes;
   }
 
+  /** Returns the part of {@link #bytes} that the heap is spared by values on disk. */
+  long savedByDisk() {
+    return savedByDisk;
+  }
+
   /** Adds a key with this version. */
   void add(Key key, VersionedValue versioned) {
     count++;
     bytes += MemoryEstimate.of(key, versioned);
+    savedByDisk += MemoryEstimate.savedByDisk(versioned);
     hash.add(key, versioned);
     deadlines.add(key, versioned);
     leases.attach(key, versioned);
@@ -56,6 +71,7 @@ final class LiveKeyIndexes {
   void remove(Key key, VersionedValue versioned) {
     count--;
     bytes -= MemoryEstimate.of(key, versioned);
+    savedByDisk -= MemoryEstimate.savedByDisk(versioned);
     hash.remove(key, versioned);
     deadlines.remove(key, versioned);
     leases.detach(key, versioned);

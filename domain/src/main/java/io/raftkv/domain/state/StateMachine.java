@@ -20,6 +20,7 @@ import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.lease.LeaseTable;
 import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.DeadlineIndex;
@@ -27,12 +28,15 @@ import io.raftkv.domain.mvcc.KeyCounter;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.ValueStore;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +58,7 @@ public final class StateMachine {
 
   private volatile Retention retention;
   private final RequestLimits limits;
+  private final ValueStore values;
   private final ChangeListener listener;
   private StateHash hash = new StateHash();
   private volatile ShardOwnership ownership = new ShardOwnership(hash);
@@ -63,7 +68,9 @@ public final class StateMachine {
   private volatile ClientTable clientTable; // others may only recall
   private long storeId = Command.NO_STORE_ID; // apply thread only; others read it from the view
   private volatile long bytes; // not part of the view, because snapshots store views
+  private volatile long heapBytes;
   private volatile long requestBytes;
+  private volatile boolean isLoading; // from a call of loader() until the next change
   private volatile AppliedState view = new AppliedState(0, 0, 0, 0, 0, hash.current());
 
   /** Creates an empty state that notifies the listener of each change. */
@@ -73,10 +80,17 @@ public final class StateMachine {
 
   /** Creates an empty state with other than the standard limits for remembered requests. */
   public StateMachine(Retention retention, RequestLimits limits, ChangeListener listener) {
+    this(retention, limits, ValueStore.HEAP, listener);
+  }
+
+  /** Creates an empty state that keeps its large values in the store. */
+  public StateMachine(
+      Retention retention, RequestLimits limits, ValueStore values, ChangeListener listener) {
+    this.values = values;
     this.retention = retention;
     this.limits = limits;
     this.clientTable = new ClientTable(limits, hash);
-    this.keys = new KeyApplier(() -> this.retention, hash, ownership, listener);
+    this.keys = new KeyApplier(() -> this.retention, hash, ownership, values, listener);
     this.leases = new LeaseApplier(keys, hash, listener);
     this.listener = listener;
   }
@@ -92,11 +106,40 @@ public final class StateMachine {
   }
 
   /**
-   * Returns the approximate memory of the keys and leases, in bytes, as {@link MemoryEstimate}
-   * estimates it.
+   * Returns the size of the keys and leases, in bytes: the {@link MemoryEstimate} if all values
+   * were in the heap. It is the same on all replicas.
    */
   public long bytes() {
     return bytes;
+  }
+
+  /** Returns the part of {@link #bytes} that lies in this node's heap. */
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  /**
+   * Passes the values outside the heap that the state and its history have to the visitor, some of
+   * them several times. Entries may be applied meanwhile. No value is missed that a finished entry
+   * had written before the call, and that the state still has afterwards.
+   *
+   * @return false if nothing was visited, because a loaded state with further values may be
+   *     installed
+   */
+  public boolean forEachStored(Consumer<StoredValue> visitor) {
+    if (isLoading) {
+      return false;
+    }
+    Consumer<VersionedValue> stored =
+        version -> {
+          if (!version.isTombstone() && version.value() instanceof StoredValue value) {
+            visitor.accept(value);
+          }
+        };
+    KeyApplier current = keys;
+    current.keySpace().forEachVersion(stored); // first, since values pass from here to the changes
+    current.history().forEachVersion(stored);
+    return true;
   }
 
   /** Returns the approximate memory of the remembered requests, in bytes. */
@@ -159,6 +202,10 @@ public final class StateMachine {
               + " of term "
               + view.appliedTerm());
     }
+    values.awaitRoom();
+    if (isLoading) {
+      isLoading = false; // the loaded state was not used
+    }
     long proposedAtMillis = entry.batch().proposedAtMillis();
     if (view.restored()) {
       beginAfterRestore(proposedAtMillis);
@@ -171,8 +218,7 @@ public final class StateMachine {
       outcomes.add(isAnonymous(command) ? DENIED_ANONYMOUS : apply(command));
       keys.endCommand(entry, clientTable.nowMillis());
     }
-    bytes = keys.bytes() + leases.bytes();
-    requestBytes = clientTable.bytes();
+    publishSizes();
     keys.keySpace().publishCounts(keys.revision());
     view =
         new AppliedState(
@@ -186,8 +232,16 @@ public final class StateMachine {
             false);
     ownership.intents().publish();
     keys.keySpace().compact(keys.revision());
+    values.writeKept();
     listener.published(view);
     return outcomes;
+  }
+
+  private void publishSizes() {
+    long all = keys.bytes() + leases.bytes();
+    bytes = all;
+    heapBytes = all - keys.savedByDisk();
+    requestBytes = clientTable.bytes();
   }
 
   /**
@@ -234,7 +288,8 @@ public final class StateMachine {
 
   /** Returns an empty state to fill from a snapshot and then to {@link #install}. */
   public StateLoader loader() {
-    return new StateLoader(() -> retention, limits);
+    isLoading = true;
+    return new StateLoader(() -> retention, limits, values);
   }
 
   /**
@@ -259,14 +314,14 @@ public final class StateMachine {
     loaded.keySpace.beginHistoryAt(at.revision());
     loaded.clientTable.setTime(at.clockMillis());
     hash = loaded.hash;
-    keys = new KeyApplier(() -> retention, loaded, listener, at);
+    keys = new KeyApplier(() -> retention, loaded, values, listener, at);
     leases = new LeaseApplier(keys, hash, listener);
     authState = loaded.authState;
     clientTable = loaded.clientTable; // first, since a reader of the new epoch relies on them
     ownership = loaded.ownership;
     storeId = at.storeId();
-    bytes = keys.bytes() + leases.bytes();
-    requestBytes = clientTable.bytes();
+    isLoading = false;
+    publishSizes();
     listener.replaced();
     view = at;
     listener.published(at);

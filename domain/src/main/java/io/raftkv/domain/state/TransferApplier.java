@@ -5,6 +5,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.KeySpace;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.shard.TransferredKey;
@@ -22,6 +23,7 @@ final class TransferApplier {
   private final ChangeHistory history;
   private final LiveKeyIndexes indexes;
   private final ShardOwnership ownership;
+  private final ValueStore values;
   private final ChangeListener listener;
 
   TransferApplier(
@@ -29,7 +31,9 @@ final class TransferApplier {
       ChangeHistory history,
       LiveKeyIndexes indexes,
       ShardOwnership ownership,
+      ValueStore values,
       ChangeListener listener) {
+    this.values = values;
     this.ownership = ownership;
     this.keySpace = keySpace;
     this.history = history;
@@ -47,7 +51,7 @@ final class TransferApplier {
     }
     VersionedValue next =
         VersionedValue.of(
-            content.value(),
+            values.keep(content.value()),
             content.version(),
             content.createRevision(),
             content.modRevision(),

@@ -13,6 +13,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.ownership.ShardOwnership;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,6 +100,7 @@ final class HistoryBytesTest {
             () -> new Retention(100_000, LIMIT),
             hash,
             new ShardOwnership(hash),
+            ValueStore.HEAP,
             ChangeListener.NONE);
     for (int i = 1; i <= 50; i++) {
       var _ = keys.put(put(Key.of("k" + i), LARGE));

@@ -14,6 +14,7 @@ import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.budget.Reservation;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.budget.ResponseSizes;
+import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
 import java.util.Optional;
@@ -51,7 +52,7 @@ public final class UnaryResponder<R> {
 
   /** Reads a key, and sends the response once there is memory for it. */
   public void read(Supplier<CompletableFuture<ReadReply>> read, Function<ReadReply, R> response) {
-    respondGranted(reservation.read(read, ResponseSizes::of), response);
+    respondGranted(reservation.read(read, ResponseSizes::of, ResponseValues::of), response);
   }
 
   /** Returns the memory for the response. */
@@ -90,7 +91,8 @@ public final class UnaryResponder<R> {
             reply ->
                 reply instanceof PageReply.Page page
                     ? ResponseBudget.bytesOf(page.entries(), withValues)
-                    : 0),
+                    : 0,
+            reply -> ResponseValues.of(reply, withValues)),
         reply -> response.apply(found(reply)));
   }
 

@@ -19,6 +19,7 @@ import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.api.kv.Transaction;
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.budget.ResponseSizes;
+import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -211,7 +212,8 @@ public final class KvService extends KVGrpc.KVImplBase {
                   .write(
                       request.getPrevious() ? Long.MAX_VALUE : 0,
                       () -> store.deleteRange(deletion, id),
-                      ResponseSizes::of),
+                      ResponseSizes::of,
+                      ResponseValues::of),
               reply -> RangeDeletionMessages.response(reply, messages));
         });
   }
@@ -248,7 +250,8 @@ public final class KvService extends KVGrpc.KVImplBase {
                   .write(
                       transaction.readKeysAtMost(),
                       () -> store.txn(transaction, id),
-                      reply -> ResponseSizes.of(transaction, reply)),
+                      reply -> ResponseSizes.of(transaction, reply),
+                      ResponseValues::of),
               reply -> txnMessages.response(transaction, reply));
         });
   }

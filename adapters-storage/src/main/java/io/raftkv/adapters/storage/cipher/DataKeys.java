@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class DataKeys implements BatchCipher {
+  /** The number of bytes by which encryption lengthens a batch. */
+  public static final int BATCH_OVERHEAD_BYTES = BatchKey.OVERHEAD;
+
   private final @Nullable MasterKeys masters;
   private final Map<Long, DataKey> known = new ConcurrentHashMap<>();
   private final AtomicReference<@Nullable BatchKey> current = new AtomicReference<>();

@@ -10,6 +10,7 @@ import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.adapters.storage.snapshot.Snapshotter;
+import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.port.MalformedBytesException;
@@ -19,12 +20,14 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.SnapshotObserver;
 import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateLoader;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,6 +48,7 @@ public final class MemberSnapshots implements SnapshotStore {
 
   private final Path dataFolder;
   private final DataKeys keys;
+  private final GroupValues values;
   private final long every;
   private final SnapshotObserver observer;
   private final ExecutorService executor =
@@ -70,6 +74,13 @@ public final class MemberSnapshots implements SnapshotStore {
    * @param every the least number of writes between two snapshots
    */
   public MemberSnapshots(Path dataFolder, DataKeys keys, long every, SnapshotObserver observer) {
+    this(dataFolder, keys, GroupValues.off(), every, observer);
+  }
+
+  /** Creates the store for a state that keeps its large values in the value log. */
+  public MemberSnapshots(
+      Path dataFolder, DataKeys keys, GroupValues values, long every, SnapshotObserver observer) {
+    this.values = values;
     this.dataFolder = dataFolder;
     this.keys = keys;
     this.every = every;
@@ -99,13 +110,16 @@ public final class MemberSnapshots implements SnapshotStore {
                 + dataFolder);
       }
       SnapshotFolder folder =
-          new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys));
+          new SnapshotFolder(
+              NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys), values);
       String damage = damageBeforeTheFirstStart(folder);
       if (damage != null) {
         return new Opened.Refused(damage);
       }
+      folder.openValues();
       AppliedState loaded = loadNewest(folder, state, entries);
       folder.removeUnfinished();
+      folder.removeUnlistedValues();
       newest = loaded;
       Snapshotter snapshotter =
           new Snapshotter(
@@ -118,9 +132,13 @@ public final class MemberSnapshots implements SnapshotStore {
       return new Opened.Loaded(loaded);
     } catch (UnreadableBytesException e) {
       return new Opened.Refused(String.valueOf(e.getMessage()));
+    } catch (UncheckedIOException | UnreadableValueException e) {
+      throw new IOException(e.getMessage(), e);
     } finally {
       if (!opened) {
-        lock.close();
+        try (lock) {
+          values.discard();
+        }
       }
     }
   }
@@ -295,6 +313,8 @@ public final class MemberSnapshots implements SnapshotStore {
         throw new FileNotFoundException("there is no snapshot in " + dataFolder);
       }
       return folder.load(stored.getFirst(), into).view();
+    } catch (UncheckedIOException | UnreadableValueException e) {
+      throw new IOException(e.getMessage(), e);
     } finally {
       writing.unlock();
     }
@@ -321,7 +341,9 @@ public final class MemberSnapshots implements SnapshotStore {
     }
     if (open != null) {
       open.snapshotter().refuseUnstarted();
-      open.lock().close();
+      try (Closeable _ = open.lock()) {
+        values.close();
+      }
     }
   }
 }

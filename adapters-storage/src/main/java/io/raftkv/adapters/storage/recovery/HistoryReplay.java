@@ -62,7 +62,7 @@ public final class HistoryReplay {
       SnapshotFolder.Stored older = stored.size() == 1 ? null : stored.get(1);
       first += older == null ? 0 : older.index();
       long longest = LOG_PARTS * Snapshotter.longestInterval(snapshots.bytes(newest));
-      if (!log.reachBackTo(first, newest.index(), longest)) {
+      if (!log.reachBackTo(first, newest.index(), longest) || wouldCopyValues(older, newest)) {
         return null;
       }
       goal = snapshots.verify(newest);
@@ -78,6 +78,15 @@ public final class HistoryReplay {
       load(newest);
     }
     return goal;
+  }
+
+  /** Returns whether the older snapshot holds the values that the newest one finds in files. */
+  private boolean wouldCopyValues(
+      SnapshotFolder.@Nullable Stored older, SnapshotFolder.Stored newest)
+      throws IOException, MalformedBytesException {
+    return older != null
+        && snapshots.valueFiles(older).isEmpty()
+        && !snapshots.valueFiles(newest).isEmpty();
   }
 
   private boolean replay(long first, long last) {

@@ -94,7 +94,7 @@ final class SeedCopy implements SnapshotWriter.Sink {
     skipsBlock = type == SnapshotFormat.END || type == SnapshotFormat.STORE;
     payloadLeft = Math.max(0, header.getInt(1));
     if (type == SnapshotFormat.END) {
-      writeEnd();
+      sink.write(SnapshotFormat.end(sha256));
     } else if (!skipsBlock) {
       copy(header.flip());
     }
@@ -105,14 +105,6 @@ final class SeedCopy implements SnapshotWriter.Sink {
     if (!skipsBlock) { // the end block has been replaced already
       copy(bytes);
     }
-  }
-
-  private void writeEnd() throws IOException {
-    ByteBuffer end =
-        ByteBuffer.allocate(SnapshotFormat.BLOCK_HEADER_BYTES + SnapshotFormat.SHA256_BYTES);
-    end.put(SnapshotFormat.BLOCK_HEADER_BYTES, sha256.digest());
-    SnapshotFormat.putBlockHeader(end, 0, SnapshotFormat.END, SnapshotFormat.SHA256_BYTES);
-    sink.write(end);
   }
 
   private void copy(ByteBuffer bytes) throws IOException {

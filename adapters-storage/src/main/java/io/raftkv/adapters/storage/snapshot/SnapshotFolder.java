@@ -8,21 +8,34 @@ import io.raftkv.adapters.storage.disk.DiskInputStream;
 import io.raftkv.adapters.storage.disk.DiskOutputStream;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.IncrementalDelete;
+import io.raftkv.adapters.storage.value.FileExtent;
+import io.raftkv.adapters.storage.value.GroupValues;
+import io.raftkv.adapters.storage.value.ListedValues;
+import io.raftkv.adapters.storage.value.ValueFormat;
+import io.raftkv.adapters.storage.value.ValueRewrite;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.MissingKeyException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateSink;
 import io.raftkv.domain.snapshot.StateSource;
 import java.io.BufferedInputStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 
 /** The folder of a node's snapshots. For one thread at a time. */
@@ -37,12 +50,24 @@ public final class SnapshotFolder {
   private static final String SUFFIX = ".rkv";
   private static final String TEMPORARY = ".tmp";
   private static final String BAD = ".bad";
+  private static final String REWRITTEN = PREFIX + "rewritten" + SUFFIX + TEMPORARY;
   private static final String INDEX_MAX = String.format("%020d", Long.MAX_VALUE);
 
   private final Folder folder;
   private final SnapshotRefCounts refCounts;
+  private final GroupValues values;
 
+  /** Whether {@link #openValues} could read the list of value files in each snapshot. */
+  private boolean knowsAllValueFiles;
+
+  /** Creates a folder whose value files are only read. */
   public SnapshotFolder(Folder folder) {
+    this(folder, GroupValues.off());
+  }
+
+  /** Creates the folder of a running group, which also has the files of its value log. */
+  public SnapshotFolder(Folder folder, GroupValues values) {
+    this.values = values;
     this.folder = folder;
     this.refCounts = new SnapshotRefCounts(folder);
   }
@@ -90,15 +115,48 @@ public final class SnapshotFolder {
   }
 
   /**
-   * Opens the snapshot for reading, for any length of time. The stream has the plain bytes, and
-   * stays whole even if the snapshot is removed. Thread-safe.
+   * Opens the snapshot for reading, for any length of time. The stream has the plain bytes with all
+   * values, and stays whole even if the snapshot is removed. Thread-safe.
    */
   public InputStream open(Stored stored) throws IOException {
     try {
-      return read(stored.name());
-    } catch (MissingKeyException e) {
+      return open(stored.name());
+    } catch (MalformedSnapshotException e) {
+      throw new IOException(describe(stored) + " is corrupt " + e.getMessage(), e);
+    } catch (UnreadableBytesException e) {
       throw new IOException(e.getMessage(), e);
     }
+  }
+
+  /** Works as {@link #open(Stored)}, for a file of any name. */
+  public InputStream open(String name)
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
+    BufferedInputStream in = new BufferedInputStream(read(name));
+    Closeable opened = in;
+    try {
+      if (!SnapshotFormat.isIndex(in)) {
+        return in;
+      }
+      SnapshotReader reader = new SnapshotReader(SnapshotReader.Source.of(in));
+      SnapshotHeader header = reader.header();
+      Closeable pin = values.pin(reader.files());
+      opened =
+          () -> {
+            try (pin) {
+              in.close();
+            }
+          };
+      return new WholeSnapshot(reader, header, reader.open(this::valuesIn), opened);
+    } catch (IOException | MalformedSnapshotException | UnreadableBytesException e) {
+      opened.close();
+      throw e;
+    }
+  }
+
+  private SnapshotReader.Values valuesIn(List<FileExtent> files)
+      throws IOException, MalformedBytesException {
+    ListedValues listed = values.listed(folder, files);
+    return (_, file, offset, size) -> listed.at(file, offset, size);
   }
 
   private InputStream read(String name) throws IOException, MissingKeyException {
@@ -113,8 +171,43 @@ public final class SnapshotFolder {
    */
   public SnapshotHeader load(Stored stored, StateSink into)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
+    return load(stored, into, this::valuesIn);
+  }
+
+  /**
+   * Reads the values to which a sound snapshot refers, which a load does not.
+   *
+   * @param isNew takes the number of a file and an offset, and returns whether to read that value
+   * @param damaged takes the key of each value that cannot be read, and the reason
+   */
+  public void checkValues(
+      Stored stored, BiPredicate<Long, Integer> isNew, BiConsumer<Key, String> damaged)
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
+    if (valueFiles(stored).isEmpty()) {
+      return;
+    }
+    var _ =
+        load(
+            stored,
+            new StateCheck(),
+            files -> {
+              SnapshotReader.Values listed = valuesIn(files);
+              return (key, file, offset, size) -> {
+                StoredValue value = listed.at(key, file, offset, size);
+                try {
+                  var _ = isNew.test(file, offset) ? value.inMemory() : value;
+                } catch (UnreadableValueException e) {
+                  damaged.accept(key, String.valueOf(e.getMessage()));
+                }
+                return value;
+              };
+            });
+  }
+
+  private SnapshotHeader load(Stored stored, StateSink into, SnapshotReader.ValueSource source)
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
     try (InputStream in = read(stored.name())) {
-      SnapshotHeader header = SnapshotReader.load(SnapshotReader.Source.of(in), into);
+      SnapshotHeader header = SnapshotReader.load(SnapshotReader.Source.of(in), _ -> into, source);
       if (header.view().appliedIndex() != stored.index()) {
         throw new MalformedSnapshotException(
             "it holds entry " + header.view().appliedIndex() + ", and its name says another", 0);
@@ -138,12 +231,76 @@ public final class SnapshotFolder {
     }
   }
 
+  /** Returns the value files that the snapshot lists. Reads only its beginning. */
+  public List<FileExtent> valueFiles(Stored stored)
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
+    try (InputStream in = read(stored.name())) {
+      SnapshotReader reader = new SnapshotReader(SnapshotReader.Source.of(in));
+      var _ = reader.header();
+      return reader.files();
+    }
+  }
+
+  /** Adds the value files of all snapshots to the list. Returns false if some are not known. */
+  private boolean listValueFiles(List<FileExtent> into) throws IOException {
+    boolean isWhole = true;
+    for (Stored stored : newestFirst()) {
+      try {
+        into.addAll(valueFiles(stored));
+      } catch (IOException | MalformedBytesException reportedByItsLoad) {
+        isWhole = false;
+      }
+    }
+    return isWhole;
+  }
+
+  /** Opens the value log, and changes nothing. Call this before the state is recovered. */
+  public void openValues() throws IOException {
+    List<FileExtent> listed = new ArrayList<>();
+    knowsAllValueFiles = hasValueFiles() && listValueFiles(listed);
+    values.open(folder, listed);
+  }
+
+  private boolean hasValueFiles() throws IOException {
+    return folder.list().stream().anyMatch(ValueFormat::isValueFile);
+  }
+
+  /**
+   * Removes the values that earlier processes wrote after their last snapshots. Call this once the
+   * state is recovered. Beside a damaged snapshot they stay until the next snapshot.
+   */
+  public void removeUnlistedValues() throws IOException {
+    if (knowsAllValueFiles && folder.list().stream().noneMatch(SnapshotFolder::isSetAside)) {
+      values.cutUnlisted();
+      removeUnusedValues();
+    }
+  }
+
+  /** Removes the value files that neither the state, nor a snapshot, nor a reader needs. */
+  void removeUnusedValues() throws IOException {
+    List<FileExtent> listed = new ArrayList<>();
+    if (values.hasUnused() && listValueFiles(listed)) {
+      values.removeUnused(listed);
+    }
+  }
+
+  /** Returns the value log of the running group. */
+  GroupValues values() {
+    return values;
+  }
+
   /**
    * A new snapshot.
    *
    * @param bytes the size of the snapshot before encryption
+   * @param wholeBytes the size that {@link #open} gives, with the values from value files
    */
-  public record Written(Stored stored, long bytes) {}
+  public record Written(Stored stored, long bytes, long wholeBytes) {}
+
+  /** Works as {@link #write(StateSource, long)}, but leaves the values in these files. */
+  Written write(StateSource image, long nowMillis, List<FileExtent> files) throws IOException {
+    return write(image, new SnapshotHeader(image.view(), nowMillis), files, () -> {});
+  }
 
   /**
    * Writes the image as a new snapshot. The file is synced before it gets its final name, and the
@@ -152,7 +309,7 @@ public final class SnapshotFolder {
    * @throws IOException if the disk fails or is full; the unfinished file is removed
    */
   public Written write(StateSource image, long nowMillis) throws IOException {
-    return write(image, new SnapshotHeader(image.view(), nowMillis), () -> {});
+    return write(image, nowMillis, List.of());
   }
 
   /** A step that runs between two others. */
@@ -170,19 +327,21 @@ public final class SnapshotFolder {
    *     the snapshot is removed
    */
   public Written writeSeed(StateImage image, long nowMillis, Step beforeNamed) throws IOException {
-    return write(image, new SnapshotHeader(image.view(), nowMillis).asRestored(), beforeNamed);
+    return write(
+        image, new SnapshotHeader(image.view(), nowMillis).asRestored(), List.of(), beforeNamed);
   }
 
-  private Written write(StateSource image, SnapshotHeader header, Step beforeNamed)
+  private Written write(
+      StateSource image, SnapshotHeader header, List<FileExtent> files, Step beforeNamed)
       throws IOException {
     long index = image.view().appliedIndex();
     String name = name(index);
     String temporary = name + TEMPORARY;
-    long bytes;
+    SnapshotWriter.Size size;
     folder.delete(temporary);
     try (DiskFile file = folder.create(temporary)) {
       try (OutputStream out = writing(file)) {
-        bytes = SnapshotWriter.write(image, header, SnapshotWriter.Sink.of(out));
+        size = SnapshotWriter.write(image, header, files, SnapshotWriter.Sink.of(out));
       }
       file.sync();
       beforeNamed.run();
@@ -197,7 +356,7 @@ public final class SnapshotFolder {
       discard(name, e); // a name that may be lost is no reason to remove older data
       throw e;
     }
-    return new Written(new Stored(name, index), bytes);
+    return new Written(new Stored(name, index), size.bytes(), size.wholeBytes());
   }
 
   private static String name(long index) {
@@ -294,10 +453,10 @@ public final class SnapshotFolder {
   }
 
   /**
-   * Writes each snapshot again that lacks the current key of the folder, also those that were set
-   * aside. Nobody else may use the folder meanwhile.
+   * Writes each snapshot and value file again that lacks the current key of the folder, also
+   * snapshots that were set aside. Nobody else may use the folder meanwhile.
    *
-   * @return a line for each snapshot that is damaged, and stays as it is
+   * @return a line for each file that is damaged, and stays as it is
    */
   public List<String> rewrite() throws IOException, MissingKeyException {
     List<String> damaged = new ArrayList<>();
@@ -307,7 +466,7 @@ public final class SnapshotFolder {
           AtomicReplace.write(
               folder,
               name,
-              PREFIX + "rewritten" + SUFFIX + TEMPORARY,
+              REWRITTEN,
               file -> {
                 try (OutputStream out = writing(file)) {
                   in.transferTo(out);
@@ -324,7 +483,28 @@ public final class SnapshotFolder {
         }
       }
     }
+    if (hasValueFiles()) {
+      rewriteValues(damaged);
+    }
     return damaged;
+  }
+
+  /** Rewrites what the snapshots list. The start that follows removes the rest. */
+  private void rewriteValues(List<String> damaged) throws IOException, MissingKeyException {
+    List<FileExtent> listed = new ArrayList<>();
+    if (!listValueFiles(listed)) {
+      damaged.add(folder.describe("") + " has a snapshot whose value files are not known");
+      return;
+    }
+    Map<Long, Integer> longest = new TreeMap<>();
+    listed.forEach(extent -> longest.merge(extent.number(), extent.bytes(), Math::max));
+    for (Map.Entry<Long, Integer> file : longest.entrySet()) {
+      String why =
+          ValueRewrite.run(folder, new FileExtent(file.getKey(), file.getValue()), REWRITTEN);
+      if (why != null) {
+        damaged.add(why);
+      }
+    }
   }
 
   private boolean isCurrent(String name) throws IOException {

@@ -2,6 +2,8 @@ package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
+import java.io.BufferedInputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -13,8 +15,11 @@ final class SnapshotFormat {
   static final int BLOCK_HEADER_BYTES = 13;
   static final int SHA256_BYTES = 32;
 
-  /** The newest version, for groups that require fences. */
-  static final int VERSION = 10;
+  /** The newest version, for a node's own snapshots whose large values lie in value files. */
+  static final int VERSION = 11;
+
+  /** The version for groups that require fences, and the newest one that holds all values. */
+  static final int VERSION_WITH_FENCES = 10;
 
   /** The version for states with owners of leases, and for groups that keep expired keys. */
   static final int VERSION_WITH_OWNERS = 9;
@@ -52,6 +57,7 @@ final class SnapshotFormat {
   static final byte FLOOR = 8;
   static final byte SHARDS = 9;
   static final byte OWNED_LEASES = 18;
+  static final byte VALUE_FILES = 19;
   static final byte END = (byte) 255;
 
   /** The size at which a block ends, after the entry that reaches it. */
@@ -61,6 +67,12 @@ final class SnapshotFormat {
   static final int BLOCK_BYTES_MAX = 64 * 1024 * 1024;
 
   static final int ENTRY_FIXED_BYTES = 2 + 4 + 4 * Long.BYTES;
+
+  /** The bit in the length of a value that says that a reference stands in place of the bytes. */
+  static final int REFERENCE = Integer.MIN_VALUE;
+
+  static final int REFERENCE_BYTES = 3 * Long.BYTES + Integer.BYTES;
+  static final int EXTENT_BYTES = Long.BYTES + Integer.BYTES;
   static final int LEASE_BYTES = 3 * Long.BYTES;
   static final int CLIENT_FIXED_BYTES = 1 + 2 * Long.BYTES + 4;
 
@@ -99,6 +111,42 @@ final class SnapshotFormat {
     return view.storeId() == Command.NO_STORE_ID ? VERSION_WITHOUT_STORE : VERSION_WITH_STORE;
   }
 
+  /**
+   * Returns the header, and the block that names the store if the version has one.
+   *
+   * @param least as in {@link #header}
+   */
+  static ByteBuffer beginning(SnapshotHeader header, int least) {
+    AppliedState view = header.view();
+    ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + BLOCK_HEADER_BYTES + Long.BYTES + 1);
+    out.put(header(header, least)).position(HEADER_BYTES + BLOCK_HEADER_BYTES);
+    if (least >= VERSION_WITH_LEASES) {
+      putStore(out, view.storeId(), view.restored());
+    } else if (view.storeId() != Command.NO_STORE_ID) {
+      out.putLong(view.storeId());
+    } else {
+      return out.position(0).limit(HEADER_BYTES);
+    }
+    putBlockHeader(out, HEADER_BYTES, STORE, out.position() - HEADER_BYTES - BLOCK_HEADER_BYTES);
+    return out.flip();
+  }
+
+  /** Returns the last block, for a snapshot whose earlier bytes went into the digest. */
+  static ByteBuffer end(MessageDigest sha256) {
+    ByteBuffer end = ByteBuffer.allocate(BLOCK_HEADER_BYTES + SHA256_BYTES);
+    end.put(BLOCK_HEADER_BYTES, sha256.digest());
+    putBlockHeader(end, 0, END, SHA256_BYTES);
+    return end;
+  }
+
+  /** Returns whether the snapshot refers to value files. The stream stays where it is. */
+  static boolean isIndex(BufferedInputStream in) throws IOException {
+    in.mark(HEADER_BYTES);
+    ByteBuffer start = ByteBuffer.wrap(in.readNBytes(HEADER_BYTES));
+    in.reset();
+    return start.limit() == HEADER_BYTES && start.getShort(MAGIC_BYTES) == VERSION;
+  }
+
   /** Writes the first payload of a version from {@link #VERSION_WITH_LEASES} on. */
   static void putStore(ByteBuffer out, long storeId, boolean restored) {
     out.putLong(storeId).put((byte) (restored ? 1 : 0));
@@ -110,7 +158,7 @@ final class SnapshotFormat {
   /** Returns whether a snapshot that begins with these bytes has entries about shards. */
   static boolean hasShards(ByteBuffer start) {
     int version = start.limit() < MAGIC_BYTES + Short.BYTES ? 0 : start.getShort(MAGIC_BYTES);
-    if (version != VERSION && version != VERSION_WITH_OWNERS) {
+    if (version != VERSION_WITH_FENCES && version != VERSION_WITH_OWNERS) {
       return version == VERSION_WITH_SHARDS;
     }
     int at = HEADER_BYTES + BLOCK_HEADER_BYTES + Long.BYTES + 1; // behind the store's identity

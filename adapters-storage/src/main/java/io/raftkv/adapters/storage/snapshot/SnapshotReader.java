@@ -6,14 +6,18 @@ import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.adapters.storage.codec.LeaseOwnerCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
 import io.raftkv.adapters.storage.codec.ShardEntryCodec;
+import io.raftkv.adapters.storage.value.FileExtent;
+import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.snapshot.StateSink;
 import java.io.BufferedInputStream;
@@ -25,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a snapshot from untrusted bytes. The package description specifies the format. */
 public final class SnapshotReader {
@@ -37,6 +42,8 @@ public final class SnapshotReader {
   private final Source source;
   private final MessageDigest sha256 = SnapshotFormat.sha256();
   private long offset;
+  private List<FileExtent> files = List.of();
+  private int wholeVersion;
   private byte last = SnapshotFormat.KEYS; // the type of the previous block
 
   /** Supplies the bytes in order. */
@@ -61,7 +68,19 @@ public final class SnapshotReader {
     StateSink begin(SnapshotHeader header);
   }
 
-  private SnapshotReader(Source source) {
+  /** The value files beside a snapshot. */
+  interface ValueSource {
+    /** Returns the values in these files. */
+    Values open(List<FileExtent> files) throws IOException, MalformedBytesException;
+  }
+
+  /** The values to which a snapshot refers. */
+  interface Values {
+    /** Works as {@link ListedValues#at}, for the value of this key. */
+    StoredValue at(Key key, long file, int offset, int size);
+  }
+
+  SnapshotReader(Source source) {
     this.source = source;
   }
 
@@ -83,10 +102,23 @@ public final class SnapshotReader {
    */
   public static SnapshotHeader load(Source source, Opening opening)
       throws IOException, MalformedSnapshotException, NewerFormatException {
+    return load(
+        source,
+        opening,
+        _ -> {
+          throw new MalformedBytesException(
+              "its large values lie in the value files of its data folder, which only a backup includes");
+        });
+  }
+
+  /** Works as {@link #load(Source, Opening)}, for a snapshot that may refer to value files. */
+  static SnapshotHeader load(Source source, Opening opening, ValueSource valueSource)
+      throws IOException, MalformedSnapshotException, NewerFormatException {
     SnapshotReader reader = new SnapshotReader(source);
     SnapshotHeader header = reader.header();
+    Values values = reader.open(valueSource);
     StateSink into = opening.begin(header);
-    while (reader.readBlock(into, header.view().revision())) {
+    while (reader.readBlock(into, values, header.view().revision())) {
       // Read on until the end block.
     }
     AppliedState view = header.view();
@@ -104,13 +136,46 @@ public final class SnapshotReader {
       throws IOException, MalformedSnapshotException, NewerFormatException {
     SnapshotReader reader = new SnapshotReader(source);
     SnapshotHeader header = reader.header();
-    while (true) {
-      byte[] before = reader.digestSoFar();
-      Block block = reader.nextBlock();
-      if (block.type() == SnapshotFormat.END) {
-        reader.checkEnd(block.payload(), before, block.start());
-        return header;
-      }
+    while (reader.next() != null) {
+      // Read on until the end block.
+    }
+    return header;
+  }
+
+  /** Returns the next block; null if that was the end block, and the snapshot is whole. */
+  @Nullable Block next() throws IOException, MalformedSnapshotException {
+    byte[] before = digestSoFar();
+    Block block = nextBlock();
+    if (block.type() != SnapshotFormat.END) {
+      return block;
+    }
+    checkEnd(block.payload(), before, block.start());
+    return null;
+  }
+
+  /** Returns the value files that the snapshot lists, once the header is read. */
+  List<FileExtent> files() {
+    return files;
+  }
+
+  /**
+   * Returns the least version of a snapshot that lists value files, if it held the values itself.
+   */
+  int wholeVersion() {
+    return wholeVersion;
+  }
+
+  /** Opens the value files. A snapshot that lists none refers to no value. */
+  Values open(ValueSource valueSource) throws IOException, MalformedSnapshotException {
+    if (files.isEmpty()) {
+      return (_, _, _, _) -> {
+        throw new BufferUnderflowException();
+      };
+    }
+    try {
+      return valueSource.open(files);
+    } catch (MalformedBytesException e) {
+      throw malformed(String.valueOf(e.getMessage()));
     }
   }
 
@@ -146,8 +211,7 @@ public final class SnapshotReader {
     return bytes.remaining() >= SnapshotFormat.MAGIC_BYTES && SnapshotFormat.hasMagic(bytes);
   }
 
-  private SnapshotHeader header()
-      throws IOException, MalformedSnapshotException, NewerFormatException {
+  SnapshotHeader header() throws IOException, MalformedSnapshotException, NewerFormatException {
     ByteBuffer bytes = read(SnapshotFormat.HEADER_BYTES, "the header");
     if (!SnapshotFormat.hasMagic(bytes)) {
       throw new MalformedSnapshotException("this is not a RaftKV snapshot", 0);
@@ -171,6 +235,9 @@ public final class SnapshotReader {
       throw new MalformedSnapshotException("impossible numbers in the header", 0);
     }
     Store store = store(version);
+    if (version == SnapshotFormat.VERSION) {
+      readFiles();
+    }
     return new SnapshotHeader(
         new AppliedState(
             bytes.getLong(64),
@@ -190,6 +257,7 @@ public final class SnapshotReader {
   private Store store(int version) throws IOException, MalformedSnapshotException {
     return switch (version) {
       case SnapshotFormat.VERSION,
+          SnapshotFormat.VERSION_WITH_FENCES,
           SnapshotFormat.VERSION_WITH_OWNERS,
           SnapshotFormat.VERSION_WITH_SHARDS,
           SnapshotFormat.VERSION_WITH_ROLES,
@@ -215,7 +283,24 @@ public final class SnapshotReader {
     return first.payload();
   }
 
-  private record Block(byte type, ByteBuffer payload, long start) {}
+  private void readFiles() throws IOException, MalformedSnapshotException {
+    Block block = nextBlock();
+    ByteBuffer payload = block.payload();
+    wholeVersion = payload.remaining() > Short.BYTES ? payload.getShort() : 0;
+    if (block.type() != SnapshotFormat.VALUE_FILES
+        || wholeVersion < SnapshotFormat.VERSION_WITHOUT_STORE
+        || wholeVersion > SnapshotFormat.VERSION_WITH_FENCES) {
+      throw new MalformedSnapshotException("it does not list its value files", block.start());
+    }
+    List<FileExtent> listed = new ArrayList<>();
+    parse(
+        payload,
+        block.start(),
+        () -> listed.add(new FileExtent(payload.getLong(), payload.getInt())));
+    files = listed;
+  }
+
+  record Block(byte type, ByteBuffer payload, long start) {}
 
   private Block nextBlock() throws IOException, MalformedSnapshotException {
     long start = offset;
@@ -236,23 +321,25 @@ public final class SnapshotReader {
   }
 
   /** Reads a block, and returns whether more blocks follow. */
-  private boolean readBlock(StateSink into, long revision)
+  private boolean readBlock(StateSink into, Values values, long revision)
       throws IOException, MalformedSnapshotException {
-    byte[] before = digestSoFar();
-    Block block = nextBlock();
+    Block block = next();
+    if (block == null) {
+      return false;
+    }
     ByteBuffer payload = block.payload();
     long start = block.start();
     switch (block.type()) {
       case SnapshotFormat.KEYS -> {
         checkOrder(SnapshotFormat.KEYS, "keys behind the directory or the clients", start);
-        parse(payload, start, () -> entry(payload, into, false, revision));
+        parse(payload, start, () -> entry(payload, into, values, false, revision));
       }
       case SnapshotFormat.LEASES -> parse(payload, start, () -> into.add(lease(payload, false)));
       case SnapshotFormat.OWNED_LEASES ->
           parse(payload, start, () -> into.add(lease(payload, true)));
       case SnapshotFormat.LEASED_KEYS -> {
         checkOrder(SnapshotFormat.KEYS, "keys behind the directory or the clients", start);
-        parse(payload, start, () -> entry(payload, into, true, revision));
+        parse(payload, start, () -> entry(payload, into, values, true, revision));
       }
       case SnapshotFormat.AUTH_STATE -> {
         checkOrder(SnapshotFormat.AUTH_STATE, "the directory behind the clients", start);
@@ -265,10 +352,7 @@ public final class SnapshotReader {
       case SnapshotFormat.SHARDS ->
           parse(payload, start, () -> into.add(ShardEntryCodec.entry(payload)));
       case SnapshotFormat.FLOOR -> parse(payload, start, () -> into.compactedTo(payload.getLong()));
-      case SnapshotFormat.END -> {
-        checkEnd(payload, before, start);
-        return false;
-      }
+
       default -> throw new MalformedSnapshotException("unknown block type " + block.type(), start);
     }
     return true;
@@ -296,9 +380,17 @@ public final class SnapshotReader {
         in.getLong(), in.getLong(), in.getLong(), hasOwner ? LeaseOwnerCodec.decode(in) : null);
   }
 
-  private static void entry(ByteBuffer payload, StateSink into, boolean hasLease, long revision) {
+  private static void entry(
+      ByteBuffer payload, StateSink into, Values values, boolean hasLease, long revision) {
     Key key = KeyCodec.decode(payload);
-    Value value = Value.wrap(bytes(payload, payload.getInt()));
+    int length = payload.getInt();
+    boolean isReference = (length & SnapshotFormat.REFERENCE) != 0;
+    Value value =
+        isReference
+            ? values.at(key, payload.getLong(), payload.getInt(), length ^ SnapshotFormat.REFERENCE)
+            : Value.wrap(bytes(payload, length));
+    long digestHigh = isReference ? payload.getLong() : 0;
+    long digestLow = isReference ? payload.getLong() : 0;
     long version = payload.getLong();
     long createRevision = payload.getLong();
     long modRevision = payload.getLong();
@@ -307,7 +399,14 @@ public final class SnapshotReader {
     if (modRevision > revision) { // no read would see the key, and the next snapshot would lack it
       throw new IllegalArgumentException("a key that is newer than the snapshot");
     }
-    into.add(key, value, version, createRevision, modRevision, deadlineMillis, lease);
+    if (isReference
+        && VersionedValue.copy(value, version, createRevision, modRevision, deadlineMillis, lease)
+            instanceof VersionedValue.Stored stored) {
+      stored.digest(digestHigh, digestLow);
+      into.add(key, stored);
+    } else {
+      into.add(key, value, version, createRevision, modRevision, deadlineMillis, lease);
+    }
   }
 
   private static ClientSession client(ByteBuffer payload) {
@@ -326,7 +425,7 @@ public final class SnapshotReader {
   }
 
   /** Parses one element after another until the payload ends. */
-  private static void parse(ByteBuffer payload, long start, Runnable element)
+  static void parse(ByteBuffer payload, long start, Runnable element)
       throws MalformedSnapshotException {
     try {
       while (payload.hasRemaining()) {

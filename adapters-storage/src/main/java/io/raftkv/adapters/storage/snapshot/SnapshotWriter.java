@@ -5,10 +5,13 @@ import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.adapters.storage.codec.LeaseOwnerCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
 import io.raftkv.adapters.storage.codec.ShardEntryCodec;
+import io.raftkv.adapters.storage.value.FileExtent;
+import io.raftkv.adapters.storage.value.ValuePlace;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.ClientSession;
-import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -20,6 +23,9 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /** Writes a snapshot. The package description specifies the format. For one thread. */
 public final class SnapshotWriter {
@@ -27,6 +33,13 @@ public final class SnapshotWriter {
   private final MessageDigest sha256 = SnapshotFormat.sha256();
   private ByteBuffer block = ByteBuffer.allocate(SnapshotFormat.BLOCK_BYTES + 8 * 1024);
   private long written;
+
+  /** The value files by their numbers; empty if the snapshot holds all values itself. */
+  private final Map<Long, FileExtent> files = new HashMap<>();
+
+  // By so many bytes the values are longer than their references: in the block, and in all blocks.
+  private long referredInBlock;
+  private long referred;
 
   /** Receives the bytes in order. */
   @FunctionalInterface
@@ -59,12 +72,27 @@ public final class SnapshotWriter {
 
   /** Works as {@link #write(StateSource, long, Sink)}, with a given header. */
   static long write(StateSource image, SnapshotHeader header, Sink sink) throws IOException {
+    return write(image, header, List.of(), sink).bytes();
+  }
+
+  /**
+   * The size of a snapshot.
+   *
+   * @param wholeBytes the size with the values in place of their references
+   */
+  record Size(long bytes, long wholeBytes) {}
+
+  /**
+   * Writes a snapshot that refers to the values in these files, instead of holding them.
+   *
+   * @throws IOException also if a value cannot be read, or lies in none of the files
+   */
+  static Size write(StateSource image, SnapshotHeader header, List<FileExtent> files, Sink sink)
+      throws IOException {
     SnapshotWriter writer = new SnapshotWriter(sink);
-    int least = leastVersion(image);
     byte keys = image.leases().isEmpty() ? SnapshotFormat.KEYS : SnapshotFormat.LEASED_KEYS;
-    writer.emit(SnapshotFormat.header(header, least));
+    writer.begin(header, leastVersion(image), files);
     try {
-      writer.addStore(header.view(), least);
       if (image.compacted() != Command.Compact.NEVER) {
         writer.beginBlock();
         writer.block.putLong(image.compacted());
@@ -93,12 +121,12 @@ public final class SnapshotWriter {
       writer.endBlock(SnapshotFormat.CLIENTS);
     } catch (UncheckedIOException e) {
       throw e.getCause();
+    } catch (UnreadableValueException e) {
+      checkNotVoid(image);
+      throw new IOException(e.getMessage(), e);
     }
-    byte[] whole = writer.sha256.digest();
-    writer.beginBlock();
-    writer.block.put(whole);
-    writer.endBlock(SnapshotFormat.END);
-    return writer.written;
+    writer.emit(SnapshotFormat.end(writer.sha256));
+    return new Size(writer.written, writer.written + writer.referred);
   }
 
   private static void checkNotVoid(StateSource image) throws IOException {
@@ -114,7 +142,7 @@ public final class SnapshotWriter {
   /** Returns the least version that has everything in the state, apart from its view. */
   private static int leastVersion(StateSource image) {
     if (image.shards().contains(new ShardEntry.RequiresFences())) {
-      return SnapshotFormat.VERSION;
+      return SnapshotFormat.VERSION_WITH_FENCES;
     }
     if (hasOwners(image) || image.shards().contains(new ShardEntry.KeepsExpired())) {
       return SnapshotFormat.VERSION_WITH_OWNERS;
@@ -144,18 +172,29 @@ public final class SnapshotWriter {
             .anyMatch(request -> OutcomeCodec.isNewerThanFirstRelease(request.outcome()));
   }
 
-  private void addStore(AppliedState view, int version) throws IOException {
-    beginBlock();
-    if (version >= SnapshotFormat.VERSION_WITH_LEASES) {
-      SnapshotFormat.putStore(block, view.storeId(), view.restored());
-    } else if (view.storeId() != Command.NO_STORE_ID) {
-      block.putLong(view.storeId());
+  private void begin(SnapshotHeader header, int least, List<FileExtent> extents)
+      throws IOException {
+    ByteBuffer whole = SnapshotFormat.beginning(header, least);
+    if (extents.isEmpty()) {
+      emit(whole);
+      return;
     }
-    endBlock(SnapshotFormat.STORE);
+    emit(SnapshotFormat.beginning(header, SnapshotFormat.VERSION));
+    beginBlock();
+    makeRoom(
+        SnapshotFormat.VALUE_FILES, Short.BYTES + extents.size() * SnapshotFormat.EXTENT_BYTES);
+    block.putShort((short) least);
+    for (FileExtent extent : extents) {
+      files.put(extent.number(), extent);
+      block.putLong(extent.number()).putInt(extent.bytes());
+    }
+    endBlock(SnapshotFormat.VALUE_FILES);
+    referred = whole.remaining() - written;
   }
 
   private void beginBlock() {
     block.clear().position(SnapshotFormat.BLOCK_HEADER_BYTES);
+    referredInBlock = 0;
   }
 
   private void add(ShardEntry entry) {
@@ -177,15 +216,21 @@ public final class SnapshotWriter {
   /** Adds a key to a block of this type, with the key's lease if the type has room for it. */
   private void add(KeyEntry entry, byte type) {
     VersionedValue versioned = entry.versioned();
+    VersionedValue.Stored stored =
+        !files.isEmpty() && versioned instanceof VersionedValue.Stored inFile ? inFile : null;
     makeRoom(
         type,
         SnapshotFormat.ENTRY_FIXED_BYTES
             + Long.BYTES
             + KeyCodec.size(entry.key())
             - Short.BYTES // which the fixed bytes include
-            + versioned.value().size());
+            + (stored == null ? versioned.value().size() : SnapshotFormat.REFERENCE_BYTES));
     KeyCodec.encode(entry.key(), block);
-    versioned.value().writeTo(block.putInt(versioned.value().size()));
+    if (stored == null) {
+      versioned.value().writeTo(block.putInt(versioned.value().size()));
+    } else {
+      putReference(stored);
+    }
     block
         .putLong(versioned.version())
         .putLong(versioned.createRevision())
@@ -195,6 +240,22 @@ public final class SnapshotWriter {
       block.putLong(versioned.lease());
     }
     endFullBlock(type);
+  }
+
+  private void putReference(VersionedValue.Stored stored) {
+    int size = stored.value().size();
+    if (!(stored.value() instanceof StoredValue value
+        && value.location() instanceof ValuePlace place
+        && files.get(place.file()) instanceof FileExtent extent
+        && extent.covers(place.offset(), size))) {
+      throw new UncheckedIOException(
+          new IOException(
+              "the state was replaced, or has lost its history, while the snapshot began"));
+    }
+    block.putInt(SnapshotFormat.REFERENCE | size).putLong(place.file()).putInt(place.offset());
+    block.putLong(stored.digestHigh()).putLong(stored.digestLow());
+    referredInBlock += size - SnapshotFormat.REFERENCE_BYTES;
+    referred += size - SnapshotFormat.REFERENCE_BYTES;
   }
 
   private void add(AuthEntry entry) {
@@ -231,8 +292,9 @@ public final class SnapshotWriter {
     }
   }
 
+  /** Counts the values behind references, so that a block stays small when they are filled in. */
   private void endFullBlock(byte type) {
-    if (block.position() >= SnapshotFormat.BLOCK_BYTES) {
+    if (block.position() + referredInBlock >= SnapshotFormat.BLOCK_BYTES) {
       endBlockUnchecked(type);
     }
   }

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.adapters.storage.disk.NoSpaceException;
+import io.raftkv.adapters.storage.value.FileExtent;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
@@ -47,6 +48,7 @@ public final class Snapshotter {
   private volatile long newestBytes;
   private long writesSince;
   private long logBytesSince;
+  private long valueBytesDue = LONG_LOG_BYTES; // as the value log counts them
   private boolean running;
   private volatile boolean closing;
 
@@ -93,7 +95,7 @@ public final class Snapshotter {
   public void applied(long writes, long logBytes) {
     writesSince += writes;
     logBytesSince += logBytes;
-    if (!running && (isDue() || isLogLong())) {
+    if (!running && (isDue() || isLogLong() || hasManyNewValues())) {
       startSnapshot();
     }
   }
@@ -105,6 +107,11 @@ public final class Snapshotter {
   /** Returns whether a few large writes have made the log too long for a quick start. */
   private boolean isLogLong() {
     return logBytesSince >= longestInterval(newestBytes);
+  }
+
+  /** Returns whether a start would write many values again, such as those of a loaded snapshot. */
+  private boolean hasManyNewValues() {
+    return snapshots.values().addedBytes() >= valueBytesDue;
   }
 
   /**
@@ -170,6 +177,7 @@ public final class Snapshotter {
     running = true;
     writesSince = 0;
     logBytesSince = 0;
+    valueBytesDue = snapshots.values().addedBytes() + longestInterval(newestBytes);
     List<CompletableFuture<SnapshotReply>> callers = List.copyOf(waiting);
     currentCallers = callers;
     waiting.clear();
@@ -207,7 +215,10 @@ public final class Snapshotter {
     long began = System.nanoTime();
     Snapshot taken;
     try {
-      SnapshotFolder.Written written = snapshots.write(image, System.currentTimeMillis());
+      List<FileExtent> files = snapshots.values().prepareSnapshot(state);
+      SnapshotFolder.Written written = snapshots.write(image, System.currentTimeMillis(), files);
+      snapshots.values().snapshotWritten();
+      newestBytes = written.bytes();
       SnapshotFolder.Stored stored = written.stored();
       taken =
           new Snapshot(
@@ -215,7 +226,7 @@ public final class Snapshotter {
               image.view().appliedIndex(),
               image.view().revision(),
               image.view().keys(),
-              written.bytes(),
+              written.wholeBytes(),
               () -> open(stored));
     } catch (IOException e) {
       if (image.isSpoiled()) {
@@ -233,9 +244,9 @@ public final class Snapshotter {
     }
     newest = taken;
     log.snapshotTaken(image.view());
-    newestBytes = taken.bytes();
+
     observer.snapshotTaken(System.nanoTime() - began);
-    LOG.debug("snapshot {} of {} keys, {} bytes", taken.name(), taken.keys(), taken.bytes());
+    LOG.debug("snapshot {} of {} keys, {} bytes", taken.name(), taken.keys(), newestBytes);
     removeUnneeded();
     return new SnapshotReply.Taken(taken);
   }
@@ -259,8 +270,10 @@ public final class Snapshotter {
       if (kept.size() == SnapshotFolder.KEPT) {
         log.compact(kept.getLast().index());
       }
+      snapshots.removeUnusedValues();
     } catch (IOException e) {
-      LOG.warn("old snapshots or segments could not be removed; trying again later", e);
+      LOG.warn(
+          "old snapshots, segments or value files could not be removed; trying again later", e);
     }
   }
 }

@@ -4,12 +4,13 @@
  * <pre>
  * folder   := snapshot-(applied index, 20 digits).rkv ...
  * snapshot := header block* end
- * header   := "RKVSNP"  version:u16 (3 to 10)  appliedIndex:u64  revision:u64  keys:u64
+ * header   := "RKVSNP"  version:u16 (3 to 11)  appliedIndex:u64  revision:u64  keys:u64
  *             clockMillis:i64  stateHash:u128  createdAtMillis:i64  appliedTerm:u64
  *             crc32c:u32 (over the 72 bytes before)
  * block    := type:u8  length:u32  payloadCrc32c:u32  crc32c:u32 (over the 9 bytes before)  payload
  * payload  := storeId:u64     (type 4: the first block of version 4)
  *           | storeId:u64 restored:u8     (type 4: the first block since version 6)
+ *           | wholeVersion:u16 extent+    (type 19: the second block of version 11)
  *           | revision:u64    (type 8, before the keys: the floor that a compaction set; only
  *             since version 6)
  *           | shardEntry*     (type 9, before the keys; only since version 8)
@@ -20,8 +21,10 @@
  *           | leasedEntry*    (type 6, if there are leases; only since version 6)
  *           | authEntry*      (type 3, after all keys)
  *           | client*         (type 2, after all other blocks)
- * entry    := key, as in a batch  valueLength:u32 value  version:u64  createRevision:u64
- *             modRevision:u64  deadlineMillis:i64
+ * entry    := key, as in a batch  (valueLength:u32 value | reference)  version:u64
+ *             createRevision:u64  modRevision:u64  deadlineMillis:i64
+ * reference := (2^31 + valueLength):u32  fileNumber:u64  offset:u32  entryDigest:u128
+ * extent   := fileNumber:u64  length:u32
  * leasedEntry := entry leaseId:u64 (0: the key has none)
  * lease    := leaseId:u64  timeToLiveMillis:u64  grantIndex:u64
  * shardEntry, authEntry := as in the codec package; a user comes before the user's keys and tokens
@@ -40,6 +43,11 @@
  * entries of the auth state with a number above 4: named roles, the switch that enables
  * authentication, or a user with a root. Version 8 has shards. Version 9 has a lease with an owner,
  * or keeps expired keys. Version 10 requires fences.
+ *
+ * <p>Version 11 lists files of the value package, and refers to the values in them. A reference has
+ * the entry's part of the state hash, so a start reads no value. Such a snapshot never leaves its
+ * folder: backups and other nodes get it with its values, in {@code wholeVersion}, or in version 4
+ * if that is 3 and the store has an identity.
  *
  * <p>A reader checks a block header's checksum before it allocates memory for the payload. In the
  * end it compares the state hash in the header with the hash of the loaded state. So it finds both

@@ -4,13 +4,15 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
+import io.raftkv.adapters.storage.value.GroupValues;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.function.IntSupplier;
 
 /** The real environment of a log: its folders in a data folder, and threads of its own. */
-record FolderWalEnvironment(Path path, DataKeys keys) implements WalEnvironment {
+record FolderWalEnvironment(Path path, DataKeys keys, GroupValues values)
+    implements WalEnvironment {
   @Override
   public Folder log() throws IOException {
     return NioFolder.at(path.resolve(DataFolderNames.LOG), keys);

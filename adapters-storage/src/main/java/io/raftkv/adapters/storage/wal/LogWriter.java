@@ -14,7 +14,9 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.key.UnreadableValueException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -233,6 +235,10 @@ final class LogWriter {
 
   private void applyAndReply(Entry entry) {
     long index = nextIndex++;
+    if (failed) { // the state lacks the entry before this one, or has only a part of it
+      replyUnknown(List.of(entry), "an earlier entry could not be applied");
+      return;
+    }
     int commands = entry.batch().commands().size();
     observer.batchAppended(commands);
     for (Command command : entry.batch().commands()) {
@@ -244,6 +250,9 @@ final class LogWriter {
           .reply()
           .complete(
               new AppendReply.Applied(index, state.apply(new LogEntry(index, entry.batch()))));
+    } catch (UncheckedIOException | UnreadableValueException error) {
+      fail(error);
+      replyUnknown(List.of(entry), "a value file has failed; a restart may apply the write");
     } catch (RuntimeException error) {
       fail(new IOException("entry " + index + " could not be applied", error));
       entry.reply().completeExceptionally(error);

@@ -11,13 +11,16 @@ import io.raftkv.adapters.storage.segment.Segment;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.adapters.storage.snapshot.Snapshotter;
+import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.domain.key.UnreadableValueException;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -33,11 +36,18 @@ final class OpenedLog {
   private final LogWriter writer;
   private final Snapshotter snapshotter;
   private final WalThreads threads;
+  private final GroupValues values;
   private final Closeable lock;
   private long countedWrites;
   private long countedBytes;
 
-  private OpenedLog(LogWriter writer, Snapshotter snapshotter, WalThreads threads, Closeable lock) {
+  private OpenedLog(
+      LogWriter writer,
+      Snapshotter snapshotter,
+      WalThreads threads,
+      GroupValues values,
+      Closeable lock) {
+    this.values = values;
     this.writer = writer;
     this.snapshotter = snapshotter;
     this.threads = threads;
@@ -76,8 +86,10 @@ final class OpenedLog {
     if (!options.syncOnWrite()) {
       LOG.warn("storage.sync_on_write is false: a power loss can lose the last second of writes");
     }
+    GroupValues values = environment.values();
     try {
-      SnapshotFolder snapshots = new SnapshotFolder(environment.snapshots());
+      SnapshotFolder snapshots = new SnapshotFolder(environment.snapshots(), values);
+      snapshots.openValues();
       SnapshotHeader reached =
           new HistoryReplay(snapshots, state, new SegmentEntries(folder)).run();
       RecoveryTarget target = RecoveryTarget.of(state, reached);
@@ -116,14 +128,18 @@ final class OpenedLog {
           snapshotter.recovered(recovered.replayed(), recovered.replayedBytes());
           opened = true;
           yield new Result.Opened(
-              new OpenedLog(writer, snapshotter, threads, lock), ready(recovered));
+              new OpenedLog(writer, snapshotter, threads, values, lock), ready(recovered));
         }
       };
     } catch (UnreadableBytesException e) {
       return new Result.Refused(String.valueOf(e.getMessage()));
+    } catch (UncheckedIOException | UnreadableValueException e) {
+      throw new IOException(e.getMessage(), e);
     } finally {
       if (!opened) {
-        lock.close();
+        try (lock) {
+          values.discard();
+        }
       }
     }
   }
@@ -172,6 +188,7 @@ final class OpenedLog {
       snapshots.setAside(recovered.badSnapshots().get(i));
     }
     snapshots.removeUnfinished();
+    snapshots.removeUnlistedValues();
   }
 
   /** Returns why appends are refused now, or null if they can succeed. Thread-safe. */
@@ -230,7 +247,8 @@ final class OpenedLog {
     snapshotter.close();
     threads.close();
     snapshotter.refuseUnstarted();
-    try (Closeable _ = lock) {
+    try (Closeable _ = lock;
+        Closeable _ = values::close) {
       writer.close();
     }
   }

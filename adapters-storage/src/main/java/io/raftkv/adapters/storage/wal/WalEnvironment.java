@@ -2,6 +2,7 @@ package io.raftkv.adapters.storage.wal;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.adapters.storage.value.GroupValues;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.IntSupplier;
@@ -17,6 +18,11 @@ interface WalEnvironment {
   /** Returns the folder of the snapshots, and creates the folder if it is missing. */
   Folder snapshots() throws IOException;
 
+  /** Returns the value log of the state, whose files lie beside the snapshots. */
+  default GroupValues values() {
+    return GroupValues.off();
+  }
+
   /** Returns the keys of both folders. */
   DataKeys keys();
 
@@ -27,7 +33,7 @@ interface WalEnvironment {
   IntSupplier salts();
 
   /** Returns the environment of a log in a data folder of the machine's file system. */
-  static WalEnvironment of(Path dataFolder, DataKeys keys) {
-    return new FolderWalEnvironment(dataFolder, keys);
+  static WalEnvironment of(Path dataFolder, DataKeys keys, GroupValues values) {
+    return new FolderWalEnvironment(dataFolder, keys, values);
   }
 }

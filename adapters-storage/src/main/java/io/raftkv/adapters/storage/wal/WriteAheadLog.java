@@ -1,6 +1,7 @@
 package io.raftkv.adapters.storage.wal;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.port.log.AppendReply;
@@ -57,7 +58,17 @@ public final class WriteAheadLog implements ReplicatedLog {
 
   /** Creates a log in the data folder. The folder is created if need be, but only by the start. */
   public WriteAheadLog(Path dataFolder, DataKeys keys, WalOptions options, WalObserver observer) {
-    this(WalEnvironment.of(dataFolder, keys), options, observer);
+    this(dataFolder, keys, GroupValues.off(), options, observer);
+  }
+
+  /** Creates a log for a state that keeps its large values in the value log. */
+  public WriteAheadLog(
+      Path dataFolder,
+      DataKeys keys,
+      GroupValues values,
+      WalOptions options,
+      WalObserver observer) {
+    this(WalEnvironment.of(dataFolder, keys, values), options, observer);
   }
 
   WriteAheadLog(WalEnvironment environment, WalOptions options, WalObserver observer) {

@@ -4,13 +4,18 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Batches with different effects, and state machines to apply them to. */
 final class Batches {
@@ -18,6 +23,30 @@ final class Batches {
 
   static StateMachine machine() {
     return new StateMachine(new Retention(100, 1 << 20), ChangeListener.NONE);
+  }
+
+  static StateMachine machine(ValueStore values, long historyRevisions) {
+    return new StateMachine(
+        new Retention(historyRevisions, 1 << 20),
+        RequestLimits.STANDARD,
+        values,
+        ChangeListener.NONE);
+  }
+
+  /** Returns the keys at a revision, with values that are all read now. */
+  static Map<Key, Value> contents(StateMachine machine, long revision) {
+    Map<Key, Value> contents = new TreeMap<>();
+    machine
+        .keySpace()
+        .scan(
+            KeyRange.ALL,
+            revision,
+            false,
+            entry -> {
+              contents.put(entry.key(), entry.versioned().value().inMemory());
+              return true;
+            });
+    return contents;
   }
 
   /**

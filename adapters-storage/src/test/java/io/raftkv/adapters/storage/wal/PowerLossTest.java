@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.raftkv.adapters.storage.cipher.DataKey;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
+import io.raftkv.adapters.storage.value.GroupValues;
+import io.raftkv.adapters.storage.value.ValueEnvironment;
+import io.raftkv.adapters.storage.value.ValueOptions;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
@@ -14,7 +17,8 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
-import io.raftkv.domain.hash.StateDigest;
+import io.raftkv.domain.key.UnreadableValueException;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,6 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>All acknowledged writes must be there, and no refused write. Of the writes without a reply, a
  * prefix may be there. Without syncs, a power loss leaves a prefix of the writes, which includes at
  * least the ones made durable in another way.
+ *
+ * <p>In histories with an odd seed, most processes keep their values in value files.
  *
  * <p>To repeat a history, use {@code -Draftkv.seed=N}. To run more, use {@code
  * -Draftkv.histories=N}.
@@ -99,6 +105,7 @@ final class PowerLossTest {
     private final SimulatedDisk disk;
     private final WalOptions options;
     private final boolean encrypted;
+    private final boolean hasValueFiles;
     private final List<CommandBatch> acknowledged = new ArrayList<>();
     private final List<CommandBatch> inDoubt = new ArrayList<>();
 
@@ -115,6 +122,7 @@ final class PowerLossTest {
 
     History(long seed, boolean syncOnWrite, boolean encrypted) {
       this.encrypted = encrypted;
+      hasValueFiles = seed % 2 != 0;
       random = new SplittableRandom(seed);
       disk = new SimulatedDisk(random.split());
       options =
@@ -156,12 +164,19 @@ final class PowerLossTest {
       if (mayLosePower && random.nextInt(8) == 0) {
         disk.failPowerAfter(random.nextInt(40));
       }
-      StateMachine machine = Batches.machine();
+      GroupValues values =
+          hasValueFiles && random.nextInt(5) > 0
+              ? new GroupValues(
+                  new ValueEnvironment(
+                      new ValueOptions(100, random.nextInt(500, 5_000), 1, 1 << 20, 0),
+                      Runnable::run))
+              : GroupValues.off();
+      StateMachine machine = Batches.machine(values, hasValueFiles ? 5 : 100);
       OpenedLog.Result result;
       try {
         result =
             OpenedLog.open(
-                new SimulatedWalEnvironment(disk),
+                new SimulatedWalEnvironment(disk, values),
                 options,
                 WalObserver.NONE,
                 ReplicatedState.of(machine),
@@ -198,18 +213,32 @@ final class PowerLossTest {
       acknowledged.addAll(inDoubt);
       acknowledged.subList(applied, most).clear();
       inDoubt.clear();
-      assertEquals(hashOf(acknowledged), machine.view().hash());
+      StateMachine model = modelOf(acknowledged);
+      assertEquals(model.view().hash(), machine.view().hash());
+      if (hasValueFiles) { // the hash of a snapshot does not depend on the files
+        checkValues(model, machine);
+      }
       durable = applied; // a start syncs what it has read
       lostPower = false;
     }
 
-    private static StateDigest hashOf(List<CommandBatch> batches) {
-      StateMachine model = Batches.machine();
+    private void checkValues(StateMachine model, StateMachine machine) {
+      try {
+        for (long revision : List.of(machine.keySpace().floor(), machine.view().revision())) {
+          assertEquals(Batches.contents(model, revision), Batches.contents(machine, revision));
+        }
+      } catch (UnreadableValueException e) {
+        assertTrue(disk.isOff(), e::toString);
+      }
+    }
+
+    private static StateMachine modelOf(List<CommandBatch> batches) {
+      StateMachine model = Batches.machine(ValueStore.HEAP, 10_000);
       long index = 0;
       for (CommandBatch batch : batches) {
         var _ = model.apply(new LogEntry(++index, batch));
       }
-      return model.view().hash();
+      return model;
     }
 
     private void runSteps() {
@@ -280,6 +309,7 @@ final class PowerLossTest {
 
     private void recordReply(LogWriter.Entry entry) {
       assertTrue(entry.reply().isDone(), "every append is answered");
+
       switch (entry.reply().join()) {
         case AppendReply.Applied(long index, var _) -> {
           assertTrue(inDoubt.isEmpty(), "nothing is acknowledged behind what is in doubt");

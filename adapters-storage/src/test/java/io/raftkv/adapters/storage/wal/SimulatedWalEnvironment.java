@@ -3,11 +3,16 @@ package io.raftkv.adapters.storage.wal;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
+import io.raftkv.adapters.storage.value.GroupValues;
 import java.util.function.IntSupplier;
 
 /** The environment of a log on a simulated disk, without threads of its own. */
-record SimulatedWalEnvironment(SimulatedDisk disk) implements WalEnvironment {
+record SimulatedWalEnvironment(SimulatedDisk disk, GroupValues values) implements WalEnvironment {
   static final int SALT = 0x5EA50A17;
+
+  SimulatedWalEnvironment(SimulatedDisk disk) {
+    this(disk, GroupValues.off());
+  }
 
   @Override
   public Folder log() {

@@ -21,6 +21,7 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.state.StateMachine;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -207,6 +209,11 @@ final class WriteAheadLogTest {
     @Override
     public StateImage image() {
       throw new IllegalStateException("a fault of the program");
+    }
+
+    @Override
+    public boolean forEachStored(Consumer<StoredValue> visitor) {
+      return state.forEachStored(visitor);
     }
 
     @Override

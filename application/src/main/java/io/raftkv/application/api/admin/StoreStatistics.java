@@ -5,8 +5,10 @@ package io.raftkv.application.api.admin;
  *
  * @param puts the number of puts, including those in batches
  * @param deletes the number of deletes, including those in batches
- * @param memoryBytes the approximate memory that keys and remembered requests use
- * @param quotaBytes the memory that these may use; beyond it, writes that add data are refused
+ * @param memoryBytes the approximate memory that keys and remembered requests use; values on disk
+ *     count as if they were in memory
+ * @param quotaBytes the limit for that; beyond it, writes that add data are refused
+ * @param heap the part that lies in the heap
  */
 public record StoreStatistics(
     long gets,
@@ -18,9 +20,37 @@ public record StoreStatistics(
     long revision,
     long appliedIndex,
     String stateHash,
-    Cache cache) {
+    Cache cache,
+    Heap heap) {
+
   /** Stands for the revision while the node could only name a lower one than it has shown. */
   public static final long UNKNOWN_REVISION = -1;
+
+  /** Creates the statistics of a store that has no values on disk. */
+  public StoreStatistics(
+      long gets,
+      long puts,
+      long deletes,
+      long keyCount,
+      long memoryBytes,
+      long quotaBytes,
+      long revision,
+      long appliedIndex,
+      String stateHash,
+      Cache cache) {
+    this(
+        gets,
+        puts,
+        deletes,
+        keyCount,
+        memoryBytes,
+        quotaBytes,
+        revision,
+        appliedIndex,
+        stateHash,
+        cache,
+        new Heap(memoryBytes, quotaBytes));
+  }
 
   /** Returns the same statistics with the unknown revision. */
   public StoreStatistics withoutRevision() {
@@ -34,7 +64,8 @@ public record StoreStatistics(
         UNKNOWN_REVISION,
         appliedIndex,
         stateHash,
-        cache);
+        cache,
+        heap);
   }
 
   /** Returns the same statistics of a store with this many more keys. */
@@ -49,8 +80,12 @@ public record StoreStatistics(
         revision,
         appliedIndex,
         stateHash,
-        cache);
+        cache,
+        heap);
   }
+
+  /** The bytes that keys and remembered requests take in the heap, and the most that they may. */
+  public record Heap(long bytes, long quotaBytes) {}
 
   /** The counters of the point-read cache, all 0 while the cache is disabled. */
   public record Cache(long hits, long misses, long size, long evictions) {

@@ -4,10 +4,12 @@ import io.raftkv.application.port.GrowthObserver;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.state.StateMachine;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The state that a log replicates. The log applies entries to it as they become durable, reads
@@ -15,7 +17,10 @@ import java.util.List;
  * changes the state; any thread may take an image of it.
  */
 public interface ReplicatedState {
-  /** Applies the entry, and returns one outcome for each of its commands. Must not block. */
+  /**
+   * Applies the entry, and returns one outcome for each of its commands. Blocks only for values on
+   * disk.
+   */
   List<Outcome> apply(LogEntry entry);
 
   /** Returns how far the state has come. */
@@ -34,6 +39,9 @@ public interface ReplicatedState {
    * state applies more entries.
    */
   StateImage image();
+
+  /** Works as {@link StateMachine#forEachStored}. Any thread may call this. */
+  boolean forEachStored(Consumer<StoredValue> visitor);
 
   /** Drops the history that exceeds its limits. Any thread may call this. */
   void trimHistory();
@@ -73,6 +81,11 @@ public interface ReplicatedState {
       @Override
       public synchronized StateImage image() {
         return machine.image();
+      }
+
+      @Override
+      public boolean forEachStored(Consumer<StoredValue> visitor) {
+        return machine.forEachStored(visitor);
       }
 
       @Override

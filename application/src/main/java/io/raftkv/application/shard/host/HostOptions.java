@@ -6,9 +6,15 @@ import io.raftkv.domain.mvcc.Retention;
  * The settings of a {@link ReplicaHost}: the node's id, and the memory for its groups.
  *
  * @param retention the history that all groups together may keep
- * @param quotaBytes the memory that the keys of all groups together may use
+ * @param quotaBytes the size that the keys of all groups together may have
+ * @param heapQuotaBytes the part of that size that may lie in the heap
  * @param shardsMax the number of replicas of shards that fit into the process
  * @param entryBytesMax the size of the largest entry in the log of a shard
  */
 public record HostOptions(
-    String nodeId, Retention retention, long quotaBytes, long shardsMax, int entryBytesMax) {}
+    String nodeId,
+    Retention retention,
+    long quotaBytes,
+    long heapQuotaBytes,
+    long shardsMax,
+    int entryBytesMax) {}

@@ -289,9 +289,11 @@ public final class ReplicaHost implements LocalReplicas {
       }
     }
     long used = 0;
+    long heap = 0;
     long history = 0;
     for (Group group : all.keySet()) {
       used += used(group);
+      heap += usedHeap(group);
       history += group.stateMachine().keySpace().historyBytes();
     }
     Retention total = options.retention();
@@ -305,7 +307,14 @@ public final class ReplicaHost implements LocalReplicas {
               (long) (total.bytes() * share),
               Math.max((long) (total.imageBytes() * share), total.imageBytes() - ofOthers)),
           Math.clamp(options.quotaBytes() - (used - used(group)), 0, quota.getValue()));
+      group
+          .store()
+          .limitHeap(Math.max(0, options.heapQuotaBytes() - Math.max(0, heap - usedHeap(group))));
     }
+  }
+
+  private static long usedHeap(Group group) {
+    return group.stateMachine().heapBytes() + group.stateMachine().requestBytes();
   }
 
   private static long used(Group group) {

@@ -41,7 +41,10 @@ public final class ShardedStatistics {
                 sum.revision(),
                 sum.appliedIndex(),
                 sum.stateHash(),
-                sum.cache());
+                sum.cache(),
+                new StoreStatistics.Heap(
+                    sum.heap().bytes() + more.heap().bytes(),
+                    sum.heap().quotaBytes() + more.heap().bytes()));
       }
     }
     return sum;

@@ -70,7 +70,8 @@ final class ReplicaHostTest {
   private ReplicaHost host(long shardsMax) {
     return new ReplicaHost(
         first,
-        new HostOptions("n1", new Retention(10, 800, 1_600), 1_000, shardsMax, 1 << 20),
+        new HostOptions(
+            "n1", new Retention(10, 800, 1_600), 1_000, Long.MAX_VALUE, shardsMax, 1 << 20),
         files,
         factory,
         ShardTransport.NONE,

@@ -8,6 +8,7 @@ import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
@@ -285,7 +286,8 @@ public final class Workload {
             reply ->
                 reply instanceof PageReply.Page page
                     ? ResponseBudget.bytesOf(page.entries(), true)
-                    : 0)
+                    : 0,
+            reply -> reply instanceof PageReply page ? ResponseValues.of(page, true) : List.of())
         .thenApply(reply -> reply.orElseGet(() -> request.refused(Refusal.OVERLOADED)));
   }
 }

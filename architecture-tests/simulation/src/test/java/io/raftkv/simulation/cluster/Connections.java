@@ -2,6 +2,7 @@ package io.raftkv.simulation.cluster;
 
 import io.raftkv.application.budget.Reservation;
 import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.engine.SeededRandom;
 import io.raftkv.simulation.engine.SimulatedProcess;
@@ -11,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -44,11 +46,13 @@ public final class Connections {
    * reply is empty if there was no memory for it.
    */
   public <T> CompletableFuture<Optional<T>> read(
-      Supplier<CompletableFuture<T>> read, ToLongFunction<T> size) {
+      Supplier<CompletableFuture<T>> read,
+      ToLongFunction<T> size,
+      Function<T, List<StoredValue>> values) {
     CompletableFuture<?> end = new CompletableFuture<>();
     Reservation reservation = budget.open(() -> end.complete(null));
     return reservation
-        .read(read, size)
+        .read(read, size, values)
         .thenApply(
             reply -> {
               Long bytes = reply.map(size::applyAsLong).orElse(0L);

@@ -64,6 +64,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,8 @@ public final class Server implements ReplicaFactory {
   private final AdmissionControl admission;
   private final Connections connections;
   private final Map<Long, Supplier<String>> unanswered = new LinkedHashMap<>();
+  private final int thresholdBytes;
+  private final Map<Long, SimulatedValues> values = new HashMap<>();
   private long requests;
 
   Server(SimulatedCluster cluster, SimulatedProcess process, NodeDisk disk) {
@@ -106,6 +109,7 @@ public final class Server implements ReplicaFactory {
     SeededRandom random = process.simulator().random();
     environment = new Environment(process.clock(), process, random, random);
     watching = new SimulatedExecutor(process);
+    thresholdBytes = random.oneOf(Integer.MAX_VALUE, 100, 1024); // nodes and their runs differ
     first = create(0, Map.of(), 0);
     host =
         new ReplicaHost(
@@ -113,6 +117,7 @@ public final class Server implements ReplicaFactory {
             new HostOptions(
                 process.name(),
                 settings.history(),
+                settings.quotaBytes(),
                 settings.quotaBytes(),
                 100,
                 settings.entryBytes()),
@@ -148,8 +153,9 @@ public final class Server implements ReplicaFactory {
     if (initialMembers.containsKey(name()) && !disk.hasMember(shard)) {
       log.bootstrap(name(), disk, initialMembers.keySet(), null);
     }
+    values.put(shard, new SimulatedValues(process.simulator(), thresholdBytes));
     return new Group(
-        settings.group(shard, shards),
+        settings.group(shard, shards, values.get(shard)),
         _ -> new SimulatedReplica(log, process, disk),
         shard == 0 ? new CaffeinePointReadCache(1_000, Duration.ZERO) : new NoPointReadCache(),
         environment,
@@ -207,6 +213,7 @@ public final class Server implements ReplicaFactory {
 
   private void startGroupTasks() {
     process.every(Duration.ofMillis(50), new ReadWarmup(first.readGate(), process::nanoTime)::tick);
+    process.every(PLANNING, this::collectValues);
     process.every(LeaseExpirer.PERIOD, first.leaseExpirer()::tick);
     process.every(
         Duration.ofMillis(100),
@@ -225,6 +232,16 @@ public final class Server implements ReplicaFactory {
               environment);
       process.every(PLANNING, () -> failOnError(admin.attempt()));
     }
+  }
+
+  private void collectValues() {
+    values.forEach(
+        (id, ofGroup) -> {
+          Group group = group(id);
+          if (group != null) {
+            ofGroup.collect(group.stateMachine());
+          }
+        });
   }
 
   private void startShardTasks() {

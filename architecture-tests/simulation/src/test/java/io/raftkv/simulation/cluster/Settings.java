@@ -2,6 +2,7 @@ package io.raftkv.simulation.cluster;
 
 import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.log.CommitOptions;
+import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.application.shard.placement.BalancerOptions;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.simulation.engine.SeededRandom;
@@ -112,7 +113,7 @@ public record Settings(
   }
 
   /** Returns the options of a group on a node that has so many shards. */
-  GroupOptions group(long group, int shards) {
+  GroupOptions group(long group, int shards, ValueLog values) {
     long parts = 1L + shards;
     return new GroupOptions(
         new Retention(history.revisions(), history.bytes() / parts, history.imageBytes() / parts),
@@ -124,6 +125,8 @@ public record Settings(
             100,
             1 << 20,
             writeTimeout),
+        quotaBytes,
+        values,
         quotaBytes);
   }
 }

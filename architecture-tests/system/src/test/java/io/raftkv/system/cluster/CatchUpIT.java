@@ -22,7 +22,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests a node that was down until the others had removed the entries that it lacks. */
+/**
+ * Tests a node that was down until the others had removed the entries that it lacks. All nodes keep
+ * their values in value files.
+ */
 final class CatchUpIT {
   private static final int STREAMS = 6;
   private static final int KEYS = 300;
@@ -39,6 +42,7 @@ final class CatchUpIT {
             3,
             "--storage.snapshot-every=300",
             "--storage.history-bytes=1000000",
+            "--storage.disk-quota-bytes=50000000",
             "--wal.compaction-margin=10",
             "--wal.segment-size=1048576",
             "--wal.batch-size=1",

@@ -18,6 +18,7 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
@@ -30,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -216,6 +218,11 @@ final class RatisWorkaroundsTest {
     @Override
     public StateImage image() {
       return state.image();
+    }
+
+    @Override
+    public boolean forEachStored(Consumer<StoredValue> visitor) {
+      return state.forEachStored(visitor);
     }
 
     @Override

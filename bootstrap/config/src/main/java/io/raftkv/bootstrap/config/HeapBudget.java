@@ -19,6 +19,9 @@ import java.lang.management.ManagementFactory;
 public record HeapBudget(long heapBytes) {
   private static final long QUEUE_BYTES_MAX = 64L << 20;
 
+  /** Each collection of the young generation may have to copy these values. */
+  private static final long VALUE_BUFFER_BYTES_MAX = 32L << 20;
+
   /** A little less than the 2 GiB that a protobuf message may have. */
   private static final long MESSAGE_BYTES_MAX = 2_000_000_000;
 
@@ -84,7 +87,18 @@ public record HeapBudget(long heapBytes) {
         - Runtime.getRuntime().maxMemory();
   }
 
-  /** Returns the limit for keys and values. */
+  /** Returns the limit for keys and values, wherever they lie. */
+  public long storeBytes(Configuration configuration) {
+    long onDisk = configuration.value(Settings.DISK_QUOTA_BYTES);
+    return onDisk == 0 ? quotaBytes(configuration) : onDisk;
+  }
+
+  /** Returns the limit for values that wait for their files, and also that for their cache. */
+  public long valueBufferBytes() {
+    return Math.min(VALUE_BUFFER_BYTES_MAX, heapBytes / 32);
+  }
+
+  /** Returns the limit for keys and values in the heap. */
   public long quotaBytes(Configuration configuration) {
     long given = configuration.value(Settings.QUOTA_BYTES);
     return given == 0 ? safeQuotaBytes(configuration) : given;

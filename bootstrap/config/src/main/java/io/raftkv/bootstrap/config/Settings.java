@@ -152,6 +152,14 @@ public final class Settings {
           "the most memory for keys and values, in bytes, with 140 bytes added for each key; beyond"
               + " it, writes that add data are refused; 0 means as much as the heap allows");
 
+  public static final Setting<Long> DISK_QUOTA_BYTES =
+      plain(
+          "storage.disk_quota_bytes",
+          SettingType.number("bytes", 0, 1L << 50),
+          "0",
+          "keeps values of 1 KiB and more on disk, and limits all keys and values to so many bytes;"
+              + " 0 keeps all values in memory");
+
   public static final Setting<Long> SNAPSHOT_EVERY =
       plain(
           "storage.snapshot_every",

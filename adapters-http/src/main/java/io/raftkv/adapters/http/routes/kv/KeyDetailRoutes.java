@@ -13,6 +13,7 @@ import io.raftkv.adapters.http.routes.common.RequestParser;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.budget.ResponseSizes;
+import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.syntax.GoDuration;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -145,7 +146,10 @@ public final class KeyDetailRoutes {
     Key key = RequestParser.key(call);
     call.await(
         call.reservation()
-            .read(() -> KeyRoutes.read(call, key), reply -> 2 * ResponseSizes.of(reply)),
+            .read(
+                () -> KeyRoutes.read(call, key),
+                reply -> 2 * ResponseSizes.of(reply),
+                ResponseValues::of),
         granted -> {
           VersionedValue found = KeyRoutes.found(call, LongResponses.granted(granted));
           if (found == null) {

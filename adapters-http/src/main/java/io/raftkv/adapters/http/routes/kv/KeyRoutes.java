@@ -14,6 +14,7 @@ import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.budget.ResponseSizes;
+import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -98,7 +99,7 @@ public final class KeyRoutes {
     Key key = RequestParser.key(call);
     Preconditions.OfGet conditions = Preconditions.ofGet(call.requestHeaders());
     call.await(
-        call.reservation().read(() -> read(call, key), ResponseSizes::of),
+        call.reservation().read(() -> read(call, key), ResponseSizes::of, ResponseValues::of),
         granted -> {
           ReadReply reply = LongResponses.granted(granted);
           NodeStatus status = node.status();

@@ -12,6 +12,7 @@ import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.folder.FolderScan;
 import io.raftkv.application.folder.Folders;
 import io.raftkv.application.problem.Problems;
@@ -95,7 +96,11 @@ public final class ListRoute {
                         reply ->
                             reply instanceof PageReply.Page found
                                 ? cut(call, found, values).bytes()
-                                : 0),
+                                : 0,
+                        reply ->
+                            values && reply instanceof PageReply.Page found
+                                ? ResponseValues.of(cut(call, found, true).entries())
+                                : List.of()),
                 granted -> {
                   switch (LongResponses.granted(granted)) {
                     case PageReply.Page found -> respond(call, page, cut(call, found, values));
@@ -187,7 +192,11 @@ public final class ListRoute {
    * @param bytes the approximate length of the JSON, never too small
    */
   private record Cut(
-      PageReply.Page page, List<String> names, boolean values, boolean hasMore, long bytes) {}
+      PageReply.Page page, List<String> names, boolean values, boolean hasMore, long bytes) {
+    List<KeyEntry> entries() {
+      return page.entries().subList(0, names.size());
+    }
+  }
 
   private static Cut cut(HttpCall call, PageReply.Page page, boolean values) {
     long bytes = FRAME_BYTES + Json.printedBytes(call.query().text("prefix"));

@@ -12,6 +12,7 @@ import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.RangeDeletionReply;
+import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.RequestId;
@@ -50,7 +51,8 @@ public final class PrefixDeletionRoute {
             .write(
                 previous ? Long.MAX_VALUE : 0,
                 () -> call.store().deleteRange(deletion, id),
-                reply -> reply instanceof RangeDeletionReply.Done done ? printedBytes(done) : 0),
+                reply -> reply instanceof RangeDeletionReply.Done done ? printedBytes(done) : 0,
+                ResponseValues::of),
         reply -> respond(call, LongResponses.granted(reply), previous));
   }
 

@@ -14,6 +14,7 @@ import io.raftkv.application.api.kv.Transaction;
 import io.raftkv.application.api.kv.Transaction.Operation;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.application.api.kv.TxnReply.Result;
+import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -63,7 +64,8 @@ public final class TxnRoute {
                         reply ->
                             reply instanceof TxnReply.Done done
                                 ? printedBytes(transaction, done)
-                                : 0),
+                                : 0,
+                        ResponseValues::of),
                 reply -> respond(call, transaction, LongResponses.granted(reply)));
           }
         });

@@ -11,6 +11,7 @@ import io.raftkv.adapters.storage.segment.SegmentReader;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
+import io.raftkv.adapters.storage.value.ValueFormat;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.snapshot.StateCheck;
@@ -39,6 +40,11 @@ final class FileReports implements RecoveryTarget {
     }
     for (SnapshotFolder.Stored stored : snapshots.newestFirst()) {
       measure(snapshotFiles, stored.name());
+    }
+    for (String name : snapshotFiles.list()) {
+      if (ValueFormat.isValueFile(name)) {
+        measure(snapshotFiles, name);
+      }
     }
     progress.expect(sizes.values().stream().mapToLong(size -> size).sum());
   }

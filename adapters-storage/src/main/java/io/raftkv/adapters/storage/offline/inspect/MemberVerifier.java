@@ -89,6 +89,7 @@ public final class MemberVerifier {
         case FileReport.Segment _ -> throw new IllegalStateException("a snapshot is no segment");
       }
     }
+    damage.addAll(DamagedValues.of(stored, snapshots));
     OfflineMember.Log log = member.read(covered, entry -> {});
     String refusal = member.rejectionReason();
     if (refusal == null) {

@@ -1,10 +1,10 @@
 package io.raftkv.adapters.storage.offline.inspect;
 
 import io.raftkv.adapters.storage.cipher.DamagedFileException;
-import io.raftkv.adapters.storage.disk.DiskInputStream;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
+import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.access.AuthEntry;
@@ -33,8 +33,7 @@ final class SnapshotDump implements StateSink {
   static Dump.Result of(Folder folder, String name, long limit, DumpSink sink)
       throws IOException, UnreadableBytesException {
     SnapshotDump dump = new SnapshotDump(sink, limit);
-    try (InputStream in =
-        folder.keys().decrypt(new DiskInputStream(folder.openToRead(name)), name)) {
+    try (InputStream in = new SnapshotFolder(folder).open(name)) {
       SnapshotReader.Source source = SnapshotReader.Source.of(in);
       SnapshotReader.Opening opening =
           header -> {

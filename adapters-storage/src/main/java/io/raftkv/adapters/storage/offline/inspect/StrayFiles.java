@@ -5,6 +5,7 @@ import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.segment.DurableMark;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.value.ValueFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ final class StrayFiles {
         notes.add(snapshots.describe(name) + " is damaged, and a start has set it aside before");
       } else if (SnapshotFolder.isUnfinished(name)) {
         notes.add(snapshots.describe(name) + " was never finished; a start removes it");
-      } else if (!SnapshotFolder.isSnapshot(name)) {
+      } else if (!SnapshotFolder.isSnapshot(name) && !ValueFormat.isValueFile(name)) {
         notes.add(unknownFile(snapshots, name));
       }
     }

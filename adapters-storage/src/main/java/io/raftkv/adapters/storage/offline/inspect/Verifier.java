@@ -84,6 +84,7 @@ public final class Verifier {
     }
     ofSnapshots.forEach(this::damageOf);
     ofSegments.forEach(this::damageOf);
+    damage.addAll(DamagedValues.of(snapshots, ofSnapshots));
     for (SegmentFile one : all) {
       if (!segments.contains(one)) {
         damage.add(log.describe(one.name()) + " is not the name of a segment");

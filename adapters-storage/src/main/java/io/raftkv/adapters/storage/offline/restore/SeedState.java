@@ -6,8 +6,10 @@ import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateImage;
@@ -17,7 +19,17 @@ import java.io.IOException;
 
 /** The state of a data folder, written as a seed: the snapshot that a new log starts from. */
 final class SeedState {
-  private final StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
+  /** Leaves the values that are in files there, since they may not fit into the heap. */
+  private static final ValueStore IN_PLACE =
+      new ValueStore() {
+        @Override
+        public int thresholdBytes() {
+          return 0;
+        }
+      };
+
+  private final StateMachine machine =
+      new StateMachine(new Retention(0, 0), RequestLimits.STANDARD, IN_PLACE, ChangeListener.NONE);
   private final ReplicatedState state = ReplicatedState.of(machine);
 
   /** Returns the state that a recovery fills. */

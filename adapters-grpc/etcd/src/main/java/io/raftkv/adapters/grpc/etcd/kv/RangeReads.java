@@ -21,9 +21,11 @@ import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.budget.Reservation;
 import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.protocol.etcd.RangeRequest;
 import io.raftkv.protocol.etcd.RangeResponse;
@@ -157,7 +159,9 @@ public final class RangeReads {
                           result(responseHeaders.of(caller, KeyRange.of(sole)), plan, sole, reply));
       return memory == null
           ? get.get()
-          : memory.read(get, RangeResult::bytes).thenApply(EtcdResponder::granted);
+          : memory
+              .read(get, RangeResult::bytes, RangeResult::stored)
+              .thenApply(EtcdResponder::granted);
     }
     long room = plan.request().getLimit() > 0 ? budget.pageBytes() : budget.largestBytes();
     PageQuery query = query(plan, consistency, plan.needsAll() ? Long.MAX_VALUE : room);
@@ -174,6 +178,7 @@ public final class RangeReads {
         query,
         result,
         RangeResult::bytes,
+        RangeResult::stored,
         memory);
   }
 
@@ -181,8 +186,8 @@ public final class RangeReads {
    * Returns the memory for copies of other nodes' keys: mostly what this node's keys leave unused.
    */
   private long room() {
-    StoreStatistics now = statistics.get();
-    long unused = Math.clamp(now.quotaBytes() - now.memoryBytes(), 0, budget.largestBytes());
+    StoreStatistics.Heap now = statistics.get().heap();
+    long unused = Math.clamp(now.quotaBytes() - now.bytes(), 0, budget.largestBytes());
     return unused + budget.pageBytes() / 2;
   }
 
@@ -192,8 +197,9 @@ public final class RangeReads {
       PageQuery query,
       Function<PageReply.Page, T> result,
       ToLongFunction<T> size,
+      Function<T, List<StoredValue>> stored,
       Reservation memory) {
-    return new ReservedScan<>(scan, query, result, size, memory, budget.pageBytes())
+    return new ReservedScan<>(scan, query, result, size, stored, memory, budget.pageBytes())
         .run(hasShards.getAsBoolean());
   }
 
@@ -280,6 +286,7 @@ public final class RangeReads {
               query,
               page -> page,
               page -> ResponseBudget.bytesOf(page.entries(), withValues),
+              page -> ResponseValues.of(page, withValues),
               memory)
           .thenCompose(page -> send(query, page));
     }

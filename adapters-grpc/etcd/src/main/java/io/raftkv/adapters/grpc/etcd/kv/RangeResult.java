@@ -2,6 +2,8 @@ package io.raftkv.adapters.grpc.etcd.kv;
 
 import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
 import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.application.budget.ResponseValues;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.protocol.etcd.RangeResponse;
 import io.raftkv.protocol.etcd.ResponseHeader;
@@ -19,6 +21,11 @@ record RangeResult(
   /** Returns the memory that the response takes at most. */
   long bytes() {
     return ResponseBudget.bytesOf(entries, withValues);
+  }
+
+  /** Returns the values of the response that lie on disk. */
+  List<StoredValue> stored() {
+    return withValues ? ResponseValues.of(entries) : List.of();
   }
 
   RangeResult withHeader(ResponseHeader other) {

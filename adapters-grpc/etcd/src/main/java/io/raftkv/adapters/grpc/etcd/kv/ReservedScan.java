@@ -5,6 +5,8 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.budget.Reservation;
 import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.domain.key.StoredValue;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -18,6 +20,7 @@ import java.util.function.ToLongFunction;
  * reserves the memory for a longer one before it scans again.
  *
  * @param size returns the memory for a result, in bytes
+ * @param stored returns the values of a result that lie on disk
  * @param pageBytes the most memory that a copied page takes
  */
 record ReservedScan<T>(
@@ -25,6 +28,7 @@ record ReservedScan<T>(
     PageQuery query,
     Function<PageReply.Page, T> result,
     ToLongFunction<T> size,
+    Function<T, List<StoredValue>> stored,
     Reservation memory,
     long pageBytes) {
   private static final long FIRST_BYTES = 1 << 20;
@@ -46,7 +50,8 @@ record ReservedScan<T>(
     return memory
         .read(
             () -> scan.apply(attempt).thenApply(whole),
-            found -> found.isPresent() ? size.applyAsLong(found.get()) : next)
+            found -> found.isPresent() ? size.applyAsLong(found.get()) : next,
+            found -> found.map(stored).orElse(List.of()))
         .thenApply(EtcdResponder::granted)
         .thenCompose(
             found -> found.map(CompletableFuture::completedFuture).orElseGet(() -> run(next)));

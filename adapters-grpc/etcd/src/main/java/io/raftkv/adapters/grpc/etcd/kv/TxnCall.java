@@ -43,8 +43,9 @@ record TxnCall(
     // done.
     Supplier<CompletableFuture<TxnResponses>> run = () -> readPast(past).thenCompose(this::apply);
     return (transaction.onlyReads()
-            ? memory.read(() -> run.get().thenApply(this::checked), TxnResponses::bytes)
-            : memory.write(keysAtMost(request), run, TxnResponses::bytes))
+            ? memory.read(
+                () -> run.get().thenApply(this::checked), TxnResponses::bytes, TxnResponses::stored)
+            : memory.write(keysAtMost(request), run, TxnResponses::bytes, TxnResponses::stored))
         .thenApply(EtcdResponder::granted)
         .thenCompose(responses -> reads.build(responses.bytes(), responses::build));
   }

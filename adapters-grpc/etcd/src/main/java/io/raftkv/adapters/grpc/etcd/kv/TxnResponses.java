@@ -6,6 +6,8 @@ import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.application.api.kv.OrderedTxnReply.Chosen;
 import io.raftkv.application.api.kv.OrderedTxnReply.Result;
 import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.application.budget.ResponseValues;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.protocol.etcd.DeleteRangeRequest;
 import io.raftkv.protocol.etcd.DeleteRangeResponse;
@@ -32,6 +34,7 @@ final class TxnResponses {
   private final Map<RangeRequest, RangeResult> past;
   private final ResponseBudget budget;
   private final Supplier<TxnResponse> whole;
+  private final List<StoredValue> stored = new ArrayList<>();
   private long bytes;
   private long keys;
   private final long revision;
@@ -57,6 +60,11 @@ final class TxnResponses {
   /** Returns the memory that the response takes at most. */
   long bytes() {
     return bytes;
+  }
+
+  /** Returns the values of the response that lie on disk. */
+  List<StoredValue> stored() {
+    return stored;
   }
 
   long keys() {
@@ -127,6 +135,7 @@ final class TxnResponses {
             ? current(request, (Result.Read) result, changes)
             : earlier.withHeader(header(changes));
     bytes += range.bytes();
+    stored.addAll(range.stored());
     keys += range.entries().size();
     return response -> response.setResponseRange(range.response());
   }
@@ -164,6 +173,7 @@ final class TxnResponses {
   private List<KeyEntry> before(Result result) {
     List<KeyEntry> entries = ((Result.Read) nested(result).results().getFirst()).entries();
     bytes += ResponseBudget.bytesOf(entries, true);
+    stored.addAll(ResponseValues.of(entries));
     keys += entries.size();
     return entries;
   }

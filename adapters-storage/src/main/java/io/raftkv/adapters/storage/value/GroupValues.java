@@ -1,0 +1,194 @@
+package io.raftkv.adapters.storage.value;
+
+import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.application.port.log.ValueLog;
+import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.Value;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The value log of one group. The state adds values to it, and the group's snapshots sync its files
+ * and collect their garbage. Thread-safe, but snapshots come one at a time.
+ */
+public final class GroupValues implements ValueLog {
+  private static final Logger LOG = LogManager.getLogger(GroupValues.class);
+
+  private final ValueEnvironment environment;
+  private final AtomicLong addedBytes = new AtomicLong();
+  private final Queue<StoredValue> kept = new ConcurrentLinkedQueue<>();
+  private volatile @Nullable Parts parts;
+
+  // Only used by the thread of the snapshots.
+  private List<FileExtent> sealed = List.of(); // before the last snapshot that was written
+  private List<FileExtent> sealedAtSync = List.of();
+  private long addedAtCollection;
+
+  private record Parts(ValueFiles files, ValueQueue queue, ValueCollector collector) {}
+
+  /** Creates a value log, which takes no values before it is opened. */
+  public GroupValues(ValueEnvironment environment) {
+    this.environment = environment;
+  }
+
+  /** Returns a value log that takes no values, and only removes the files of earlier runs. */
+  public static GroupValues off() {
+    return new GroupValues(ValueEnvironment.off());
+  }
+
+  /**
+   * Finds the files, and changes nothing. The caller has locked the data folder.
+   *
+   * @param listed the extents that any of the snapshots lists
+   */
+  public void open(Folder folder, List<FileExtent> listed) throws IOException {
+    ValueFiles files = new ValueFiles(folder, listed, environment);
+    sealed = files.listing().sealed();
+    parts =
+        new Parts(
+            files, new ValueQueue(files, environment), new ValueCollector(files, environment));
+  }
+
+  private Parts parts() {
+    return Objects.requireNonNull(parts, "the value files are not open");
+  }
+
+  @Override
+  public int thresholdBytes() {
+    return environment.options.thresholdBytes();
+  }
+
+  @Override
+  public Value keep(Value value) {
+    if (value.size() < thresholdBytes()) {
+      return value.inMemory();
+    }
+    StoredValue stored =
+        StoredValue.unwritten(value.unsafeArray(), environment.historyBytes(value.size()));
+    addedBytes.addAndGet(value.size());
+    kept.add(stored);
+    return stored;
+  }
+
+  @Override
+  public void writeKept() {
+    for (StoredValue value = kept.poll(); value != null; value = kept.poll()) {
+      parts().queue().add(value);
+    }
+  }
+
+  @Override
+  public void awaitRoom() {
+    Parts open = parts;
+    if (open != null) {
+      open.queue().awaitRoom();
+    }
+  }
+
+  @Override
+  public @Nullable Refusal unavailableReason() {
+    Parts open = parts;
+    return open == null ? null : open.queue().unavailableReason();
+  }
+
+  /** Returns the bytes of all values that were added since the start. */
+  public long addedBytes() {
+    return addedBytes.get();
+  }
+
+  /**
+   * Returns the values in the files of a snapshot.
+   *
+   * @throws MalformedBytesException if a file is missing or too short
+   */
+  public ListedValues listed(Folder folder, List<FileExtent> extents)
+      throws IOException, MalformedBytesException {
+    return new ListedValues(folder, extents, environment);
+  }
+
+  /** Keeps the files until the result is closed, which must happen once. */
+  public Closeable pin(List<FileExtent> extents) {
+    Parts open = parts;
+    return open == null ? () -> {} : open.files().pin(extents);
+  }
+
+  /**
+   * Prepares the files for a snapshot of an image that exists already: empties some, and makes all
+   * values of the image durable. It moves at most as many bytes as were added since the last call,
+   * or those of one file.
+   *
+   * @return the extents that the snapshot must list
+   */
+  public List<FileExtent> prepareSnapshot(ReplicatedState state) throws IOException {
+    Parts open = parts();
+    long added = addedBytes.get();
+    try {
+      open.collector()
+          .collect(
+              state, sealed, Math.max(environment.options.fileBytes(), added - addedAtCollection));
+      addedAtCollection = added;
+    } catch (IOException e) {
+      LOG.warn("values could not be moved out of old files; the next snapshot tries again", e);
+    }
+    open.queue().writeAll();
+    ValueFiles.Listing listing = open.files().sync();
+    sealedAtSync = listing.sealed();
+    return listing.all();
+  }
+
+  /**
+   * Notes that the prepared snapshot is durable. The next one may empty the files that were full by
+   * then: the entries that wrote to them have ended before its image is taken.
+   */
+  public void snapshotWritten() {
+    sealed = sealedAtSync;
+  }
+
+  /** Returns whether some files wait for their removal. */
+  public boolean hasUnused() {
+    return parts().files().hasRetired();
+  }
+
+  /**
+   * Removes the files that neither the state, nor a snapshot, nor a reader needs.
+   *
+   * @param listed the extents that any of the snapshots lists
+   */
+  public void removeUnused(List<FileExtent> listed) throws IOException {
+    parts().files().removeRetired(listed);
+  }
+
+  /** Cuts off what earlier processes have written after their last snapshots. */
+  public void cutUnlisted() throws IOException {
+    parts().files().cutUnlisted();
+  }
+
+  /** Closes the files. Their values stay readable. Idempotent. */
+  public void close() throws IOException {
+    close(false);
+  }
+
+  /** Closes the files after a start that has failed, and removes those that it has created. */
+  public void discard() throws IOException {
+    close(true);
+  }
+
+  private void close(boolean discards) throws IOException {
+    Parts open = parts;
+    if (open != null) {
+      open.queue().close();
+      open.files().close(discards);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.raftkv.adapters.storage.value;
+
+import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.UnreadableValueException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+
+/**
+ * Empties the value files that are mostly garbage. It finds the live values by a walk through the
+ * state and its history, and appends those of such files to the newest file. For one thread.
+ */
+final class ValueCollector {
+  private static final Logger LOG = LogManager.getLogger(ValueCollector.class);
+
+  private final ValueFiles files;
+  private final ValueEnvironment environment;
+  private int pass;
+
+  ValueCollector(ValueFiles files, ValueEnvironment environment) {
+    this.files = files;
+    this.environment = environment;
+  }
+
+  /**
+   * Retires files, the emptiest first.
+   *
+   * @param sealed the files to choose from; all their values must be a part of the state already
+   * @param budgetBytes the most bytes to write again
+   * @throws IOException if values cannot be written; the files without live values are retired
+   *     first
+   */
+  void collect(ReplicatedState state, List<FileExtent> sealed, long budgetBytes)
+      throws IOException {
+    Map<Long, Long> live = new HashMap<>();
+    if (sealed.isEmpty()
+        || !walk(
+            state,
+            (value, place) ->
+                live.merge(
+                    place.file(), (long) ValueFormat.recordBytes(value.size()), Long::sum))) {
+      return;
+    }
+    Map<Long, List<StoredValue>> chosen = choose(sealed, live, budgetBytes);
+    BiConsumer<StoredValue, ValuePlace> sort =
+        (value, place) -> {
+          List<StoredValue> ofFile = chosen.get(place.file());
+          if (ofFile != null) {
+            ofFile.add(value);
+          }
+        };
+    if (chosen.keySet().stream().anyMatch(live::containsKey) && !walk(state, sort)) {
+      return;
+    }
+    for (Map.Entry<Long, List<StoredValue>> file : chosen.entrySet()) {
+      try {
+        move(file.getValue());
+        files.retire(file.getKey());
+      } catch (UnreadableValueException e) {
+        LOG.error("{}; the file stays until the value's key and history are gone", e.getMessage());
+      }
+    }
+  }
+
+  /** Returns an empty list for each file to empty. */
+  private Map<Long, List<StoredValue>> choose(
+      List<FileExtent> sealed, Map<Long, Long> live, long budgetBytes) {
+    List<FileExtent> byLiveBytes = new ArrayList<>(sealed);
+    byLiveBytes.sort(Comparator.comparingLong(file -> live.getOrDefault(file.number(), 0L)));
+    Map<Long, List<StoredValue>> chosen = new LinkedHashMap<>();
+    long left = budgetBytes;
+    for (FileExtent file : byLiveBytes) {
+      long bytes = live.getOrDefault(file.number(), 0L);
+      // Measured against a full file, so that the short file of each restart is merged, too.
+      if (bytes <= left && 2 * bytes <= Math.max(file.bytes(), environment.options.fileBytes())) {
+        chosen.put(file.number(), new ArrayList<>());
+        left -= bytes;
+      }
+    }
+    return chosen;
+  }
+
+  /** Visits each written value once. Returns false if the state cannot be walked now. */
+  private boolean walk(ReplicatedState state, BiConsumer<StoredValue, ValuePlace> visitor) {
+    int current = ++pass;
+    return state.forEachStored(
+        value -> {
+          if (value.location() instanceof ValuePlace place && place.countedIn != current) {
+            place.countedIn = current;
+            visitor.accept(value, place);
+          }
+        });
+  }
+
+  private void move(List<StoredValue> values) throws IOException {
+    for (StoredValue value : values) {
+      var _ = files.append(value, value.unsafeArray());
+      files.syncIfDue();
+      environment.movedBytes.add(value.size());
+    }
+  }
+}

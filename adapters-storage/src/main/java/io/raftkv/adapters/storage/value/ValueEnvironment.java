@@ -1,0 +1,73 @@
+package io.raftkv.adapters.storage.value;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/** The memory, the thread and the counters that all value files of a node share. Thread-safe. */
+public final class ValueEnvironment {
+  /** The memory for an entry of the cache besides its bytes. */
+  private static final int ENTRY_BYTES = 100;
+
+  final ValueOptions options;
+  final Executor writer;
+
+  /** Null if nothing is cached. Places are equal only to themselves. */
+  final @Nullable Cache<Object, byte[]> cache;
+
+  final AtomicLong unwrittenBytes = new AtomicLong();
+  final AtomicLong fileBytes = new AtomicLong();
+  final LongAdder reads = new LongAdder();
+  final LongAdder failedReads = new LongAdder();
+  final LongAdder movedBytes = new LongAdder();
+
+  /**
+   * Creates the environment of a node.
+   *
+   * @param writer writes the files; it must outlive them
+   */
+  public ValueEnvironment(ValueOptions options, Executor writer) {
+    this.options = options;
+    this.writer = writer;
+    this.cache =
+        options.cacheBytes() == 0
+            ? null
+            : Caffeine.newBuilder()
+                .maximumWeight(options.cacheBytes())
+                .<Object, byte[]>weigher((_, bytes) -> ENTRY_BYTES + bytes.length)
+                .executor(Runnable::run)
+                .build();
+  }
+
+  /** Returns an environment in which files are read, but no value goes to a file. */
+  public static ValueEnvironment off() {
+    return new ValueEnvironment(ValueOptions.OFF, Runnable::run);
+  }
+
+  /** Returns the length of all value files, with history and garbage. */
+  public long fileBytes() {
+    return fileBytes.get();
+  }
+
+  /** Returns the number of values that were read from files. */
+  public long reads() {
+    return reads.sum();
+  }
+
+  /** Returns the number of those reads that found damage or an error of the disk. */
+  public long failedReads() {
+    return failedReads.sum();
+  }
+
+  /** Returns the bytes of the values that were written again to empty their files. */
+  public long movedBytes() {
+    return movedBytes.sum();
+  }
+
+  int historyBytes(int size) {
+    return (int) Math.ceil(size / options.historyDivisor());
+  }
+}

@@ -1,0 +1,62 @@
+package io.raftkv.adapters.storage.value;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import io.raftkv.adapters.storage.disk.DiskFile;
+import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.domain.key.UnreadableValueException;
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.NoSuchFileException;
+import org.jspecify.annotations.Nullable;
+
+/** One file from which values are read. Thread-safe. */
+final class ValueFile {
+  final long number;
+  final String name;
+
+  private final Folder folder;
+  private final ValueEnvironment environment;
+
+  ValueFile(Folder folder, long number, ValueEnvironment environment) {
+    this.folder = folder;
+    this.number = number;
+    this.name = ValueFormat.name(number);
+    this.environment = environment;
+  }
+
+  /** Returns the place of a value of this size. */
+  ValuePlace at(int offset, int size) {
+    return new ValuePlace(this, offset, size);
+  }
+
+  @Nullable Cache<Object, byte[]> cache() {
+    return environment.cache;
+  }
+
+  byte[] read(int offset, int size) {
+    environment.reads.increment();
+    boolean wasInterrupted = false;
+    try {
+      while (true) {
+        // Opening costs less than reading. No descriptors pile up, and a removed file frees its
+        // space.
+        try (DiskFile file = folder.openToRead(name)) {
+          return ValueFormat.decode(
+              number, offset, ValueFormat.read(file, offset, size), folder.keys());
+        } catch (ClosedByInterruptException e) {
+          wasInterrupted |= Thread.interrupted(); // an entry must not be applied in part
+        }
+      }
+    } catch (IOException | MalformedBytesException e) {
+      environment.failedReads.increment();
+      String why = e instanceof NoSuchFileException ? "the file is gone" : e.getMessage();
+      throw new UnreadableValueException(
+          folder.describe(name) + " cannot be read at offset " + offset + ": " + why, e);
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

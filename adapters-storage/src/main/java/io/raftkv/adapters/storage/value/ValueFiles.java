@@ -1,0 +1,282 @@
+package io.raftkv.adapters.storage.value;
+
+import io.raftkv.adapters.storage.disk.DiskFile;
+import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.domain.key.StoredValue;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The value files of one group: appends to the newest, and removes those that nothing needs.
+ * Thread-safe; the methods wait for the disk.
+ *
+ * <p>A file is <em>in use</em> while the state may have values in it. Then it is <em>retired</em>:
+ * new snapshots do not list it. It is removed once no snapshot and no reader needs it.
+ */
+final class ValueFiles {
+  /** The bytes between two syncs. A long sync would delay the log's own. */
+  private static final int SYNC_BYTES = 2 << 20;
+
+  private final Folder folder;
+  private final ValueEnvironment environment;
+
+  // Guarded by this.
+  private final NavigableMap<Long, Integer> inUse = new TreeMap<>(); // with their lengths
+  private final NavigableMap<Long, Integer> retired = new TreeMap<>();
+  private final Set<Long> created = new HashSet<>(); // by this process, and listed by no snapshot
+  private long nextNumber = 1;
+  private @Nullable ValueFile newest;
+  private @Nullable DiskFile open; // the newest file
+  private long unsyncedBytes;
+  private boolean hasUnsyncedName;
+  private boolean closed;
+
+  private final Map<Long, Integer> readers = new HashMap<>(); // guarded by itself
+  private volatile @Nullable IOException failedSync;
+
+  /**
+   * Finds the files, and changes nothing.
+   *
+   * @param listed the extents that any of the snapshots lists
+   */
+  ValueFiles(Folder folder, List<FileExtent> listed, ValueEnvironment environment)
+      throws IOException {
+    this.folder = folder;
+    this.environment = environment;
+    Map<Long, Integer> needed = new HashMap<>();
+    for (FileExtent extent : listed) {
+      needed.merge(extent.number(), extent.bytes(), Math::max);
+      nextNumber = Math.max(nextNumber, extent.number() + 1);
+    }
+    for (String name : folder.list()) {
+      long number = ValueFormat.number(name);
+      if (number >= 0) {
+        nextNumber = Math.max(nextNumber, number + 1);
+        try (DiskFile file = folder.openToRead(name)) {
+          int bytes = (int) Math.min(file.size(), needed.getOrDefault(number, Integer.MAX_VALUE));
+          (needed.containsKey(number) ? inUse : retired).put(number, bytes);
+          environment.fileBytes.addAndGet(bytes);
+        }
+      }
+    }
+  }
+
+  /** Returns the error after which written values may be lost, or null if there was none. */
+  @Nullable IOException failedSync() {
+    return failedSync;
+  }
+
+  /**
+   * Writes the value's bytes to the newest file, and makes that its location.
+   *
+   * @throws IOException if the disk fails or is full; the value stays where it is
+   */
+  synchronized ValuePlace append(StoredValue value, byte[] bytes) throws IOException {
+    checkUsable();
+    if (newest != null && length(newest) >= environment.options.fileBytes()) {
+      seal();
+    }
+    ValueFile file = newest == null ? create() : newest;
+    int offset = length(file);
+    ByteBuffer record = ValueFormat.encode(file.number, offset, bytes, folder.keys());
+    int recordBytes = record.remaining();
+    Objects.requireNonNull(open).write(record, offset); // a retry overwrites what a failure leaves
+    grow(file, recordBytes);
+    ValuePlace place = file.at(offset, bytes.length);
+    value.moveTo(place);
+    return place;
+  }
+
+  /** Syncs the newest file if much of it is unsynced. */
+  synchronized void syncIfDue() throws IOException {
+    if (unsyncedBytes >= SYNC_BYTES) {
+      syncNewest();
+    }
+  }
+
+  private void checkUsable() throws IOException {
+    IOException failed = failedSync;
+    if (failed != null) {
+      throw new IOException("a value file could not be synced: " + failed.getMessage(), failed);
+    }
+    if (closed) {
+      throw new IOException("the value files are closed");
+    }
+  }
+
+  private int length(ValueFile file) {
+    return Objects.requireNonNull(inUse.get(file.number));
+  }
+
+  private void grow(ValueFile file, int bytes) {
+    inUse.merge(file.number, bytes, Integer::sum);
+    environment.fileBytes.addAndGet(bytes);
+    unsyncedBytes += bytes;
+  }
+
+  private ValueFile create() throws IOException {
+    ValueFile file = new ValueFile(folder, nextNumber, environment);
+    folder.delete(file.name); // an attempt on a full disk may have left it
+    DiskFile opened = folder.create(file.name);
+    try {
+      opened.write(ValueFormat.header(), 0);
+    } catch (IOException e) {
+      opened.close();
+      throw e;
+    }
+    nextNumber++;
+    created.add(file.number);
+    hasUnsyncedName = true;
+    open = opened;
+    newest = file;
+    grow(file, ValueFormat.HEADER_BYTES);
+    return file;
+  }
+
+  private void seal() throws IOException {
+    syncNewest();
+    DiskFile full = Objects.requireNonNull(open);
+    newest = null;
+    open = null;
+    full.close();
+  }
+
+  /**
+   * A failed sync is final, since a second one could succeed although the disk lacks the values.
+   */
+  private void syncNewest() throws IOException {
+    checkUsable();
+    if (open != null && unsyncedBytes > 0) {
+      try {
+        open.sync();
+      } catch (IOException e) {
+        failedSync = e;
+        throw e;
+      }
+      unsyncedBytes = 0;
+    }
+  }
+
+  /**
+   * The files in use at one moment.
+   *
+   * @param sealed those that get no further values
+   */
+  record Listing(List<FileExtent> all, List<FileExtent> sealed) {}
+
+  /** Makes all appended values durable, for a snapshot that will list the files. */
+  synchronized Listing sync() throws IOException {
+    syncNewest();
+    if (hasUnsyncedName) {
+      folder.sync();
+      hasUnsyncedName = false;
+    }
+    created.clear();
+    return listing();
+  }
+
+  synchronized Listing listing() {
+    List<FileExtent> all = new ArrayList<>();
+    inUse.forEach((number, bytes) -> all.add(new FileExtent(number, bytes)));
+    return new Listing(all, newest == null ? all : all.subList(0, all.size() - 1));
+  }
+
+  /** Notes that the state has no value in the file any more. */
+  synchronized void retire(long number) {
+    Integer bytes = inUse.remove(number);
+    if (bytes != null) {
+      retired.put(number, bytes);
+    }
+  }
+
+  synchronized boolean hasRetired() {
+    return !retired.isEmpty();
+  }
+
+  /** Keeps the files until the result is closed, which must happen once. */
+  Closeable pin(List<FileExtent> extents) {
+    synchronized (readers) {
+      extents.forEach(extent -> readers.merge(extent.number(), 1, Integer::sum));
+    }
+    return () -> {
+      synchronized (readers) {
+        for (FileExtent extent : extents) {
+          readers.computeIfPresent(extent.number(), (_, count) -> count == 1 ? null : count - 1);
+        }
+      }
+    };
+  }
+
+  /**
+   * Removes the retired files that nothing needs. For one thread at a time.
+   *
+   * @param listed the extents that any of the snapshots lists
+   */
+  void removeRetired(List<FileExtent> listed) throws IOException {
+    Map<Long, Integer> unneeded;
+    synchronized (this) {
+      unneeded = new TreeMap<>(retired);
+    }
+    listed.forEach(extent -> unneeded.remove(extent.number()));
+    for (Map.Entry<Long, Integer> file : unneeded.entrySet()) {
+      folder.sync(); // else a power cut could bring back a snapshot without its files
+      synchronized (readers) {
+        if (readers.containsKey(file.getKey())) {
+          continue;
+        }
+        folder.delete(ValueFormat.name(file.getKey()));
+      }
+      synchronized (this) {
+        if (retired.remove(file.getKey()) != null) {
+          environment.fileBytes.addAndGet(-file.getValue());
+        }
+      }
+    }
+  }
+
+  /** Cuts off what earlier processes have written after their last snapshots. */
+  synchronized void cutUnlisted() throws IOException {
+    for (FileExtent extent : listing().sealed()) {
+      if (!created.contains(extent.number())) {
+        try (DiskFile file = folder.open(extent.name())) {
+          if (file.size() > extent.bytes()) {
+            file.truncate(extent.bytes());
+            file.sync();
+          }
+        }
+      }
+    }
+  }
+
+  /**
+   * Closes the newest file. Values stay readable, unless {@code discards}: then the files that this
+   * process has created since the last snapshot are removed.
+   */
+  synchronized void close(boolean discards) throws IOException {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    Stream.concat(inUse.values().stream(), retired.values().stream())
+        .forEach(bytes -> environment.fileBytes.addAndGet(-bytes));
+    retired.clear();
+    if (open != null) {
+      open.close();
+    }
+    for (long number : discards ? created : Set.<Long>of()) {
+      folder.delete(ValueFormat.name(number));
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.raftkv.adapters.storage.value;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import io.raftkv.domain.key.StoredValue;
+import org.jspecify.annotations.Nullable;
+
+/** The place of a value in a file. Thread-safe. */
+public final class ValuePlace implements StoredValue.Location {
+  private final ValueFile file;
+  private final int offset;
+  private final int size;
+
+  /** The last pass of the {@link ValueCollector} that has counted the value. */
+  int countedIn;
+
+  ValuePlace(ValueFile file, int offset, int size) {
+    this.file = file;
+    this.offset = offset;
+    this.size = size;
+  }
+
+  /** Returns the number of the file. */
+  public long file() {
+    return file.number;
+  }
+
+  /** Returns the position of the record in the file. */
+  public int offset() {
+    return offset;
+  }
+
+  @Override
+  public byte[] read() {
+    return file.read(offset, size);
+  }
+
+  @Override
+  public byte @Nullable [] cached() {
+    Cache<Object, byte[]> cache = file.cache();
+    return cache == null ? null : cache.getIfPresent(this);
+  }
+
+  @Override
+  public void cache(byte[] bytes) {
+    Cache<Object, byte[]> cache = file.cache();
+    if (cache != null) {
+      cache.put(this, bytes);
+    }
+  }
+}

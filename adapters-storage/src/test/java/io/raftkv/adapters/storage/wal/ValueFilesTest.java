@@ -1,0 +1,464 @@
+package io.raftkv.adapters.storage.wal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.adapters.storage.cipher.DataKey;
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.disk.DiskFile;
+import io.raftkv.adapters.storage.disk.SimulatedDisk;
+import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotReader;
+import io.raftkv.adapters.storage.value.GroupValues;
+import io.raftkv.adapters.storage.value.ValueEnvironment;
+import io.raftkv.adapters.storage.value.ValueFormat;
+import io.raftkv.adapters.storage.value.ValueOptions;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Snapshot;
+import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.log.AppendReply;
+import io.raftkv.application.port.log.LogStart;
+import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.UnreadableValueException;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.snapshot.StateLoader;
+import io.raftkv.domain.state.StateMachine;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A log whose large values lie in value files. {@link PowerLossTest} has the crashes. */
+final class ValueFilesTest {
+  private static final int FILE_BYTES = 100_000;
+  private static final int VALUE_BYTES = 10_000;
+  private static final long HISTORY = 10;
+  private static final long UNWRITTEN_BYTES = 100_000;
+  private static final WalOptions OPTIONS = new WalOptions(1 << 16, true, 50, true, 0);
+  private static final String FIRST_FILE = "values-00000000000000000001.val";
+
+  private final SplittableRandom random = new SplittableRandom(1);
+  private final SimulatedDisk disk = new SimulatedDisk(random.split());
+  private final StateMachine model = Batches.machine();
+  private ValueEnvironment environment;
+  private GroupValues values;
+  private StateMachine machine;
+  private OpenedLog log;
+
+  @BeforeEach
+  void start() throws IOException {
+    start(true);
+  }
+
+  private void start(boolean hasFiles) throws IOException {
+    log = assertInstanceOf(OpenedLog.Result.Opened.class, open(hasFiles)).log();
+  }
+
+  private OpenedLog.Result open(boolean hasFiles) throws IOException {
+    disk.endProcess();
+    environment =
+        hasFiles
+            ? new ValueEnvironment(
+                new ValueOptions(1_000, FILE_BYTES, 1, UNWRITTEN_BYTES, 0), Runnable::run)
+            : ValueEnvironment.off();
+    values = new GroupValues(environment);
+    machine = Batches.machine(values, HISTORY);
+    return OpenedLog.open(
+        new SimulatedWalEnvironment(disk, values),
+        OPTIONS,
+        WalObserver.NONE,
+        ReplicatedState.of(machine),
+        () -> {});
+  }
+
+  private Command put(String key, int bytes) {
+    byte[] value = new byte[bytes];
+    random.nextBytes(value);
+    return new Command.Put(Key.of(key), Value.wrap(value), 0, Precondition.NONE);
+  }
+
+  private void write(Command command) {
+    CommandBatch batch = new CommandBatch(1, List.of(command));
+    LogWriter.Entry entry = LogWriter.Entry.of(batch, disk.keys());
+    log.add(entry);
+    log.flush();
+    log.snapshotEnded();
+    long index = assertInstanceOf(AppendReply.Applied.class, entry.reply().join()).index();
+    var _ = model.apply(new LogEntry(index, batch));
+  }
+
+  private void fill(int keys) {
+    for (int i = 0; i < keys; i++) {
+      write(put("k" + i, VALUE_BYTES));
+    }
+  }
+
+  private Snapshot snapshot() {
+    write(put("small", 10));
+    CompletableFuture<SnapshotReply> reply = new CompletableFuture<>();
+    log.snapshot(reply);
+    log.snapshotEnded();
+    return assertInstanceOf(SnapshotReply.Taken.class, reply.join()).snapshot();
+  }
+
+  private void assertHasAll() {
+    assertEquals(model.view().hash(), machine.view().hash());
+    for (long at = machine.keySpace().floor(); at <= machine.view().revision(); at++) {
+      assertEquals(Batches.contents(model, at), Batches.contents(machine, at));
+    }
+  }
+
+  private Map<String, byte[]> valueFiles() {
+    Map<String, byte[]> files = new TreeMap<>(disk.contents("snapshots"));
+    files.keySet().removeIf(name -> !ValueFormat.isValueFile(name));
+    return files;
+  }
+
+  private long fileBytes() {
+    return valueFiles().values().stream().mapToLong(file -> file.length).sum();
+  }
+
+  private void change(String name, UnaryOperator<byte[]> change) {
+    Map<String, byte[]> files = new TreeMap<>(disk.contents("snapshots"));
+    files.compute(name, (_, bytes) -> change.apply(bytes));
+    disk.replace("snapshots", files);
+  }
+
+  private Value valueOf(String key) {
+    return Objects.requireNonNull(machine.keySpace().newest(Key.of(key))).value();
+  }
+
+  private static StateMachine loaded(byte[] backup) throws IOException, MalformedBytesException {
+    StateMachine loaded = Batches.machine();
+    StateLoader loader = loaded.loader();
+    loaded.install(
+        loader,
+        SnapshotReader.load(SnapshotReader.Source.of(new ByteArrayInputStream(backup)), loader)
+            .view());
+    return loaded;
+  }
+
+  @Test
+  void neitherASnapshotNorAStartNorAPutReadsValues() throws IOException {
+    fill(40);
+    var _ = snapshot();
+    String name = snapshot().name();
+    assertTrue(disk.contents("snapshots").get(name).length < 40 * 100);
+    assertEquals(0, environment.reads());
+
+    start();
+    write(put("k1", VALUE_BYTES));
+    write(new Command.Delete(Key.of("k2"), Precondition.NONE));
+    assertEquals(0, environment.reads());
+    assertEquals(model.bytes(), machine.bytes());
+    assertTrue(machine.heapBytes() < 40 * 300, () -> machine.heapBytes() + " bytes in the heap");
+    assertHasAll();
+  }
+
+  @Test
+  void garbageAndItsCollectionStayBoundedUnderUpdates() throws IOException {
+    int keys = 100;
+    int updates = 1_500;
+    fill(keys);
+    long most = 0;
+    for (int i = 0; i < updates; i++) {
+      write(put("k" + random.nextInt(keys), VALUE_BYTES));
+      most = Math.max(most, environment.fileBytes());
+    }
+    assertHasAll();
+    assertEquals(fileBytes(), environment.fileBytes());
+    // Twice the live values, and what two snapshots still list.
+    assertTrue(
+        most < (2 * (keys + HISTORY) + 4 * OPTIONS.snapshotEvery()) * VALUE_BYTES, "" + most);
+    assertTrue(environment.movedBytes() > 0);
+    assertTrue(environment.movedBytes() < (long) updates * VALUE_BYTES);
+    start();
+    assertHasAll();
+  }
+
+  @Test
+  void restartsLeaveNoFilesBehind() throws IOException {
+    fill(30);
+    var _ = snapshot();
+    fill(30);
+    start();
+    long first = fileBytes();
+    for (int i = 0; i < 5; i++) {
+      start();
+    }
+    assertEquals(first, fileBytes());
+    assertHasAll();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4, 6})
+  void aBackupHoldsAllValuesInTheOldestFormat(int version) throws Exception {
+    write(
+        version == 3
+            ? put("a", 1)
+            : version == 4 ? new Command.SetStoreId(7) : new Command.GrantLease(5, 60_000));
+    fill(60);
+    Snapshot snapshot = snapshot();
+    byte[] backup;
+    try (InputStream in = snapshot.contents().open()) {
+      backup = in.readAllBytes();
+    }
+
+    assertEquals(snapshot.bytes(), backup.length);
+    assertEquals(version, backup[7]);
+    assertEquals(model.view(), loaded(backup).view());
+  }
+
+  @Test
+  void aBackupUnderWayKeepsItsFiles() throws Exception {
+    fill(60);
+    Snapshot snapshot = snapshot();
+    AppliedState then = model.view();
+    try (InputStream in = snapshot.contents().open()) {
+      for (int i = 0; i < 5; i++) {
+        fill(60);
+      }
+      assertEquals(then, loaded(in.readAllBytes()).view());
+    }
+    var _ = snapshot();
+    assertFalse(valueFiles().containsKey(FIRST_FILE));
+  }
+
+  @Test
+  void aSnapshotWithoutItsFolderIsNoBackup() {
+    fill(3);
+    String name = snapshot().name();
+    byte[] file = disk.contents("snapshots").get(name);
+    MalformedBytesException refusal =
+        assertThrows(MalformedBytesException.class, () -> loaded(file));
+    assertTrue(refusal.getMessage().contains("only a backup includes"), refusal::getMessage);
+  }
+
+  @Test
+  void valuesReturnToTheHeapAndBack() throws IOException {
+    fill(30);
+    var _ = snapshot();
+    start(false);
+    var _ = snapshot();
+    String name = snapshot().name();
+    assertEquals(Set.of(), valueFiles().keySet());
+    assertEquals(3, disk.contents("snapshots").get(name)[7], "an older release reads the folder");
+    assertHasAll();
+
+    start(true);
+    assertInstanceOf(StoredValue.class, valueOf("k0"));
+    var _ = snapshot();
+    start(true);
+    assertEquals(0, values.addedBytes(), "the older snapshot's values are not written again");
+    assertHasAll();
+  }
+
+  @Test
+  void noChangedByteOfAValueIsServed() throws IOException {
+    write(put("k", 1_000));
+    var _ = snapshot();
+    var _ = snapshot();
+    start();
+    byte[] sound = valueFiles().get(FIRST_FILE);
+    int length = sound.length;
+    for (int i = 8; i < length; i++) {
+      try (DiskFile file = disk.folder("snapshots").open(FIRST_FILE)) {
+        file.write(ByteBuffer.wrap(new byte[] {(byte) (sound[i] ^ 1)}), i);
+        assertThrows(UnreadableValueException.class, () -> valueOf("k").toByteArray());
+        file.write(ByteBuffer.wrap(sound, i, 1), i);
+      }
+    }
+    assertEquals(length - 8, environment.failedReads());
+    assertHasAll();
+  }
+
+  @Test
+  void aDamagedValueHarmsNoOtherAndLeavesWithItsKey() throws IOException {
+    fill(12);
+    var _ = snapshot();
+    var _ = snapshot();
+    change(
+        FIRST_FILE,
+        bytes -> {
+          bytes[100] ^= 1;
+          return bytes;
+        });
+    start();
+    for (int i = 0; i < 100; i++) {
+      write(put("k" + (1 + i % 11), VALUE_BYTES));
+    }
+    try (InputStream backup = snapshot().contents().open()) {
+      assertThrows(IOException.class, backup::readAllBytes);
+    }
+    assertTrue(valueFiles().containsKey(FIRST_FILE));
+
+    for (int i = 0; i < 15; i++) {
+      fill(12);
+    }
+    assertFalse(valueFiles().containsKey(FIRST_FILE));
+    assertHasAll();
+  }
+
+  @Test
+  void aStartWithoutAListedFileRefusesAndChangesNothing() throws IOException {
+    fill(130);
+    change(FIRST_FILE, _ -> null);
+    Set<String> before = disk.contents("snapshots").keySet();
+
+    String reason = assertInstanceOf(OpenedLog.Result.Refused.class, open(true)).reason();
+    assertTrue(reason.contains(FIRST_FILE + " is missing"), reason);
+    assertEquals(before, disk.contents("snapshots").keySet());
+  }
+
+  @Test
+  void aFullDiskRefusesValuesUntilItHasRoom() {
+    long index = 0;
+    disk.capacity(disk.usedBytes());
+    while (values.unavailableReason() == null) { // as on a follower, whose log is elsewhere
+      var _ =
+          machine.apply(
+              new LogEntry(++index, new CommandBatch(1, List.of(put("k" + index, VALUE_BYTES)))));
+    }
+    assertEquals(Refusal.DISK_FULL, values.unavailableReason());
+    assertEquals(VALUE_BYTES, valueOf("k1").toByteArray().length);
+
+    disk.capacity(Long.MAX_VALUE);
+    assertNull(values.unavailableReason());
+    assertNull(((StoredValue) valueOf("k1")).peek());
+  }
+
+  @Test
+  void unwrittenValuesNeverFillTheHeap() {
+    disk.capacity(disk.usedBytes());
+    assertThrows(
+        UncheckedIOException.class,
+        () -> {
+          for (int i = 1; i <= 5 * UNWRITTEN_BYTES / VALUE_BYTES; i++) {
+            var _ =
+                machine.apply(
+                    new LogEntry(i, new CommandBatch(1, List.of(put("k" + i, VALUE_BYTES)))));
+          }
+        });
+    assertEquals(machine.view().keys(), machine.view().appliedIndex(), "no entry in part");
+    assertEquals(Refusal.LOG_FAILED, values.unavailableReason());
+  }
+
+  @Test
+  void noEntryIsAppliedAfterOneThatFailed() throws IOException {
+    write(put("k", VALUE_BYTES));
+    var _ = snapshot();
+    disk.folder("snapshots").delete(FIRST_FILE);
+    AppliedState before = machine.view();
+    LogWriter.Entry next = LogWriter.Entry.of(Batches.put(2, 10), disk.keys());
+    log.add(
+        LogWriter.Entry.of(
+            new CommandBatch(1, List.of(new Command.SetDeadline(Key.of("k"), 9))), disk.keys()));
+    log.add(next);
+    log.flush();
+
+    assertInstanceOf(AppendReply.Unknown.class, next.reply().join());
+    assertEquals(before, machine.view());
+  }
+
+  @Test
+  void theValuesOfALoadedStateSurviveSnapshotsBeforeItsInstallation() throws Exception {
+    fill(40);
+    byte[] fetched;
+    try (InputStream in = snapshot().contents().open()) {
+      fetched = in.readAllBytes();
+    }
+    StateLoader loader = machine.loader();
+    AppliedState view =
+        SnapshotReader.load(SnapshotReader.Source.of(new ByteArrayInputStream(fetched)), loader)
+            .view();
+    for (int i = 0; i < 2; i++) {
+      var _ = values.prepareSnapshot(ReplicatedState.of(machine));
+      values.snapshotWritten();
+    }
+    machine.install(loader, view);
+
+    for (int i = 0; i < 3; i++) {
+      var _ = snapshot();
+    }
+    assertHasAll();
+  }
+
+  @Test
+  void valuesFollowTheKeyOfTheFolder() throws Exception {
+    byte[] secret = "secret".repeat(500).getBytes(StandardCharsets.US_ASCII);
+    write(new Command.Put(Key.of("s"), Value.wrap(secret), 0, Precondition.NONE));
+    fill(30);
+    var _ = snapshot();
+    var _ = snapshot();
+    for (int round = 0; round < 2; round++) { // the second is a rotation
+      DataKey key = DataKey.random();
+      disk.keys().use(key);
+      SnapshotFolder folder = new SnapshotFolder(disk.folder("snapshots"));
+      assertEquals(List.of(), folder.rewrite());
+      for (byte[] file : valueFiles().values()) {
+        assertFalse(new String(file, StandardCharsets.ISO_8859_1).contains("secret"));
+      }
+      DataKeys onlyNew = DataKeys.none();
+      onlyNew.use(key);
+      disk.keys(onlyNew);
+      start();
+      assertHasAll();
+    }
+  }
+
+  /** The folder was written by the first version with value files, and never changes. */
+  @Test
+  void theKeptFolderOfSnapshotFormat11Opens(@TempDir Path copy) throws Exception {
+    Path kept = Path.of(Objects.requireNonNull(getClass().getResource("/snapshot-11")).toURI());
+    Files.createDirectory(copy.resolve("snapshots"));
+    try (Stream<Path> files = Files.list(kept)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve("snapshots").resolve(file.getFileName().toString()));
+      }
+    }
+    StateMachine opened = Batches.machine();
+    WriteAheadLog wal = new WriteAheadLog(copy, DataKeys.none(), OPTIONS, WalObserver.NONE);
+    assertInstanceOf(LogStart.Ready.class, wal.start(ReplicatedState.of(opened)));
+    wal.close();
+
+    assertEquals(
+        Map.of(
+            Key.of("large"),
+            Value.of("new ".repeat(300)),
+            Key.of("leased"),
+            Value.of("leased ".repeat(200)),
+            Key.of("small"),
+            Value.of("small")),
+        Batches.contents(opened, opened.view().revision()));
+  }
+}

@@ -1,0 +1,98 @@
+package io.raftkv.application.budget;
+
+import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.RangeDeletionReply;
+import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.TxnReply;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.VersionedValue;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the values on disk that a response shows, so that a {@link Reservation} can load them. */
+public final class ResponseValues {
+  private ResponseValues() {}
+
+  /** Returns the values of a read of one key. */
+  public static List<StoredValue> of(ReadReply reply) {
+    return reply instanceof ReadReply.Found found
+            && found.versioned().value() instanceof StoredValue value
+        ? List.of(value)
+        : List.of();
+  }
+
+  /** Returns the values of a page; none if the response leaves them out. */
+  public static List<StoredValue> of(PageReply reply, boolean withValues) {
+    return withValues && reply instanceof PageReply.Page page ? of(page.entries()) : List.of();
+  }
+
+  /** Returns the values of these keys. */
+  public static List<StoredValue> of(List<KeyEntry> entries) {
+    List<StoredValue> values = new ArrayList<>();
+    for (KeyEntry entry : entries) {
+      add(entry.versioned(), values);
+    }
+    return values;
+  }
+
+  /** Returns the previous values of a deletion. */
+  public static List<StoredValue> of(RangeDeletionReply reply) {
+    return reply instanceof RangeDeletionReply.Done done ? of(done.previous()) : List.of();
+  }
+
+  /** Returns the values that a transaction has read. */
+  public static List<StoredValue> of(TxnReply reply) {
+    List<StoredValue> values = new ArrayList<>();
+    if (reply instanceof TxnReply.Done done) {
+      for (TxnReply.Result result : done.results()) {
+        if (result instanceof TxnReply.Result.Read read) {
+          add(read.versioned(), values);
+        }
+      }
+    }
+    return values;
+  }
+
+  /** Returns the values that an ordered transaction has read. */
+  public static List<StoredValue> of(OrderedTxnReply reply) {
+    List<StoredValue> values = new ArrayList<>();
+    if (reply instanceof OrderedTxnReply.Done done) {
+      add(done.chosen(), values);
+    }
+    return values;
+  }
+
+  /** Returns the values of the events in a signal. */
+  static List<StoredValue> of(WatchSignal signal, boolean withPrevious) {
+    if (signal instanceof WatchSignal.Changed changed) {
+      List<StoredValue> values = new ArrayList<>();
+      for (KeyChange change : changed.shown()) {
+        add(change.now(), values);
+        add(withPrevious ? change.before() : null, values);
+      }
+      return values;
+    }
+    return signal instanceof WatchSignal.Initial part ? of(part.entries()) : List.of();
+  }
+
+  private static void add(OrderedTxnReply.Chosen chosen, List<StoredValue> values) {
+    for (OrderedTxnReply.Result result : chosen.results()) {
+      if (result instanceof OrderedTxnReply.Result.Read read) {
+        read.entries().forEach(entry -> add(entry.versioned(), values));
+      } else if (result instanceof OrderedTxnReply.Result.Nested nested) {
+        add(nested.chosen(), values);
+      }
+    }
+  }
+
+  private static void add(@Nullable VersionedValue version, List<StoredValue> values) {
+    if (version != null && !version.isTombstone() && version.value() instanceof StoredValue value) {
+      values.add(value);
+    }
+  }
+}

@@ -1,0 +1,20 @@
+package io.raftkv.application.port.log;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.domain.mvcc.ValueStore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files that take a group's large values after the log has made them durable. They are written
+ * in the background, and synced before a snapshot refers to them.
+ */
+public interface ValueLog extends ValueStore {
+  /** The value log of a node that leaves all values in the heap. */
+  ValueLog NONE = () -> null;
+
+  /**
+   * Returns why no further values can be written now, or null if they can. Any thread may call
+   * this; it does not block.
+   */
+  @Nullable Refusal unavailableReason();
+}

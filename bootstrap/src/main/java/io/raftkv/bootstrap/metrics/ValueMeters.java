@@ -1,0 +1,41 @@
+package io.raftkv.bootstrap.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.adapters.storage.value.ValueEnvironment;
+import java.util.function.ToDoubleFunction;
+
+/** The metrics of a node's value files. */
+public final class ValueMeters {
+  private ValueMeters() {}
+
+  public static void bind(MeterRegistry registry, ValueEnvironment values) {
+    Gauge.builder("raftkv_value_files_bytes", values, ValueEnvironment::fileBytes)
+        .description("size of the value files, with history and garbage")
+        .register(registry);
+    counter(
+        registry, values, "raftkv_value_reads", "values read from files", ValueEnvironment::reads);
+    counter(
+        registry,
+        values,
+        "raftkv_value_read_failures",
+        "values that were damaged, or could not be read",
+        ValueEnvironment::failedReads);
+    counter(
+        registry,
+        values,
+        "raftkv_value_moved_bytes",
+        "values written again to empty their files",
+        ValueEnvironment::movedBytes);
+  }
+
+  private static void counter(
+      MeterRegistry registry,
+      ValueEnvironment values,
+      String name,
+      String help,
+      ToDoubleFunction<ValueEnvironment> count) {
+    var _ = FunctionCounter.builder(name, values, count).description(help).register(registry);
+  }
+}
