@@ -134,7 +134,7 @@ public final class SnapshotFolder {
     BufferedInputStream in = new BufferedInputStream(read(name));
     Closeable opened = in;
     try {
-      if (!SnapshotFormat.isIndex(in)) {
+      if (!SnapshotReader.isIndex(in)) {
         return in;
       }
       SnapshotReader reader = new SnapshotReader(SnapshotReader.Source.of(in));

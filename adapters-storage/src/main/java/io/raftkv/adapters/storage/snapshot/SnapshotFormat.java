@@ -2,8 +2,6 @@ package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
-import java.io.BufferedInputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -137,14 +135,6 @@ final class SnapshotFormat {
     end.put(BLOCK_HEADER_BYTES, sha256.digest());
     putBlockHeader(end, 0, END, SHA256_BYTES);
     return end;
-  }
-
-  /** Returns whether the snapshot refers to value files. The stream stays where it is. */
-  static boolean isIndex(BufferedInputStream in) throws IOException {
-    in.mark(HEADER_BYTES);
-    ByteBuffer start = ByteBuffer.wrap(in.readNBytes(HEADER_BYTES));
-    in.reset();
-    return start.limit() == HEADER_BYTES && start.getShort(MAGIC_BYTES) == VERSION;
   }
 
   /** Writes the first payload of a version from {@link #VERSION_WITH_LEASES} on. */

@@ -206,6 +206,16 @@ public final class SnapshotReader {
     return SnapshotFormat.hasShards(start);
   }
 
+  /** Returns whether the snapshot refers to value files. The stream stays where it is. */
+  public static boolean isIndex(BufferedInputStream in) throws IOException {
+    in.mark(SnapshotFormat.HEADER_BYTES);
+    ByteBuffer start = ByteBuffer.wrap(in.readNBytes(SnapshotFormat.HEADER_BYTES));
+    in.reset();
+    return isBeginning(start)
+        && start.limit() == SnapshotFormat.HEADER_BYTES
+        && start.getShort(SnapshotFormat.MAGIC_BYTES) == SnapshotFormat.VERSION;
+  }
+
   /** Returns whether a file that begins like this may be a snapshot, of any format version. */
   public static boolean isBeginning(ByteBuffer bytes) {
     return bytes.remaining() >= SnapshotFormat.MAGIC_BYTES && SnapshotFormat.hasMagic(bytes);

@@ -7,6 +7,7 @@ import io.raftkv.adapters.backup.S3Key;
 import io.raftkv.adapters.storage.cipher.DamagedFileException;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.cipher.FileHeader;
+import io.raftkv.adapters.storage.offline.IndexFile;
 import io.raftkv.application.backup.BackupName;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.MissingKeyException;
@@ -231,18 +232,35 @@ final class BackupOptions {
         backupStore.describe() + "/" + name, backupStore.read(name), bytes, Optional.empty());
   }
 
+  /** Reads a snapshot of a data folder together with its value files, instead of {@code alone}. */
+  private static Backup withValues(Path file, DataKeys keys, InputStream alone) throws IOException {
+    alone.close();
+    try {
+      return new Backup(
+          file.toString(), IndexFile.openWithValues(file, keys), UNKNOWN, Optional.empty());
+    } catch (MalformedBytesException e) {
+      throw new ToolException(ToolException.FAILED, file + " cannot be read " + e.getMessage());
+    }
+  }
+
   private Backup readable(String name, InputStream in, long bytes, Optional<Path> file)
       throws IOException {
     BufferedInputStream contents = new BufferedInputStream(in, 1 << 16);
     if (FileHeader.peek(contents) != null) {
       DataKeys keys = file.isPresent() ? key.ofFile(file.get()) : new DataKeys(key.masters());
       try {
-        return new Backup(name, keys.decrypt(contents, name), bytes, Optional.empty());
+        BufferedInputStream plain = new BufferedInputStream(keys.decrypt(contents, name));
+        return file.isPresent() && IndexFile.isIndex(plain)
+            ? withValues(file.get(), keys, plain)
+            : new Backup(name, plain, bytes, Optional.empty());
       } catch (MissingKeyException e) {
         throw new ToolException(ToolException.FAILED, String.valueOf(e.getMessage()));
       } catch (DamagedFileException e) {
         throw new ToolException(ToolException.FAILED, name + " is corrupt " + e.getMessage());
       }
+    }
+    if (file.isPresent() && IndexFile.isIndex(contents)) {
+      return withValues(file.get(), DataKeys.none(), contents);
     }
     contents.mark(AgeIdentities.MARK_BYTES);
     byte[] beginning = contents.readNBytes(AgeIdentities.MARK_BYTES);
