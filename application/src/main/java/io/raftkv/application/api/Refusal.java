@@ -49,7 +49,7 @@ public enum Refusal {
   OUTDATED,
   /** Some nodes of the cluster run a version that does not know this kind of write. */
   UPGRADING,
-  /** The command is larger than a log entry may be. */
+  /** The command is larger than a log entry may be, or needs too many values from disk. */
   TOO_LARGE,
   /**
    * The keys are moving to another group, have moved, or have an intent of a transaction over

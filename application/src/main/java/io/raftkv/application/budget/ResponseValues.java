@@ -7,6 +7,7 @@ import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -16,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the values on disk that a response shows, so that a {@link Reservation} can load them. */
 public final class ResponseValues {
+  /**
+   * The most bytes that the events of one revision may need from disk. Only the previous values of
+   * a large deletion reach it, since the new values of a revision fit into one log entry.
+   */
+  public static final long EVENT_BYTES_MAX = 32 << 20;
+
   private ResponseValues() {}
 
   /** Returns the values of a read of one key. */
@@ -67,8 +74,13 @@ public final class ResponseValues {
     return values;
   }
 
+  /** Returns the size of the values. */
+  public static long bytesOf(List<StoredValue> values) {
+    return values.stream().mapToLong(Value::size).sum();
+  }
+
   /** Returns the values of the events in a signal. */
-  static List<StoredValue> of(WatchSignal signal, boolean withPrevious) {
+  public static List<StoredValue> of(WatchSignal signal, boolean withPrevious) {
     if (signal instanceof WatchSignal.Changed changed) {
       List<StoredValue> values = new ArrayList<>();
       for (KeyChange change : changed.shown()) {

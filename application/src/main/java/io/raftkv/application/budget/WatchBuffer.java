@@ -105,6 +105,7 @@ public final class WatchBuffer {
     private volatile boolean hasTurn;
     // Only used by the thread of the signals.
     private final Deque<Held> held = new ArrayDeque<>(1);
+    private boolean hasEnded;
     private boolean hasTaken; // since the last pause
 
     /** The values of the next signal, once that signal has its memory; null if none are on disk. */
@@ -141,6 +142,9 @@ public final class WatchBuffer {
     }
 
     private void offer(WatchSignal signal, @Nullable ResumeToken after) {
+      if (hasEnded) {
+        return;
+      }
       if (signal instanceof WatchSignal.Ended why) {
         end(why);
       } else if (held.isEmpty() && take(signal)) {
@@ -170,6 +174,7 @@ public final class WatchBuffer {
         held.clear();
       }
       loading = null;
+      hasEnded = true;
       watcher.next(signal);
       startSending();
     }
@@ -185,14 +190,19 @@ public final class WatchBuffer {
         }
         return isLoaded;
       }
+      List<StoredValue> stored = ResponseValues.of(signal, withPrevious);
+      if (stored.isEmpty()) {
+        return reserve(signal);
+      }
+      if (ResponseValues.bytesOf(stored) > ResponseValues.EVENT_BYTES_MAX) {
+        loading = CompletableFuture.failedFuture(new IllegalArgumentException("too many values"));
+        return true;
+      }
       if (!reserve(signal)) {
         return false;
       }
-      List<StoredValue> stored = ResponseValues.of(signal, withPrevious);
-      if (stored.isEmpty()) {
-        return true;
-      }
-      loading = LoadedValues.load(stored, false, disk);
+      // The other watchers of a single change find its values in the cache.
+      loading = LoadedValues.load(stored, stored.size() <= 2, disk);
       if (loading.isDone()) {
         return true;
       }
@@ -217,10 +227,14 @@ public final class WatchBuffer {
       return isTaken;
     }
 
-    /** Passes the signal on. A value that could not be read ends the watch by an exception. */
+    /** Passes the signal on, or ends the watch if its values cannot be had. */
     private void pass(WatchSignal signal, @Nullable ResumeToken after) {
       if (loading == null) {
         deliver(signal, after);
+        return;
+      }
+      if (loading.isCompletedExceptionally()) {
+        endWithout(signal, after != null);
         return;
       }
       LoadedValues values = loading.join();
@@ -230,6 +244,21 @@ public final class WatchBuffer {
         deliver(signal, after);
       } finally {
         values.release();
+      }
+    }
+
+    /** Ends only this watch, as if history lacked the revision. Its client reads the keys anew. */
+    private void endWithout(WatchSignal lost, boolean isOverShards) {
+      held.clear();
+      var _ = watch.thenAccept(Watch::cancel);
+      if (lost instanceof WatchSignal.Changed changed) {
+        long revision = changed.of().revision();
+        end(
+            isOverShards
+                ? WatchSignal.Compacted.OVER_SHARDS
+                : new WatchSignal.Compacted(revision, revision + 1));
+      } else {
+        end(new WatchSignal.Failed());
       }
     }
 

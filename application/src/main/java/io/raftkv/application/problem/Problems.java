@@ -67,7 +67,7 @@ public final class Problems {
           new Problem(
               Kind.TOO_LARGE,
               "request_too_large",
-              "the write is larger than a log entry may be; split it");
+              "the write is larger than a log entry may be, or needs too many values from disk; split it");
 
       case MOVED ->
           unavailable(

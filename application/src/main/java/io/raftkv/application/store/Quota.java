@@ -42,9 +42,14 @@ final class Quota {
     heapBytes = now;
   }
 
-  /** Returns what the store uses of the heap, and what it may use. */
-  StoreStatistics.Heap heap() {
-    return new StoreStatistics.Heap(usedHeap(), Math.min(bytes, heapBytes));
+  /**
+   * Returns the part in the heap of a store that {@linkplain #used uses} so much, and its limit.
+   */
+  StoreStatistics.Heap heap(long used) {
+    boolean hasFiles = values.thresholdBytes() < Integer.MAX_VALUE;
+    return hasFiles
+        ? new StoreStatistics.Heap(usedHeap(), Math.min(bytes, heapBytes))
+        : new StoreStatistics.Heap(used, bytes);
   }
 
   private long usedHeap() {

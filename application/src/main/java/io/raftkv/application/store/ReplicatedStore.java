@@ -48,6 +48,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -225,23 +226,28 @@ public final class ReplicatedStore implements KeyValueStore {
   }
 
   /**
-   * Proposes a command, once the values that it needs from disk have been read. The apply thread
-   * then finds them in a cache, and a damaged one fails this request instead of the log.
+   * Runs a request once the values that its command needs have been read from disk. The apply
+   * thread then finds them in a cache, and a damaged one fails this request instead of the log.
    */
-  CompletableFuture<WriteReply> submit(Command command, @Nullable RequestId id) {
-    boolean hasStored = stateMachine.heapBytes() < stateMachine.bytes();
-    List<StoredValue> needed =
-        hasStored ? NeededValues.of(command, stateMachine.keySpace()) : List.of();
-    if (needed.isEmpty() || needed.stream().allMatch(value -> value.peek() != null)) {
-      return submitFenced(command, id);
+  private <R> CompletableFuture<R> withValues(
+      KvRequest<R> request, Supplier<Command> command, Supplier<CompletableFuture<R>> run) {
+    if (stateMachine.heapBytes() >= stateMachine.bytes()) {
+      return run.get();
+    }
+    List<StoredValue> needed = NeededValues.of(command.get(), stateMachine.keySpace());
+    if (needed == null) {
+      return CompletableFuture.completedFuture(request.refused(Refusal.TOO_LARGE));
+    }
+    if (needed.stream().allMatch(value -> value.peek() != null)) {
+      return run.get();
     }
     return CompletableFuture.runAsync(
             () -> needed.forEach(value -> value.cache(value.unsafeArray())),
             environment.scheduler().disk())
-        .thenCompose(_ -> submitFenced(command, id));
+        .thenCompose(_ -> run.get());
   }
 
-  private CompletableFuture<WriteReply> submitFenced(Command command, @Nullable RequestId id) {
+  CompletableFuture<WriteReply> submit(Command command, @Nullable RequestId id) {
     boolean isFenced = id != null && stateMachine.ownership().requiresFences();
     Fence fence = isFenced ? new Fence(nextEpoch, null) : null;
     return throttle.submit(authContext, command, () -> submit(command, id, fence));
@@ -323,11 +329,17 @@ public final class ReplicatedStore implements KeyValueStore {
       }
       case KvRequest.SetTimeToLive set -> {
         Command command = new Command.SetDeadline(set.key(), deadlines.after(set.timeToLive()));
-        yield request.futureOf(set, submit(command, set.id()));
+        yield request.futureOf(
+            set, withValues(set, () -> command, () -> submit(command, set.id())));
       }
-      case KvRequest.Txn txn -> request.futureOf(txn, txnWrites(txn.id()).run(txn.transaction()));
-      case KvRequest.OrderedTxn txn ->
-          request.futureOf(txn, runOrdered(txn.transaction(), txn.id()));
+      case KvRequest.Txn txn ->
+          request.futureOf(
+              txn,
+              withValues(
+                  txn,
+                  txn.transaction()::command,
+                  () -> txnWrites(txn.id()).run(txn.transaction())));
+      case KvRequest.OrderedTxn txn -> request.futureOf(txn, runOrdered(txn));
       case KvRequest.DeleteRange delete ->
           request.futureOf(delete, deleteInSteps(delete.deletion(), delete.id()));
       case KvRequest.Compact compact ->
@@ -343,15 +355,21 @@ public final class ReplicatedStore implements KeyValueStore {
     return new TxnWrites(this, stateMachine, counts, authContext, id);
   }
 
-  private CompletableFuture<OrderedTxnReply> runOrdered(
-      OrderedTransaction transaction, @Nullable RequestId id) {
+  private CompletableFuture<OrderedTxnReply> runOrdered(KvRequest.OrderedTxn request) {
+    OrderedTransaction transaction = request.transaction();
     OrderedTxnReply.InvalidReason invalid = OrderedTxnValidator.validate(transaction);
     if (invalid != null) {
       return CompletableFuture.completedFuture(new OrderedTxnReply.Invalid(invalid));
     }
-    return transaction.onlyReads()
-        ? ReadOnlyTxn.reply(this, stateMachine, transaction)
-        : txnWrites(id).run(transaction);
+    return withValues(
+        request,
+        () ->
+            new Command.OrderedTxn(
+                OrderedTxnValidator.tree(transaction), OrderedTransaction.KEYS_MAX),
+        () ->
+            transaction.onlyReads()
+                ? ReadOnlyTxn.reply(this, stateMachine, transaction)
+                : txnWrites(request.id()).run(transaction));
   }
 
   private CompletableFuture<RangeDeletionReply> deleteInSteps(
@@ -478,17 +496,18 @@ public final class ReplicatedStore implements KeyValueStore {
   /** Returns the counters since the start, and the current sizes. */
   public StoreStatistics statistics() {
     AppliedState view = stateMachine.view();
+    long used = quota.used();
     return new StoreStatistics(
         counts.gets.sum(),
         counts.puts.sum(),
         counts.deletes.sum(),
         view.keys(),
-        quota.used(),
+        used,
         quota.bytes(),
         view.revision(),
         view.appliedIndex(),
         view.hash().hex(),
         cache.statistics(),
-        quota.heap());
+        quota.heap(used));
   }
 }

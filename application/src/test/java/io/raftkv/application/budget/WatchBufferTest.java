@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.raftkv.application.api.watch.Watch;
 import io.raftkv.application.api.watch.WatchQuery;
@@ -13,6 +14,7 @@ import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
@@ -38,6 +40,7 @@ final class WatchBufferTest {
     final List<WatchSignal> delivered = new ArrayList<>();
     boolean hasRead = true;
     boolean isDisconnected;
+    boolean isCancelled;
     Watcher source = this; // the watcher to which the store reports
 
     Client() {
@@ -80,7 +83,9 @@ final class WatchBufferTest {
     public void requestProgress() {}
 
     @Override
-    public void cancel() {}
+    public void cancel() {
+      isCancelled = true;
+    }
   }
 
   private static WatchSignal change(long revision, int bytes) {
@@ -139,6 +144,24 @@ final class WatchBufferTest {
     client.source.pause();
     assertEquals(List.of(cold, new WatchSignal.Progress(1)), client.delivered);
     assertNull(value.peek());
+  }
+
+  @Test
+  void valuesThatAreDamagedOrTooManyEndTheWatchAsCompacted() {
+    StoredValue damaged =
+        ColdValues.of(
+            10,
+            () -> {
+              throw new UnreadableValueException("damaged", new IllegalStateException());
+            });
+    for (StoredValue value : List.of(damaged, ColdValues.of(33 << 20, () -> fail("was read")))) {
+      Client client = new Client().deliver(change(7, value)).deliver(change(8, 10));
+      List.copyOf(reads).forEach(Runnable::run);
+      reads.clear();
+      run();
+      assertEquals(List.of(new WatchSignal.Compacted(7, 8)), client.delivered);
+      assertTrue(client.isCancelled);
+    }
   }
 
   @Test

@@ -58,6 +58,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
@@ -180,7 +181,13 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             environment.scheduler()::nanoTime,
             new Log4jServerLog());
     if (peers != null) {
-      peers.receive(new ShardServer(host, new RangeFeedServer(host, watching))::respond);
+      ShardServer server = new ShardServer(host, new RangeFeedServer(host, watching));
+      // Encoding a response reads its values, on the thread that completes it.
+      Executor disk = environment.scheduler().disk();
+      peers.receive(
+          nodeValues.hasFiles()
+              ? request -> server.respond(request).thenApplyAsync(response -> response, disk)
+              : server::respond);
     }
     return host;
   }

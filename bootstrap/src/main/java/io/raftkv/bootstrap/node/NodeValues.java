@@ -41,6 +41,10 @@ final class NodeValues {
                 SystemScheduler.threadsOnDemand("raftkv-value-writer", 1));
   }
 
+  boolean hasFiles() {
+    return heapQuotaBytes < Long.MAX_VALUE;
+  }
+
   /** Returns the value log for a new group. */
   GroupValues ofGroup() {
     return new GroupValues(environment);

@@ -14,19 +14,26 @@ import org.jspecify.annotations.Nullable;
  * and those that it keeps in a new version. Any thread may use it.
  */
 public final class NeededValues {
-  /** The most keys to visit in ranges. The search runs on the thread of a request. */
-  private static final int VISITS_MAX = 1_000;
+  /** The most bytes that one command may need. Each replica reads them while other writes wait. */
+  public static final long BYTES_MAX = 32 << 20;
+
+  /** The most keys to visit in ranges. No transaction visits more. */
+  private static final int VISITS_MAX = 100_000;
 
   private final KeySpace keys;
   private final List<StoredValue> found = new ArrayList<>();
   private int visited;
+  private long bytes;
 
   private NeededValues(KeySpace keys) {
     this.keys = keys;
   }
 
-  /** Returns the values by the newest versions of the keys, for all branches of a transaction. */
-  public static List<StoredValue> of(Command command, KeySpace keys) {
+  /**
+   * Returns the values by the newest versions of the keys, for all branches of a transaction.
+   * Returns null if they exceed {@link #BYTES_MAX}.
+   */
+  public static @Nullable List<StoredValue> of(Command command, KeySpace keys) {
     NeededValues needed = new NeededValues(keys);
     switch (command) {
       case Command.SetDeadline set -> needed.add(set.key());
@@ -37,7 +44,7 @@ public final class NeededValues {
       case Command.OrderedTxn txn -> needed.add(txn.branches());
       default -> {}
     }
-    return needed.found;
+    return needed.bytes > BYTES_MAX ? null : needed.found;
   }
 
   private void add(TxnTree branches) {
@@ -49,7 +56,7 @@ public final class NeededValues {
             false,
             entry -> {
               add(entry.versioned());
-              return ++visited < VISITS_MAX;
+              return ++visited < VISITS_MAX && bytes <= BYTES_MAX;
             });
       }
     }
@@ -72,6 +79,7 @@ public final class NeededValues {
   private void add(@Nullable VersionedValue version) {
     if (version != null && !version.isTombstone() && version.value() instanceof StoredValue value) {
       found.add(value);
+      bytes += value.size();
     }
   }
 }

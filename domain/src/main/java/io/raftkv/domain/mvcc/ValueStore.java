@@ -29,7 +29,7 @@ public interface ValueStore {
   /**
    * Waits while too many values are unwritten. The state calls this before it changes anything.
    *
-   * @throws RuntimeException if the store has failed; all later calls throw, too
+   * @throws RuntimeException if values cannot be written, and no more may wait
    */
   default void awaitRoom() {}
 }

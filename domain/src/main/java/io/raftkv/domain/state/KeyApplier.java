@@ -9,6 +9,7 @@ import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.lease.LeaseTable;
 import io.raftkv.domain.mvcc.ChangeHistory;
@@ -364,7 +365,7 @@ final class KeyApplier {
     long created = current == null ? revision : current.createRevision();
     VersionedValue next =
         VersionedValue.of(
-            values.keep(put.value()),
+            kept(put.value(), current),
             version,
             created,
             revision,
@@ -374,6 +375,12 @@ final class KeyApplier {
     boolean conditional = !(put.precondition() instanceof Precondition.None);
     replace(current, new KeyChange(KeyChange.Kind.PUT, put.key(), next, conditional));
     return version;
+  }
+
+  /** Returns the value for a new version. One that a write keeps stays where it is. */
+  @SuppressWarnings("ReferenceEquality") // comparing the bytes could need the disk
+  private Value kept(Value value, @Nullable VersionedValue current) {
+    return current != null && current.value() == value ? value : values.keep(value);
   }
 
   private void replace(@Nullable VersionedValue current, KeyChange change) {

@@ -70,6 +70,7 @@ public final class StateMachine {
   private volatile long bytes; // not part of the view, because snapshots store views
   private volatile long heapBytes;
   private volatile long requestBytes;
+  private boolean isUnfinished; // an entry is being applied, or has failed halfway
   private volatile boolean isLoading; // from a call of loader() until the next change
   private volatile AppliedState view = new AppliedState(0, 0, 0, 0, 0, hash.current());
 
@@ -189,6 +190,8 @@ public final class StateMachine {
    * @return the outcome of each command, in order
    * @throws IllegalArgumentException if the entry cannot follow the last applied one; nothing was
    *     changed
+   * @throws IllegalStateException if an earlier entry has failed halfway, and no state was
+   *     installed since
    */
   public List<Outcome> apply(LogEntry entry) {
     if (entry.index() <= view.appliedIndex() || entry.term() < view.appliedTerm()) {
@@ -202,7 +205,9 @@ public final class StateMachine {
               + " of term "
               + view.appliedTerm());
     }
+    checkWhole();
     values.awaitRoom();
+    isUnfinished = true;
     if (isLoading) {
       isLoading = false; // the loaded state was not used
     }
@@ -232,9 +237,17 @@ public final class StateMachine {
             false);
     ownership.intents().publish();
     keys.keySpace().compact(keys.revision());
+    isUnfinished = false;
     values.writeKept();
     listener.published(view);
     return outcomes;
+  }
+
+  private void checkWhole() {
+    if (isUnfinished) {
+      throw new IllegalStateException(
+          "the entry after " + view.appliedIndex() + " was applied only in part");
+    }
   }
 
   private void publishSizes() {
@@ -276,6 +289,7 @@ public final class StateMachine {
    * only.
    */
   public StateImage image() {
+    checkWhole();
     return new StateImage(
         keySpace(),
         view,
@@ -320,6 +334,7 @@ public final class StateMachine {
     clientTable = loaded.clientTable; // first, since a reader of the new epoch relies on them
     ownership = loaded.ownership;
     storeId = at.storeId();
+    isUnfinished = false;
     isLoading = false;
     publishSizes();
     listener.replaced();

@@ -1,6 +1,8 @@
 package io.raftkv.domain.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.domain.command.Command;
@@ -13,6 +15,7 @@ import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.MemoryEstimate;
@@ -38,6 +41,7 @@ final class StoredValuesTest {
 
   private int reads;
   private int kept;
+  private boolean isDamaged;
 
   private final class Place implements StoredValue.Location {
     private final byte[] bytes;
@@ -48,6 +52,9 @@ final class StoredValuesTest {
 
     @Override
     public byte[] read() {
+      if (isDamaged) {
+        throw new UnreadableValueException("damaged", new IllegalStateException());
+      }
       reads++;
       return bytes;
     }
@@ -168,6 +175,46 @@ final class StoredValuesTest {
       assertEquals(before + predicted, machine.heapBytes());
       assertTrue(machine.heapBytes() < 200 + LARGE);
     }
+  }
+
+  @Test
+  void aWriteThatKeepsItsValueDoesNotCopyIt() {
+    apply(put(KEY, LARGE));
+    kept = 0;
+    apply(
+        new Command.OrderedTxn(
+            new TxnTree(List.of(), List.of(new TxnTree.Write.Rewrite(KEY, null, null)), List.of()),
+            10));
+    assertEquals(0, kept);
+  }
+
+  @Test
+  void aComparisonMayNeedOnlySoManyBytes() {
+    TxnTree.Condition all =
+        new TxnTree.Condition(
+            KeyRange.ALL,
+            Comparison.Relation.NOT_EQUAL,
+            new Comparison.Operand.Content(Value.EMPTY));
+    Command txn = new Command.OrderedTxn(new TxnTree(List.of(all), List.of(), List.of()), 10);
+    for (int i = 0; i < 5; i++) {
+      assertEquals(i, NeededValues.of(txn, machine.keySpace()).size());
+      apply(put(Key.of("k" + i), 8 << 20));
+    }
+    assertNull(NeededValues.of(txn, machine.keySpace()));
+  }
+
+  @Test
+  void anEntryThatFailedHalfwayIsNeverAppliedAgain() {
+    apply(put(KEY, LARGE));
+    LogEntry entry =
+        new LogEntry(
+            2, new CommandBatch(1, List.of(put(Key.of("a"), 1), new Command.SetDeadline(KEY, 5))));
+    isDamaged = true;
+    assertThrows(UnreadableValueException.class, () -> machine.apply(entry));
+
+    isDamaged = false;
+    assertThrows(IllegalStateException.class, () -> machine.apply(entry));
+    assertThrows(IllegalStateException.class, machine::image);
   }
 
   @Test

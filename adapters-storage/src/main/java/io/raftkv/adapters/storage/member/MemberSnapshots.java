@@ -119,7 +119,9 @@ public final class MemberSnapshots implements SnapshotStore {
       folder.openValues();
       AppliedState loaded = loadNewest(folder, state, entries);
       folder.removeUnfinished();
-      folder.removeUnlistedValues();
+      if (loaded != null) { // else the start may still be refused for its missing snapshots
+        folder.removeUnlistedValues();
+      }
       newest = loaded;
       Snapshotter snapshotter =
           new Snapshotter(

@@ -6,8 +6,10 @@ import io.raftkv.adapters.storage.snapshot.Snapshotter;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.log.LogPrefix;
 import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.snapshot.StateLoader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -70,7 +72,10 @@ public final class HistoryReplay {
         StateLoader loader = state.loader();
         state.install(loader, snapshots.load(older, loader).view());
       }
-    } catch (IOException | MalformedBytesException e) {
+    } catch (IOException
+        | MalformedBytesException
+        | UnreadableValueException
+        | UncheckedIOException e) {
       return null; // the caller finds the same error, if it matters
     }
     if (!replay(first, newest.index()) || !state.view().equals(goal.view())) {
@@ -98,7 +103,11 @@ public final class HistoryReplay {
             var _ = state.apply(entry);
           });
       return true;
-    } catch (IOException | MalformedBytesException | IllegalArgumentException e) {
+    } catch (IOException
+        | MalformedBytesException
+        | IllegalArgumentException
+        | UnreadableValueException
+        | UncheckedIOException e) {
       LOG.debug("the log before the newest snapshot cannot be applied", e);
       return false;
     }

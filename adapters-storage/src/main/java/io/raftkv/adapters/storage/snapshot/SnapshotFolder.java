@@ -29,14 +29,17 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** The folder of a node's snapshots. For one thread at a time. */
 public final class SnapshotFolder {
@@ -57,8 +60,8 @@ public final class SnapshotFolder {
   private final SnapshotRefCounts refCounts;
   private final GroupValues values;
 
-  /** Whether {@link #openValues} could read the list of value files in each snapshot. */
-  private boolean knowsAllValueFiles;
+  /** The snapshots whose lists of value files {@link #openValues} could not read. */
+  private List<Stored> unknownAtStart = List.of();
 
   /** Creates a folder whose value files are only read. */
   public SnapshotFolder(Folder folder) {
@@ -171,7 +174,14 @@ public final class SnapshotFolder {
    */
   public SnapshotHeader load(Stored stored, StateSink into)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    return load(stored, into, this::valuesIn);
+    SnapshotHeader header = load(stored, into, this::valuesIn);
+    if (unknownAtStart.contains(stored) && !valueFiles(stored).isEmpty()) {
+      // The value log would take its files for garbage. A checked exception would mean damage.
+      throw new UncheckedIOException(
+          describe(stored) + " could be read only at the second attempt; start again",
+          new IOException("a passing read error"));
+    }
+    return header;
   }
 
   /**
@@ -241,28 +251,40 @@ public final class SnapshotFolder {
     }
   }
 
-  /** Adds the value files of all snapshots to the list. Returns false if some are not known. */
-  private boolean listValueFiles(List<FileExtent> into) throws IOException {
-    boolean isWhole = true;
-    for (Stored stored : newestFirst()) {
-      try {
-        into.addAll(valueFiles(stored));
-      } catch (IOException | MalformedBytesException reportedByItsLoad) {
-        isWhole = false;
+  /**
+   * The value files that the snapshots list.
+   *
+   * @param unknown the snapshots whose lists cannot be read
+   */
+  private record Listed(List<FileExtent> extents, List<Stored> unknown) {}
+
+  private Listed listValueFiles() throws IOException {
+    Listed listed = new Listed(new ArrayList<>(), new ArrayList<>());
+    if (folder.list().stream().anyMatch(ValueFormat::isValueFile)) {
+      for (Stored stored : newestFirst()) {
+        try {
+          listed.extents().addAll(valueFiles(stored));
+        } catch (IOException | MalformedBytesException reportedByItsLoad) {
+          listed.unknown().add(stored);
+        }
       }
     }
-    return isWhole;
+    return listed;
   }
 
-  /** Opens the value log, and changes nothing. Call this before the state is recovered. */
+  /**
+   * Opens the value log. Call this before the state is recovered, which writes the values after the
+   * snapshots again. Their earlier copies are removed now only if the disk has no room for both.
+   */
   public void openValues() throws IOException {
-    List<FileExtent> listed = new ArrayList<>();
-    knowsAllValueFiles = hasValueFiles() && listValueFiles(listed);
-    values.open(folder, listed);
-  }
-
-  private boolean hasValueFiles() throws IOException {
-    return folder.list().stream().anyMatch(ValueFormat::isValueFile);
+    Listed listed = listValueFiles();
+    unknownAtStart = listed.unknown();
+    values.open(folder, listed.extents());
+    if (values.hasUnused()
+        && !newestFirst().isEmpty()
+        && folder.usableBytes() < 2 * values.unusedBytes()) {
+      removeUnlistedValues();
+    }
   }
 
   /**
@@ -270,7 +292,7 @@ public final class SnapshotFolder {
    * state is recovered. Beside a damaged snapshot they stay until the next snapshot.
    */
   public void removeUnlistedValues() throws IOException {
-    if (knowsAllValueFiles && folder.list().stream().noneMatch(SnapshotFolder::isSetAside)) {
+    if (unknownAtStart.isEmpty() && folder.list().stream().noneMatch(SnapshotFolder::isSetAside)) {
       values.cutUnlisted();
       removeUnusedValues();
     }
@@ -278,9 +300,11 @@ public final class SnapshotFolder {
 
   /** Removes the value files that neither the state, nor a snapshot, nor a reader needs. */
   void removeUnusedValues() throws IOException {
-    List<FileExtent> listed = new ArrayList<>();
-    if (values.hasUnused() && listValueFiles(listed)) {
-      values.removeUnused(listed);
+    if (values.hasUnused()) {
+      Listed listed = listValueFiles();
+      if (listed.unknown().isEmpty()) {
+        values.removeUnused(listed.extents());
+      }
     }
   }
 
@@ -483,21 +507,25 @@ public final class SnapshotFolder {
         }
       }
     }
-    if (hasValueFiles()) {
-      rewriteValues(damaged);
-    }
+    rewriteValues(damaged);
     return damaged;
   }
 
-  /** Rewrites what the snapshots list. The start that follows removes the rest. */
+  /** Rewrites the value files that the snapshots list, and removes the others. */
   private void rewriteValues(List<String> damaged) throws IOException, MissingKeyException {
-    List<FileExtent> listed = new ArrayList<>();
-    if (!listValueFiles(listed)) {
+    Listed listed = listValueFiles();
+    if (!listed.unknown().isEmpty()) {
       damaged.add(folder.describe("") + " has a snapshot whose value files are not known");
       return;
     }
     Map<Long, Integer> longest = new TreeMap<>();
-    listed.forEach(extent -> longest.merge(extent.number(), extent.bytes(), Math::max));
+    listed.extents().forEach(extent -> longest.merge(extent.number(), extent.bytes(), Math::max));
+    Set<String> names = listed.extents().stream().map(FileExtent::name).collect(Collectors.toSet());
+    for (String name : folder.list()) {
+      if (ValueFormat.isValueFile(name) && !names.contains(name)) {
+        folder.delete(name);
+      }
+    }
     for (Map.Entry<Long, Integer> file : longest.entrySet()) {
       String why =
           ValueRewrite.run(folder, new FileExtent(file.getKey(), file.getValue()), REWRITTEN);

@@ -138,6 +138,9 @@ public final class Snapshotter {
       newestBytes = snapshots.bytes(stored.getFirst());
     }
     observer.snapshots(stored.size(), newestBytes);
+    if (snapshots.values().hasUnused()) {
+      valueBytesDue = 0; // only a snapshot lets these files go
+    }
     writesSince = entries;
     logBytesSince = logBytes;
   }
@@ -174,14 +177,20 @@ public final class Snapshotter {
   }
 
   private void startSnapshot() {
-    running = true;
     writesSince = 0;
     logBytesSince = 0;
     valueBytesDue = snapshots.values().addedBytes() + longestInterval(newestBytes);
     List<CompletableFuture<SnapshotReply>> callers = List.copyOf(waiting);
     currentCallers = callers;
     waiting.clear();
-    StateImage image = state.image();
+    StateImage image;
+    try {
+      image = state.image();
+    } catch (IllegalStateException halfApplied) {
+      callers.forEach(caller -> caller.complete(new SnapshotReply.Refused(Refusal.LOG_FAILED)));
+      return;
+    }
+    running = true;
     executor.execute(
         () -> {
           SnapshotReply reply;

@@ -160,6 +160,11 @@ public final class GroupValues implements ValueLog {
     return parts().files().hasRetired();
   }
 
+  /** Returns the size of the files that wait for their removal. */
+  public long unusedBytes() {
+    return parts().files().retiredBytes();
+  }
+
   /**
    * Removes the files that neither the state, nor a snapshot, nor a reader needs.
    *

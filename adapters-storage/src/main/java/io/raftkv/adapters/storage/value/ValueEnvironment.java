@@ -5,10 +5,14 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** The memory, the thread and the counters that all value files of a node share. Thread-safe. */
 public final class ValueEnvironment {
+  private static final Logger LOG = LogManager.getLogger(ValueEnvironment.class);
+
   /** The memory for an entry of the cache besides its bytes. */
   private static final int ENTRY_BYTES = 100;
 
@@ -21,7 +25,7 @@ public final class ValueEnvironment {
   final AtomicLong unwrittenBytes = new AtomicLong();
   final AtomicLong fileBytes = new AtomicLong();
   final LongAdder reads = new LongAdder();
-  final LongAdder failedReads = new LongAdder();
+  private final LongAdder failedReads = new LongAdder();
   final LongAdder movedBytes = new LongAdder();
 
   /**
@@ -65,6 +69,14 @@ public final class ValueEnvironment {
   /** Returns the bytes of the values that were written again to empty their files. */
   public long movedBytes() {
     return movedBytes.sum();
+  }
+
+  /** Counts a failed read. The offline tools report it themselves. */
+  void readFailed(String message) {
+    failedReads.increment();
+    if (!options.equals(ValueOptions.OFF)) {
+      LOG.error("{}; raftkv verify names the keys of damaged values", message);
+    }
   }
 
   int historyBytes(int size) {

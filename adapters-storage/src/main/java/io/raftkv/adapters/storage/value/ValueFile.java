@@ -49,10 +49,10 @@ final class ValueFile {
         }
       }
     } catch (IOException | MalformedBytesException e) {
-      environment.failedReads.increment();
       String why = e instanceof NoSuchFileException ? "the file is gone" : e.getMessage();
-      throw new UnreadableValueException(
-          folder.describe(name) + " cannot be read at offset " + offset + ": " + why, e);
+      String message = folder.describe(name) + " cannot be read at offset " + offset + ": " + why;
+      environment.readFailed(message);
+      throw new UnreadableValueException(message, e);
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();

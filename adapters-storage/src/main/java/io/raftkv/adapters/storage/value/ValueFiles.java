@@ -205,6 +205,10 @@ final class ValueFiles {
     return !retired.isEmpty();
   }
 
+  synchronized long retiredBytes() {
+    return retired.values().stream().mapToLong(bytes -> bytes).sum();
+  }
+
   /** Keeps the files until the result is closed, which must happen once. */
   Closeable pin(List<FileExtent> extents) {
     synchronized (readers) {

@@ -36,7 +36,6 @@ final class ValueQueue {
   private final AtomicLong bytes = new AtomicLong();
 
   private volatile @Nullable IOException failedWrite;
-  private volatile @Nullable IOException fatal;
 
   ValueQueue(ValueFiles files, ValueEnvironment environment) {
     this.files = files;
@@ -78,6 +77,9 @@ final class ValueQueue {
       isWritten = true;
     } catch (IOException reported) {
       // The next value or the next refusal starts another task.
+    } catch (RuntimeException error) {
+      failedWrite = new IOException("an internal error", error);
+      throw error;
     } finally {
       synchronized (this) {
         hasTask = false;
@@ -137,7 +139,7 @@ final class ValueQueue {
 
   /** Works as {@link ValueLog#unavailableReason}, and tries a failed write again. */
   @Nullable Refusal unavailableReason() {
-    if (fatal != null || files.failedSync() != null) {
+    if (files.failedSync() != null) {
       return Refusal.LOG_FAILED;
     }
     if (failedWrite != null) {
@@ -152,16 +154,12 @@ final class ValueQueue {
   /** Works as {@link ValueStore#awaitRoom}. */
   void awaitRoom() {
     long limit = environment.options.unwrittenBytes();
-    while (fatal == null && files.failedSync() == null && exceeds(limit)) {
-      IOException failed = awaitProgress();
-      if (failed != null) {
-        // The refusals bound the memory, unless other nodes propose the writes.
-        fatal = exceeds(FAILING_FACTOR * limit) ? failed : null;
-        break;
-      }
+    IOException failed = files.failedSync();
+    while (failed == null && exceeds(limit)) {
+      failed = awaitProgress();
     }
-    IOException failed = fatal == null ? files.failedSync() : fatal;
-    if (failed != null) {
+    // The refusals bound the memory, unless other nodes propose the writes.
+    if (failed != null && (files.failedSync() != null || exceeds(FAILING_FACTOR * limit))) {
       throw new UncheckedIOException("values cannot be written: " + failed.getMessage(), failed);
     }
   }

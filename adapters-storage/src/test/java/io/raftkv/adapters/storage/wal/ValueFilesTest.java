@@ -341,6 +341,31 @@ final class ValueFilesTest {
   }
 
   @Test
+  void aStartOnAFullDiskUsesTheRoomOfEarlierCopies() throws IOException {
+    fill(45);
+    var _ = snapshot();
+    fill(45);
+    start();
+    disk.capacity(disk.usedBytes());
+    start();
+    assertHasAll();
+  }
+
+  @Test
+  void damageThatOnlyTheHistoryNeedsPreventsNoStart() throws IOException {
+    write(put("k", VALUE_BYTES));
+    var _ = snapshot();
+    write(new Command.SetDeadline(Key.of("k"), 9));
+    write(put("k", 10));
+    var _ = snapshot();
+    for (String name : valueFiles().keySet()) {
+      change(name, bytes -> new byte[bytes.length]);
+    }
+    start();
+    assertHasAll();
+  }
+
+  @Test
   void aFullDiskRefusesValuesUntilItHasRoom() {
     long index = 0;
     disk.capacity(disk.usedBytes());
@@ -370,7 +395,10 @@ final class ValueFilesTest {
           }
         });
     assertEquals(machine.view().keys(), machine.view().appliedIndex(), "no entry in part");
-    assertEquals(Refusal.LOG_FAILED, values.unavailableReason());
+    assertEquals(Refusal.DISK_FULL, values.unavailableReason());
+
+    disk.capacity(Long.MAX_VALUE);
+    values.awaitRoom();
   }
 
   @Test
@@ -420,6 +448,9 @@ final class ValueFilesTest {
     fill(30);
     var _ = snapshot();
     var _ = snapshot();
+    for (int i = 0; i < 49; i++) { // into files that no snapshot lists
+      write(new Command.Put(Key.of("s"), Value.wrap(secret), 0, Precondition.NONE));
+    }
     for (int round = 0; round < 2; round++) { // the second is a rotation
       DataKey key = DataKey.random();
       disk.keys().use(key);

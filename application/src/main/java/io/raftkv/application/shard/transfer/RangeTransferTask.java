@@ -217,6 +217,7 @@ final class RangeTransferTask {
   /** Repeats the changes up to this revision at the target. */
   private void follow(long upTo) throws Stopped, InterruptedException {
     Map<Key, TransferredKey> changed = new LinkedHashMap<>();
+    long copiedBytes = 0; // from disk; other values are shared with the history
     while (copied < upTo) {
       ChangeHistory history = from.stateMachine().history();
       long next = history.afterBump(copied + 1);
@@ -231,12 +232,15 @@ final class RangeTransferTask {
       for (KeyChange change : changes.changes()) {
         if (range.contains(change.key())) {
           changed.put(change.key(), transferredKey(change.key(), change.now()));
+          copiedBytes +=
+              change.now() instanceof VersionedValue.Stored stored ? stored.value().size() : 0;
         }
       }
       copied = changes.revision();
-      if (changed.size() >= KEYS_PER_COMMAND) {
+      if (changed.size() >= KEYS_PER_COMMAND || copiedBytes >= commandBytes) {
         ingest(List.copyOf(changed.values()), copied);
         changed.clear();
+        copiedBytes = 0;
       }
     }
     ingest(List.copyOf(changed.values()), copied);

@@ -26,6 +26,7 @@ import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.dedup.DedupRules;
 import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.lease.LeaseTable;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.shard.Mutation;
@@ -218,7 +219,13 @@ public final class TwoPhaseCommit<R> {
     }
     List<KeyEntry> entries =
         keys.keySet().stream().flatMap(group -> prepared(group).entries().stream()).toList();
-    DryRun dryRun = new DryRun(command, entries, leases);
+    DryRun dryRun;
+    try {
+      dryRun = new DryRun(command, entries, leases);
+    } catch (UnreadableValueException e) {
+      return abort(request.refused(Refusal.MOVED))
+          .thenCompose(_ -> CompletableFuture.failedFuture(e));
+    }
     for (long group : keys.keySet()) {
       if (dryRun.addedBytes(keysOf(group)) > prepared(group).roomBytes()) {
         return abort(request.refused(groups.shardClient().stats().whyFull(group)));

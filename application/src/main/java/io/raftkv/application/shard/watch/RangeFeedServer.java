@@ -1,6 +1,7 @@
 package io.raftkv.application.shard.watch;
 
 import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
@@ -139,6 +140,7 @@ public final class RangeFeedServer {
     private final Deque<FeedEvent> events = new ArrayDeque<>();
     private @Nullable CompletableFuture<ShardResponse> listener;
     private long waitingBytes;
+    private boolean hasEnded;
     private int roomBytes;
     private int checks; // since the last poll
 
@@ -215,7 +217,15 @@ public final class RangeFeedServer {
 
     @Override
     public void take(FeedEvent event) {
+      if (hasEnded) {
+        return;
+      }
       switch (event) {
+        case FeedEvent.Signal(WatchSignal.Changed changed) when isTooLarge(changed) -> {
+          feed.cancel(); // the other node would have to hold all values at once
+          take(new FeedEvent.Signal(WatchSignal.Compacted.OVER_SHARDS));
+          hasEnded = true;
+        }
         case FeedEvent.Signal(WatchSignal.Changed(Changes of, List<KeyChange> shown)) ->
             addFragments(of, shown);
         case FeedEvent.Signal(WatchSignal.Ended _) -> {
@@ -228,6 +238,11 @@ public final class RangeFeedServer {
         }
         default -> add(event);
       }
+    }
+
+    private static boolean isTooLarge(WatchSignal.Changed changed) {
+      return ResponseValues.bytesOf(ResponseValues.of(changed, true))
+          > ResponseValues.EVENT_BYTES_MAX;
     }
 
     /** Adds all changes, since positions within a revision count those that are not shown, too. */

@@ -171,15 +171,15 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
     EtcdResponder.of(
         client,
         caller ->
-            store
-                .read(caller, 0)
-                .thenApply(
-                    page ->
-                        HashResponse.newBuilder()
-                            .setHeader(
-                                responseHeaders.of(caller, KeyRange.ALL).at(page.currentRevision()))
-                            .setHash(FullScan.hash(page))
-                            .build()));
+            store.hash(
+                caller,
+                0,
+                (page, hash) ->
+                    HashResponse.newBuilder()
+                        .setHeader(
+                            responseHeaders.of(caller, KeyRange.ALL).at(page.currentRevision()))
+                        .setHash(hash)
+                        .build()));
   }
 
   @Override
@@ -187,17 +187,17 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
     EtcdResponder.of(
         client,
         caller ->
-            store
-                .read(caller, request.getRevision())
-                .thenApply(
-                    page ->
-                        HashKVResponse.newBuilder()
-                            .setHeader(
-                                responseHeaders.of(caller, KeyRange.ALL).at(page.currentRevision()))
-                            .setHash(FullScan.hash(page))
-                            .setHashRevision(ResponseHeaders.toEtcd(page.storeRevision()))
-                            .setCompactRevision(NO_COMPACTION)
-                            .build()));
+            store.hash(
+                caller,
+                request.getRevision(),
+                (page, hash) ->
+                    HashKVResponse.newBuilder()
+                        .setHeader(
+                            responseHeaders.of(caller, KeyRange.ALL).at(page.currentRevision()))
+                        .setHash(hash)
+                        .setHashRevision(ResponseHeaders.toEtcd(page.storeRevision()))
+                        .setCompactRevision(NO_COMPACTION)
+                        .build()));
   }
 
   @Override

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -64,6 +65,12 @@ public final class FullScan {
                   case PageReply.Page page -> page;
                   case ReadFailure failure -> throw new EtcdException(EtcdErrors.of(failure));
                 });
+  }
+
+  /** Reads all keys, and responds with their hash on a thread that may wait for their values. */
+  <R> CompletableFuture<R> hash(
+      Admission.Granted caller, long revision, BiFunction<PageReply.Page, Integer, R> response) {
+    return read(caller, revision).thenApplyAsync(page -> response.apply(page, hash(page)), scans);
   }
 
   /** Returns a hash that is equal on all nodes at the same revision. */

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.grpc.etcd.admin;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.application.api.kv.Leases;
@@ -99,7 +100,7 @@ final class SnapshotFile {
       KeyEntry entry = entries.get(index);
       return new Version(
           revision(ResponseHeaders.toEtcd(entry.versioned().modRevision()), positions[index]),
-          EtcdMessages.keyValue(entry, true));
+          entry);
     }
 
     @Override
@@ -108,15 +109,21 @@ final class SnapshotFile {
     }
   }
 
-  private record Version(ByteString key, KeyValue message) implements BoltWriter.Element {
+  /** A version whose size is known without its value, which may lie on disk. */
+  private record Version(ByteString key, KeyEntry entry) implements BoltWriter.Element {
     @Override
     public int size() {
-      return message.getSerializedSize();
+      int bytes = entry.versioned().value().size();
+      int field =
+          CodedOutputStream.computeTagSize(KeyValue.VALUE_FIELD_NUMBER)
+              + CodedOutputStream.computeUInt32SizeNoTag(bytes)
+              + bytes;
+      return EtcdMessages.keyValue(entry, false).getSerializedSize() + (bytes == 0 ? 0 : field);
     }
 
     @Override
     public ByteString value() {
-      return message.toByteString();
+      return EtcdMessages.keyValue(entry, true).toByteString();
     }
   }
 }

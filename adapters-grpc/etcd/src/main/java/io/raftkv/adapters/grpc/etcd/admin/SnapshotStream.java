@@ -2,7 +2,9 @@ package io.raftkv.adapters.grpc.etcd.admin;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
 import io.raftkv.adapters.grpc.etcd.call.EtcdVersion;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.protocol.etcd.ResponseHeader;
 import io.raftkv.protocol.etcd.SnapshotResponse;
 import java.security.MessageDigest;
@@ -56,8 +58,14 @@ final class SnapshotStream {
   private synchronized void send() {
     while (parts != null && client.isReady()) {
       ByteString next = ByteString.EMPTY;
-      while (parts.hasNext() && next.size() < PART_BYTES) {
-        next = next.concat(parts.next());
+      try {
+        while (parts.hasNext() && next.size() < PART_BYTES) {
+          next = next.concat(parts.next());
+        }
+      } catch (UnreadableValueException e) {
+        parts = null;
+        client.onError(EtcdResponder.statusOf(e).asRuntimeException());
+        return;
       }
       next.asReadOnlyByteBufferList().forEach(hash::update);
       boolean isLast = !parts.hasNext();

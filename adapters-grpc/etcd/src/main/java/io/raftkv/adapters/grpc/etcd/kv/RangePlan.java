@@ -1,19 +1,26 @@
 package io.raftkv.adapters.grpc.etcd.kv;
 
+import io.grpc.Status;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
 import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.NeededValues;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.protocol.etcd.RangeRequest;
 import io.raftkv.protocol.etcd.RangeRequest.SortOrder;
 import io.raftkv.protocol.etcd.RangeRequest.SortTarget;
 import io.raftkv.protocol.etcd.ResponseHeader;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The plan for a valid Range request of etcd: the keys to read, and the response to make from them.
@@ -126,12 +133,27 @@ public record RangePlan(RangeRequest request, KeyRange range) {
           case VERSION -> Comparator.comparingLong(entry -> entry.versioned().version());
           case CREATE -> Comparator.comparingLong(entry -> entry.versioned().createRevision());
           case MOD -> Comparator.comparingLong(entry -> entry.versioned().modRevision());
-          case VALUE -> Comparator.comparing(entry -> entry.versioned().value());
+          case VALUE -> byValue(passed);
           case KEY, UNRECOGNIZED -> throw new IllegalStateException("checked before");
         };
     return passed.stream()
         .sorted(request.getSortOrder() == SortOrder.DESCEND ? order.reversed() : order)
         .toList();
+  }
+
+  /** Returns the order of the values, and reads those on disk only once. */
+  private static Comparator<KeyEntry> byValue(List<KeyEntry> entries) {
+    if (ResponseValues.bytesOf(ResponseValues.of(entries)) > NeededValues.BYTES_MAX) {
+      throw new EtcdException(
+          Status.RESOURCE_EXHAUSTED.withDescription(
+              "etcdserver: the range has too many values on disk to sort them; ask for narrower ranges"));
+    }
+    Map<Value, Value> loaded = new IdentityHashMap<>();
+    return Comparator.comparing(
+        entry ->
+            entry.versioned().value() instanceof StoredValue stored
+                ? loaded.computeIfAbsent(stored, Value::inMemory)
+                : entry.versioned().value());
   }
 
   private boolean passes(VersionedValue versioned) {

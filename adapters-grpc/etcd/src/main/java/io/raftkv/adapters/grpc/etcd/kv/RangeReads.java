@@ -48,6 +48,12 @@ public final class RangeReads {
   /** The size from which a response is built on a thread for scans. */
   private static final long LONG_BYTES = 1 << 20;
 
+  /**
+   * The pages that always fit into the heap. With its keys and as JSON, one counts as up to so
+   * many.
+   */
+  private static final int PAGES_LOADED = 3;
+
   /** The revision of an empty store, at which no key can be found. */
   public static final long EMPTY = 1;
 
@@ -103,9 +109,21 @@ public final class RangeReads {
 
   /** Refuses a response that is larger than the node can build. */
   void checkSize(long bytes, long keys) {
-    if (keys > 1 && (bytes > budget.largestBytes() || keys > ResponseBudget.KEYS_MAX)) {
+    if (keys > 1
+        && (bytes > budget.largestBytes()
+            || keys > ResponseBudget.KEYS_MAX
+            || exceedsHeap(bytes))) {
       throw tooLarge();
     }
+  }
+
+  /** Returns whether the heap lacks room for the values that a response may have to load. */
+  private boolean exceedsHeap(long bytes) {
+    if (bytes <= PAGES_LOADED * budget.pageBytes()) {
+      return false;
+    }
+    StoreStatistics now = statistics.get();
+    return now.heap().bytes() < now.memoryBytes() && bytes > room();
   }
 
   private EtcdException tooLarge() {
