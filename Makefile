@@ -46,7 +46,7 @@ test-chaos:         ## inject random faults into a cluster and check all respons
 test-chaos-shards:  ## the same on five nodes, while shards split, merge and move: SECONDS=600 SEED=n
 	$(MAKE) test-chaos CHAOS=ShardsIT
 test-operator:      ## run all scenarios of the Kubernetes operator against a real API server; see docs/hacking.md
-	$(MVN) -q verify -pl deploy/operator/tests -am -Dtest=none -Dit.test='io/raftkv/operator/**/*IT' \
+	$(MVN) -q verify -pl deploy/operator/tests -am -Dtest=none -Dit.test='io/raftkv/operator/**/*IT' -Draftkv.operator.whole=true \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
 test-recipes:       ## run the recipes of the manual that need no Kubernetes, also the long ones; see docs/hacking.md
 	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test='*RecipesIT' \

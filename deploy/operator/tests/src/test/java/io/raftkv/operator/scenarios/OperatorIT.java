@@ -16,12 +16,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * The life of one cluster, which the test changes only by editing its resource. Nodes, the operator
  * and the API server are killed on the way, and a client sees no failed request.
+ *
+ * <p>The upgrade, the repair and the restore take two minutes. Only {@code make test-operator}
+ * includes them.
  */
 final class OperatorIT {
   @RegisterExtension static final Rig RIG = new Rig();
 
   private static final Cluster CLUSTER = new Cluster(RIG, "db");
   private static final Operator OPERATOR = new Operator(RIG);
+  private static final boolean IS_WHOLE = Boolean.getBoolean("raftkv.operator.whole");
 
   @BeforeAll
   static void installTheOperator() throws IOException {
@@ -33,13 +37,19 @@ final class OperatorIT {
   }
 
   @Test
-  void aClusterIsFormedScaledUpgradedRepairedRestoredAndScaledBack() throws IOException {
+  void aClusterServesThroughAllChangesOfItsResource() throws IOException {
     Map<String, String> user = form();
     try (StoreClient reader = StoreClient.ofUser(RIG, user);
         SteadyClient steady = new SteadyClient(StoreClient.ofUser(RIG, user))) {
       finished("formed", 3, reader, steady);
       scaleUp(reader);
       finished("scaled to five", 5, reader, steady);
+      if (!IS_WHOLE) {
+        scaleDown();
+        finished("scaled to three", 3, reader, steady);
+        SteadyClient.assertKept(reader, 1, steady.written());
+        return;
+      }
       upgrade(reader);
       finished("upgraded", 5, reader, steady);
 
