@@ -18,6 +18,7 @@
 #  history_revisions: 100000
 #  history_bytes: 67108864
 #  quota_bytes: 0
+#  disk_quota_bytes: 0
 #  snapshot_every: 10000
 
 #wal:
