@@ -232,7 +232,12 @@ public final class Replica implements Closeable {
     var info = open.getInfo();
     var log = open.getRaftLog();
     RaftPeerId leader = info.getLeaderId();
-    TermIndex last = logIsBusy ? lastEntry : log.getLastEntryTermIndex();
+    TermIndex last;
+    try {
+      last = logIsBusy ? lastEntry : log.getLastEntryTermIndex();
+    } catch (IllegalStateException closed) {
+      return null; // a leader closes its log when a write fails
+    }
     lastEntry = last;
     return new ReplicaInfo(
         info.isLeader(),

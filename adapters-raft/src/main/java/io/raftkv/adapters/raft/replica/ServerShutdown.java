@@ -3,10 +3,12 @@ package io.raftkv.adapters.raft.replica;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.ApplyThreads;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +28,13 @@ final class ServerShutdown {
    * Ratis close the log under its apply thread, which then spins for ever.
    */
   static void closeReplica(RaftServer.Division replica) {
-    CompletableFuture.runAsync(
-            replica::close, Thread.ofPlatform().name("raft-close").daemon()::start)
-        .join();
+    CompletableFuture<Boolean> closed =
+        CompletableFuture.runAsync(
+                replica::close, Thread.ofPlatform().name("raft-close").daemon()::start)
+            .thenApply(_ -> true);
+    while (!closed.copy().completeOnTimeout(false, PAUSE.toNanos(), TimeUnit.NANOSECONDS).join()) {
+      ApplyThreads.endIfFailed(replica);
+    }
   }
 
   /**
@@ -41,7 +47,8 @@ final class ServerShutdown {
     closing.setDaemon(true);
     closing.start();
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!isClosed(replica)) {
+    while (replica != null && !isClosed(replica)) {
+      ApplyThreads.endIfFailed(replica); // Ratis may have begun the closing itself
       if (System.nanoTime() - deadline > 0) {
         LOG.warn(
             "Ratis has not closed its log in time; restart this node if it does not serve again");
@@ -54,8 +61,8 @@ final class ServerShutdown {
     }
   }
 
-  private static boolean isClosed(RaftServer.@Nullable Division replica) {
-    return replica == null || replica.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED;
+  private static boolean isClosed(RaftServer.Division replica) {
+    return replica.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED;
   }
 
   private static void close(RaftServer server) {

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GroupsService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -163,16 +164,8 @@ final class NewReplicaTest {
   @Test
   void anInterruptDoesNotCutTheClosingShort() throws Exception {
     var mayApply = new CompletableFuture<CommandBatch>();
-    when(state.view()).thenReturn(new AppliedState(0, -1, 0, 0, 0, new StateDigest(0, 0)));
     when(codec.decode(any())).thenAnswer(_ -> mayApply.join());
-    Replica replica = create(Duration.ofHours(1));
-    var request = append(1).setLeaderCommit(2).addEntries(first(1));
-    for (int index = 1; index <= 2; index++) {
-      var batch =
-          StateMachineLogEntryProto.newBuilder().setClientId(ClientId.randomId().toByteString());
-      request.addEntriesBuilder().setTerm(1).setIndex(index).setStateMachineLogEntry(batch);
-    }
-    assertEquals(AppendResult.SUCCESS, send(request));
+    Replica replica = withTwoCommittedEntries();
 
     var closing =
         new FutureTask<>(
@@ -185,6 +178,54 @@ final class NewReplicaTest {
     mayApply.complete(mock());
     assertTrue(closing.get());
     verify(state, times(2)).apply(any());
+  }
+
+  /** A leader whose disk fails closes its log, from which the apply thread still reads. */
+  @Test
+  void anApplyThreadThatFailsDuringTheClosingEnds() throws Exception {
+    var applying = new CompletableFuture<Thread>();
+    var mayFail = new CompletableFuture<Error>();
+    when(codec.decode(any()))
+        .thenAnswer(
+            _ -> {
+              applying.complete(Thread.currentThread());
+              throw mayFail.join();
+            });
+    Replica replica = withTwoCommittedEntries();
+    Thread applyThread = applying.get();
+    var closing =
+        new FutureTask<>(
+            () -> {
+              replica.close();
+              return true;
+            });
+    Thread.ofPlatform().daemon().start(closing);
+    while (Thread.getAllStackTraces().values().stream()
+        .noneMatch(NewReplicaTest::joinsApplyThread)) {
+      LockSupport.parkNanos(1_000_000);
+    }
+
+    mayFail.complete(new AssertionError("an error that reaches Ratis"));
+    assertTrue(closing.get(20, TimeUnit.SECONDS));
+    assertTrue(applyThread.join(Duration.ofSeconds(20)));
+  }
+
+  private static boolean joinsApplyThread(StackTraceElement[] calls) {
+    return Stream.of(calls).anyMatch(call -> call.getMethodName().equals("stopAndJoin"))
+        && calls[0].getMethodName().startsWith("wait");
+  }
+
+  private Replica withTwoCommittedEntries() throws Exception {
+    when(state.view()).thenReturn(new AppliedState(0, -1, 0, 0, 0, new StateDigest(0, 0)));
+    Replica replica = create(Duration.ofHours(1));
+    var request = append(1).setLeaderCommit(2).addEntries(first(1));
+    for (int index = 1; index <= 2; index++) {
+      var batch =
+          StateMachineLogEntryProto.newBuilder().setClientId(ClientId.randomId().toByteString());
+      request.addEntriesBuilder().setTerm(1).setIndex(index).setStateMachineLogEntry(batch);
+    }
+    assertEquals(AppendResult.SUCCESS, send(request));
+    return replica;
   }
 
   private AppendEntriesRequestProto.Builder append(long term) {

@@ -51,7 +51,7 @@ final class ValuesOnDiskIT {
   }
 
   @AfterEach
-  void kill() throws IOException {
+  void kill() throws IOException, InterruptedException {
     client.close();
     server.killHard();
     server.close();

@@ -166,6 +166,10 @@ final class SimulationRun implements AutoCloseable {
     for (supervise(); !condition.getAsBoolean(); supervise()) {
       if (System.nanoTime() - end > 0) {
         views().forEach(view -> trace.add(describe(view)));
+        if (running().size() < present.size()) { // a start or a stop hangs
+          Thread.getAllStackTraces()
+              .forEach((thread, calls) -> trace.add(thread.getName() + " " + List.of(calls)));
+        }
         trace.fail("no progress: waited in vain until " + progress);
       }
       Await.pass(Duration.ofMillis(5));
