@@ -15,7 +15,7 @@ field() { awk -v name="$2:" '$1 == name { print $2 }' "/proc/$pid/$1"; }
 ticks() { awk '{ print $14 + $15 }' "/proc/$pid/stat"; }
 
 start() {
-  local quota=$((keys * 21000))
+  local quota=$((keys * 30000))
   [ "$side" = disk ] || quota=0
   if [ "$side" = etcd ]; then
     etcd --data-dir "$work/data" --listen-client-urls "http://$at" --advertise-client-urls "http://$at" \
@@ -35,12 +35,12 @@ start() {
 put() {
   local name=$1 count=$2 began cpu written
   shift 2
-  began=$(now) cpu=$(ticks) written=$(field io write_bytes)
+  began=$(now) cpu=$(ticks) written=$(field io wchar)
   benchmark --endpoints $at --conns 4 --clients 32 put --val-size 20000 --key-space-size "$keys" --total "$count" "$@" \
     >"$work/load" 2>/dev/null
   ! grep -A5 'Error distribution' "$work/load" || exit 1
   echo "$name: $((count * 1000 / ($(now) - began))) a second, $((($(ticks) - cpu) * 10000 / count)) µs of CPU each," \
-    "$((($(field io write_bytes) - written) / count / 200)) bytes to the disk for 100"
+    "$((($(field io wchar) - written) / count / 200)) bytes written for 100"
 }
 
 start
