@@ -3,7 +3,6 @@ package io.raftkv.application.budget;
 import io.raftkv.domain.key.StoredValue;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -41,7 +40,8 @@ final class LoadedValues {
   }
 
   private LoadedValues readRest(boolean caches) {
-    Map<StoredValue, byte[]> read = new IdentityHashMap<>(); // a transaction may read a key often
+    // A transaction may read a key many times.
+    IdentityHashMap<StoredValue, byte[]> read = new IdentityHashMap<>();
     for (int i = 0; i < bytes.length; i++) {
       if (bytes[i] == null) {
         bytes[i] = read.computeIfAbsent(values.get(i), StoredValue::unsafeArray);

@@ -75,7 +75,7 @@ public sealed class VersionedValue {
   }
 
   /** A version with a lease. All other keys save the eight bytes. */
-  private static sealed class Leased extends VersionedValue {
+  static sealed class Leased extends VersionedValue {
     private final long lease;
 
     Leased(

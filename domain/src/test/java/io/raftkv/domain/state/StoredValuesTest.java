@@ -156,7 +156,8 @@ final class StoredValuesTest {
     SplittableRandom random = new SplittableRandom(2);
     for (int i = 0; i < 2_000; i++) {
       Command command = randomCommand(random);
-      List<StoredValue> needed = NeededValues.of(command, machine.keySpace());
+      List<StoredValue> needed =
+          Objects.requireNonNull(NeededValues.of(command, machine.keySpace()));
       needed.forEach(value -> value.hold(value.unsafeArray()));
       reads = 0;
       kept = 0;
@@ -197,7 +198,7 @@ final class StoredValuesTest {
             new Comparison.Operand.Content(Value.EMPTY));
     Command txn = new Command.OrderedTxn(new TxnTree(List.of(all), List.of(), List.of()), 10);
     for (int i = 0; i < 5; i++) {
-      assertEquals(i, NeededValues.of(txn, machine.keySpace()).size());
+      assertEquals(i, Objects.requireNonNull(NeededValues.of(txn, machine.keySpace())).size());
       apply(put(Key.of("k" + i), 8 << 20));
     }
     assertNull(NeededValues.of(txn, machine.keySpace()));

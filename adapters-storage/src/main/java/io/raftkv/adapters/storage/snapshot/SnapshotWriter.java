@@ -246,8 +246,7 @@ public final class SnapshotWriter {
     int size = stored.value().size();
     if (!(stored.value() instanceof StoredValue value
         && value.location() instanceof ValuePlace place
-        && files.get(place.file()) instanceof FileExtent extent
-        && extent.covers(place.offset(), size))) {
+        && isListed(place, size))) {
       throw new UncheckedIOException(
           new IOException(
               "the state was replaced, or has lost its history, while the snapshot began"));
@@ -256,6 +255,11 @@ public final class SnapshotWriter {
     block.putLong(stored.digestHigh()).putLong(stored.digestLow());
     referredInBlock += size - SnapshotFormat.REFERENCE_BYTES;
     referred += size - SnapshotFormat.REFERENCE_BYTES;
+  }
+
+  private boolean isListed(ValuePlace place, int size) {
+    FileExtent extent = files.get(place.file());
+    return extent != null && extent.covers(place.offset(), size);
   }
 
   private void add(AuthEntry entry) {

@@ -98,8 +98,8 @@ public final class ValueFormat {
 
   private static int crc(ByteBuffer record) {
     CRC32C crc = new CRC32C();
-    crc.update(record.array(), 0, Integer.BYTES);
-    crc.update(record.array(), RECORD_HEADER_BYTES, record.capacity() - RECORD_HEADER_BYTES);
+    crc.update(record.duplicate().clear().limit(Integer.BYTES));
+    crc.update(record.duplicate().clear().position(RECORD_HEADER_BYTES));
     return (int) crc.getValue();
   }
 }

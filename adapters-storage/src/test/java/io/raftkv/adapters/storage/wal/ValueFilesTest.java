@@ -70,9 +70,9 @@ final class ValueFilesTest {
   private final SplittableRandom random = new SplittableRandom(1);
   private final SimulatedDisk disk = new SimulatedDisk(random.split());
   private final StateMachine model = Batches.machine();
-  private ValueEnvironment environment;
-  private GroupValues values;
-  private StateMachine machine;
+  private ValueEnvironment environment = ValueEnvironment.off();
+  private GroupValues values = GroupValues.off();
+  private StateMachine machine = Batches.machine();
   private OpenedLog log;
 
   @BeforeEach
@@ -144,6 +144,10 @@ final class ValueFilesTest {
     return files;
   }
 
+  private byte[] file(String name) {
+    return Objects.requireNonNull(disk.contents("snapshots").get(name));
+  }
+
   private long fileBytes() {
     return valueFiles().values().stream().mapToLong(file -> file.length).sum();
   }
@@ -173,7 +177,7 @@ final class ValueFilesTest {
     fill(40);
     var _ = snapshot();
     String name = snapshot().name();
-    assertTrue(disk.contents("snapshots").get(name).length < 40 * 100);
+    assertTrue(file(name).length < 40 * 100);
     assertEquals(0, environment.reads());
 
     start();
@@ -258,10 +262,10 @@ final class ValueFilesTest {
   void aSnapshotWithoutItsFolderIsNoBackup() {
     fill(3);
     String name = snapshot().name();
-    byte[] file = disk.contents("snapshots").get(name);
+    byte[] file = file(name);
     MalformedBytesException refusal =
         assertThrows(MalformedBytesException.class, () -> loaded(file));
-    assertTrue(refusal.getMessage().contains("only a backup includes"), refusal::getMessage);
+    assertTrue(refusal.toString().contains("only a backup includes"), refusal::toString);
   }
 
   @Test
@@ -272,7 +276,7 @@ final class ValueFilesTest {
     var _ = snapshot();
     String name = snapshot().name();
     assertEquals(Set.of(), valueFiles().keySet());
-    assertEquals(3, disk.contents("snapshots").get(name)[7], "an older release reads the folder");
+    assertEquals(3, file(name)[7], "an older release reads the folder");
     assertHasAll();
 
     start(true);
@@ -289,7 +293,7 @@ final class ValueFilesTest {
     var _ = snapshot();
     var _ = snapshot();
     start();
-    byte[] sound = valueFiles().get(FIRST_FILE);
+    byte[] sound = file(FIRST_FILE);
     int length = sound.length;
     for (int i = 8; i < length; i++) {
       try (DiskFile file = disk.folder("snapshots").open(FIRST_FILE)) {
@@ -332,7 +336,7 @@ final class ValueFilesTest {
   @Test
   void aStartWithoutAListedFileRefusesAndChangesNothing() throws IOException {
     fill(130);
-    change(FIRST_FILE, _ -> null);
+    disk.folder("snapshots").delete(FIRST_FILE);
     Set<String> before = disk.contents("snapshots").keySet();
 
     String reason = assertInstanceOf(OpenedLog.Result.Refused.class, open(true)).reason();

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +39,8 @@ final class ValuesOnDiskIT {
   private ServerProcess server;
   private ServerClient client;
 
-  private void start() throws IOException {
+  @BeforeEach
+  void start() throws IOException {
     List<String> command = Distribution.server("-Xmx128m", "-XX:+ExitOnOutOfMemoryError");
     command.addAll(
         List.of(
@@ -72,7 +74,6 @@ final class ValuesOnDiskIT {
 
   @Test
   void valuesAndHistoryOutgrowTheHeapAndDamageIsNeverServed() throws Exception {
-    start();
     for (int i = 1; i <= KEYS; i++) {
       assertEquals(201, client.put("k" + i, value(i)).status());
     }

@@ -20,7 +20,6 @@ import io.raftkv.protocol.etcd.ResponseHeader;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The plan for a valid Range request of etcd: the keys to read, and the response to make from them.
@@ -148,7 +147,7 @@ public record RangePlan(RangeRequest request, KeyRange range) {
           Status.RESOURCE_EXHAUSTED.withDescription(
               "etcdserver: the range has too many values on disk to sort them; ask for narrower ranges"));
     }
-    Map<Value, Value> loaded = new IdentityHashMap<>();
+    IdentityHashMap<Value, Value> loaded = new IdentityHashMap<>();
     return Comparator.comparing(
         entry ->
             entry.versioned().value() instanceof StoredValue stored
