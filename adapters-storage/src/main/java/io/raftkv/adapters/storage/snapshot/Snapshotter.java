@@ -195,7 +195,7 @@ public final class Snapshotter {
         () -> {
           SnapshotReply reply;
           try (image) {
-            reply = take(image);
+            reply = collectOrTake(image);
             for (int i = 0; reply == null && i < ATTEMPTS; i++) {
               try (StateImage next = state.image()) {
                 reply = take(next);
@@ -215,6 +215,16 @@ public final class Snapshotter {
         });
   }
 
+  /** Returns null if garbage was collected first. An image would keep its history all that time. */
+  private @Nullable SnapshotReply collectOrTake(StateImage image) {
+    if (!snapshots.values().hasFullFiles()) {
+      return take(image);
+    }
+    image.close();
+    snapshots.values().collect(state);
+    return null;
+  }
+
   /** Writes a snapshot. Returns null if keys moved meanwhile, so that it needs another image. */
   private @Nullable SnapshotReply take(StateImage image) {
     Snapshot last = newest;
@@ -224,9 +234,9 @@ public final class Snapshotter {
     long began = System.nanoTime();
     Snapshot taken;
     try {
-      List<FileExtent> files = snapshots.values().prepareSnapshot(state);
+      List<FileExtent> files = snapshots.values().sync();
       SnapshotFolder.Written written = snapshots.write(image, System.currentTimeMillis(), files);
-      snapshots.values().snapshotWritten();
+
       newestBytes = written.bytes();
       SnapshotFolder.Stored stored = written.stored();
       taken =

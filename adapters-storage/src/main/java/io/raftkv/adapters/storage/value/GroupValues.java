@@ -30,10 +30,7 @@ public final class GroupValues implements ValueLog {
   private final Queue<StoredValue> kept = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Parts parts;
 
-  // Only used by the thread of the snapshots.
-  private List<FileExtent> sealed = List.of(); // before the last snapshot that was written
-  private List<FileExtent> sealedAtSync = List.of();
-  private long addedAtCollection;
+  private long addedAtCollection; // only used by the thread of the snapshots
 
   private record Parts(ValueFiles files, ValueQueue queue, ValueCollector collector) {}
 
@@ -54,7 +51,6 @@ public final class GroupValues implements ValueLog {
    */
   public void open(Folder folder, List<FileExtent> listed) throws IOException {
     ValueFiles files = new ValueFiles(folder, listed, environment);
-    sealed = files.listing().sealed();
     parts =
         new Parts(
             files, new ValueQueue(files, environment), new ValueCollector(files, environment));
@@ -123,36 +119,32 @@ public final class GroupValues implements ValueLog {
     return open == null ? () -> {} : open.files().pin(extents);
   }
 
+  /** Returns whether there are full files, which {@link #collect} may empty. */
+  public boolean hasFullFiles() {
+    return !parts().files().sealed().isEmpty();
+  }
+
   /**
-   * Prepares the files for a snapshot of an image that exists already: empties some, and makes all
-   * values of the image durable. It moves at most as many bytes as were added since the last call,
-   * or those of one file.
-   *
-   * @return the extents that the snapshot must list
+   * Empties the files that are mostly garbage, before the image of a snapshot is taken. Moves at
+   * most as many bytes as were added since the last call, or those of one file.
    */
-  public List<FileExtent> prepareSnapshot(ReplicatedState state) throws IOException {
+  public void collect(ReplicatedState state) {
     Parts open = parts();
     long added = addedBytes.get();
+    long budget = Math.max(environment.options.fileBytes(), added - addedAtCollection);
     try {
-      open.collector()
-          .collect(
-              state, sealed, Math.max(environment.options.fileBytes(), added - addedAtCollection));
+      // A value is written only once it is a part of a state, so no walk from now on misses it.
+      open.collector().collect(state, open.files().sealed(), budget);
       addedAtCollection = added;
     } catch (IOException e) {
       LOG.warn("values could not be moved out of old files; the next snapshot tries again", e);
     }
-    open.queue().writeAll();
-    ValueFiles.Listing listing = open.files().sync();
-    sealedAtSync = listing.sealed();
-    return listing.all();
   }
 
-  /**
-   * Notes that the prepared snapshot is durable. The next one may empty the files that were full by
-   * then: the entries that wrote to them have ended before its image is taken.
-   */
-  public void snapshotWritten() {
-    sealed = sealedAtSync;
+  /** Makes all values of the existing images durable, and returns the extents that hold them. */
+  public List<FileExtent> sync() throws IOException {
+    parts().queue().writeAll();
+    return parts().files().sync();
   }
 
   /** Returns whether some files wait for their removal. */

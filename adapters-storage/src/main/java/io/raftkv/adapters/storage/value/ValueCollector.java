@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,9 @@ import org.apache.logging.log4j.Logger;
  */
 final class ValueCollector {
   private static final Logger LOG = LogManager.getLogger(ValueCollector.class);
+
+  /** A byte that is moved frees at least one. So twice the turn of new values outruns them. */
+  private static final int TURN_BYTES = 2 * ValueQueue.TURN_BYTES;
 
   private final ValueFiles files;
   private final ValueEnvironment environment;
@@ -100,11 +104,28 @@ final class ValueCollector {
         });
   }
 
+  /** Moves the values in the order of their file, which the disk reads fastest. */
   private void move(List<StoredValue> values) throws IOException {
-    for (StoredValue value : values) {
+    values.sort(
+        Comparator.comparingInt(
+            value -> value.location() instanceof ValuePlace place ? place.offset() : 0));
+    for (Iterator<StoredValue> rest = values.iterator(); rest.hasNext(); ) {
+      files.turn.lock();
+      try {
+        moveSome(rest);
+      } finally {
+        files.turn.unlock();
+      }
+    }
+  }
+
+  private void moveSome(Iterator<StoredValue> values) throws IOException {
+    for (long moved = 0; moved < TURN_BYTES && values.hasNext(); ) {
+      StoredValue value = values.next();
       var _ = files.append(value, value.unsafeArray());
       files.syncIfDue();
       environment.movedBytes.add(value.size());
+      moved += value.size();
     }
   }
 }

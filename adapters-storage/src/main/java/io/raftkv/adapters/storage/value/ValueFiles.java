@@ -15,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,12 @@ import org.jspecify.annotations.Nullable;
 final class ValueFiles {
   /** The bytes between two syncs. A long sync would delay the log's own. */
   private static final int SYNC_BYTES = 2 << 20;
+
+  /**
+   * Held for a turn of appends, by new values and by the collector. It is fair, so that fast writes
+   * wait for the collector instead of leaving ever more garbage.
+   */
+  final ReentrantLock turn = new ReentrantLock(true);
 
   private final Folder folder;
   private final ValueEnvironment environment;
@@ -169,28 +176,27 @@ final class ValueFiles {
     }
   }
 
-  /**
-   * The files in use at one moment.
-   *
-   * @param sealed those that get no further values
-   */
-  record Listing(List<FileExtent> all, List<FileExtent> sealed) {}
-
   /** Makes all appended values durable, for a snapshot that will list the files. */
-  synchronized Listing sync() throws IOException {
+  synchronized List<FileExtent> sync() throws IOException {
     syncNewest();
     if (hasUnsyncedName) {
       folder.sync();
       hasUnsyncedName = false;
     }
     created.clear();
-    return listing();
+    return extents();
   }
 
-  synchronized Listing listing() {
+  /** Returns the files in use that get no further values. */
+  synchronized List<FileExtent> sealed() {
+    List<FileExtent> all = extents();
+    return newest == null ? all : all.subList(0, all.size() - 1);
+  }
+
+  private List<FileExtent> extents() {
     List<FileExtent> all = new ArrayList<>();
     inUse.forEach((number, bytes) -> all.add(new FileExtent(number, bytes)));
-    return new Listing(all, newest == null ? all : all.subList(0, all.size() - 1));
+    return all;
   }
 
   /** Notes that the state has no value in the file any more. */
@@ -234,8 +240,10 @@ final class ValueFiles {
       unneeded = new TreeMap<>(retired);
     }
     listed.forEach(extent -> unneeded.remove(extent.number()));
-    for (Map.Entry<Long, Integer> file : unneeded.entrySet()) {
+    if (!unneeded.isEmpty()) {
       folder.sync(); // else a power cut could bring back a snapshot without its files
+    }
+    for (Map.Entry<Long, Integer> file : unneeded.entrySet()) {
       synchronized (readers) {
         if (readers.containsKey(file.getKey())) {
           continue;
@@ -252,7 +260,7 @@ final class ValueFiles {
 
   /** Cuts off what earlier processes have written after their last snapshots. */
   synchronized void cutUnlisted() throws IOException {
-    for (FileExtent extent : listing().sealed()) {
+    for (FileExtent extent : sealed()) {
       if (!created.contains(extent.number())) {
         try (DiskFile file = folder.open(extent.name())) {
           if (file.size() > extent.bytes()) {

@@ -19,15 +19,14 @@ final class ValueQueue {
   /** The bytes that may wait without a task. A snapshot writes them at the latest. */
   private static final int IDLE_BYTES = 64 << 10;
 
-  /** The bytes after which a task lets the other groups have a turn. */
-  private static final int TURN_BYTES = 4 << 20;
+  /** The bytes after which a task lets the other groups and the collector have a turn. */
+  static final int TURN_BYTES = 2 << 20;
 
   /** The factor by which the memory may exceed its limit while values cannot be written. */
   private static final int FAILING_FACTOR = 4;
 
   private final ValueFiles files;
   private final ValueEnvironment environment;
-  private final Object writing = new Object();
 
   // Guarded by this.
   private final Queue<StoredValue> values = new ArrayDeque<>();
@@ -97,27 +96,28 @@ final class ValueQueue {
   }
 
   private void write(long atLeast) throws IOException {
-    synchronized (writing) {
-      try {
-        long written = 0;
-        for (StoredValue value = first(); value != null && written < atLeast; value = first()) {
-          byte[] content = value.unsafeArray();
-          files.append(value, content).cache(content);
-          removeFirst();
-          files.syncIfDue();
-          written += content.length;
-        }
-      } catch (IOException e) {
-        if (failedWrite == null && !isClosed()) {
-          LOG.error("values cannot be written: writes of large values are refused meanwhile", e);
-        }
-        failedWrite = e;
-        throw e;
+    files.turn.lock();
+    try {
+      long written = 0;
+      for (StoredValue value = first(); value != null && written < atLeast; value = first()) {
+        byte[] content = value.unsafeArray();
+        files.append(value, content).cache(content);
+        removeFirst();
+        files.syncIfDue();
+        written += content.length;
       }
       if (failedWrite != null) {
         failedWrite = null;
         LOG.info("values are written again");
       }
+    } catch (IOException e) {
+      if (failedWrite == null && !isClosed()) {
+        LOG.error("values cannot be written: writes of large values are refused meanwhile", e);
+      }
+      failedWrite = e;
+      throw e;
+    } finally {
+      files.turn.unlock();
     }
   }
 

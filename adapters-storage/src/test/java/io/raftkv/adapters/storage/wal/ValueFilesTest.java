@@ -434,8 +434,8 @@ final class ValueFilesTest {
         SnapshotReader.load(SnapshotReader.Source.of(new ByteArrayInputStream(fetched)), loader)
             .view();
     for (int i = 0; i < 2; i++) {
-      var _ = values.prepareSnapshot(ReplicatedState.of(machine));
-      values.snapshotWritten();
+      values.collect(ReplicatedState.of(machine));
+      var _ = values.sync();
     }
     machine.install(loader, view);
 
