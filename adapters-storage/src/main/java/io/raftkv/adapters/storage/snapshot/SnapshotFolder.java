@@ -193,7 +193,7 @@ public final class SnapshotFolder {
   public void checkValues(
       Stored stored, BiPredicate<Long, Integer> isNew, BiConsumer<Key, String> damaged)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    if (valueFiles(stored).isEmpty()) {
+    if (!hasValueFiles() || valueFiles(stored).isEmpty()) {
       return;
     }
     var _ =
@@ -258,9 +258,13 @@ public final class SnapshotFolder {
    */
   private record Listed(List<FileExtent> extents, List<Stored> unknown) {}
 
+  private boolean hasValueFiles() throws IOException {
+    return folder.list().stream().anyMatch(ValueFormat::isValueFile);
+  }
+
   private Listed listValueFiles() throws IOException {
     Listed listed = new Listed(new ArrayList<>(), new ArrayList<>());
-    if (folder.list().stream().anyMatch(ValueFormat::isValueFile)) {
+    if (hasValueFiles()) {
       for (Stored stored : newestFirst()) {
         try {
           listed.extents().addAll(valueFiles(stored));

@@ -176,10 +176,10 @@ public final class SnapshotWriter {
       throws IOException {
     ByteBuffer whole = SnapshotFormat.beginning(header, least);
     if (extents.isEmpty()) {
-      emit(whole);
+      emitBeginning(whole);
       return;
     }
-    emit(SnapshotFormat.beginning(header, SnapshotFormat.VERSION));
+    emitBeginning(SnapshotFormat.beginning(header, SnapshotFormat.VERSION));
     beginBlock();
     makeRoom(
         SnapshotFormat.VALUE_FILES, Short.BYTES + extents.size() * SnapshotFormat.EXTENT_BYTES);
@@ -190,6 +190,14 @@ public final class SnapshotWriter {
     }
     endBlock(SnapshotFormat.VALUE_FILES);
     referred = whole.remaining() - written;
+  }
+
+  /** Passes the header and the first block separately, as all other blocks are. */
+  private void emitBeginning(ByteBuffer beginning) throws IOException {
+    emit(beginning.slice(0, SnapshotFormat.HEADER_BYTES));
+    if (beginning.position(SnapshotFormat.HEADER_BYTES).hasRemaining()) {
+      emit(beginning);
+    }
   }
 
   private void beginBlock() {

@@ -188,7 +188,7 @@ public final class Snapshotter {
       image = state.image();
     } catch (IllegalStateException halfApplied) {
       callers.forEach(caller -> caller.complete(new SnapshotReply.Refused(Refusal.LOG_FAILED)));
-      return;
+      throw halfApplied;
     }
     running = true;
     executor.execute(
