@@ -45,6 +45,11 @@ final class FollowerAppender extends LogAppenderBase {
   /** The largest number of requests with entries that are under way at once. */
   private static final int REQUESTS_MAX = 32;
 
+  /**
+   * The bytes under way from which no request follows. A slow follower holds them all in memory.
+   */
+  private static final int BYTES_MAX = 8 << 20;
+
   /** The number of entries by which a follower that keeps up may be behind. */
   private static final long BEHIND_MAX = 1_000;
 
@@ -68,6 +73,7 @@ final class FollowerAppender extends LogAppenderBase {
   private final Object lock = new Object(); // also guards changes of the follower's next index
   private final Map<Long, Request> underWay = new HashMap<>(); // guarded by lock
   private int entriesUnderWay; // the number of requests with entries; guarded by lock
+  private long bytesUnderWay; // of those requests; guarded by lock
   private @Nullable PeerChannel channel; // guarded by lock
 
   /** The time since which entries have been under way without any response. Guarded by lock. */
@@ -81,7 +87,7 @@ final class FollowerAppender extends LogAppenderBase {
    *
    * @param first its first entry; {@link RaftLog#INVALID_LOG_INDEX} if it is a heartbeat
    */
-  private record Request(long first, Timestamp sent) {
+  private record Request(long first, int bytes, Timestamp sent) {
     boolean hasEntries() {
       return first != RaftLog.INVALID_LOG_INDEX;
     }
@@ -205,6 +211,7 @@ final class FollowerAppender extends LogAppenderBase {
   /** Returns whether no more entries may be sent before a response. The caller holds the lock. */
   private boolean isFull() {
     return entriesUnderWay >= REQUESTS_MAX
+        || bytesUnderWay >= BYTES_MAX
         || (entriesUnderWay > 0 && (!keepsUp || channel == null || !channel.isFlowing()));
   }
 
@@ -230,7 +237,9 @@ final class FollowerAppender extends LogAppenderBase {
         unansweredSince = Timestamp.currentTime();
       }
     }
-    underWay.put(callId, new Request(first, Timestamp.currentTime()));
+    int bytes = entries == 0 ? 0 : request.getSerializedSize();
+    bytesUnderWay += bytes;
+    underWay.put(callId, new Request(first, bytes, Timestamp.currentTime()));
     getFollower().updateLastRpcSendTime(entries == 0);
     present.append(
         request,
@@ -276,6 +285,7 @@ final class FollowerAppender extends LogAppenderBase {
   private void clear() {
     underWay.clear();
     entriesUnderWay = 0;
+    bytesUnderWay = 0;
     keepsUp = false;
   }
 
@@ -283,6 +293,7 @@ final class FollowerAppender extends LogAppenderBase {
     Request request = underWay.remove(callId);
     if (request != null && request.hasEntries()) {
       entriesUnderWay--;
+      bytesUnderWay -= request.bytes();
       unansweredSince = Timestamp.currentTime();
     }
     return request;

@@ -29,9 +29,11 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -107,6 +109,26 @@ final class FollowerAppenderTest {
     responses.getFirst().accept(null, new IOException("connection reset"));
     runOnce();
     assertEquals(List.of(ENTRY, ENTRY), sent);
+  }
+
+  @Test
+  void aFollowerThatCatchesUpGetsOnlySoManyBytesAtOnce() throws Exception {
+    runOnce();
+    var batch =
+        StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(new byte[5 << 20]));
+    var entry = LogEntryProto.newBuilder().setIndex(ENTRY + 1).setStateMachineLogEntry(batch);
+    doReturn(AppendEntriesRequestProto.newBuilder().addEntries(entry).build())
+        .when(sender)
+        .newAppendEntriesRequest(anyLong(), anyBoolean());
+    doReturn(true).when(sender).shouldSendAppendEntries();
+    doReturn(true).when(sender).hasAppendEntries();
+    doReturn(true).when(sender).isRunning();
+    var reply = AppendEntriesReplyProto.newBuilder().setMatchIndex(ENTRY + 1).build();
+
+    responses.getFirst().accept(reply, null);
+    assertEquals(3, sent.size());
+    responses.get(1).accept(reply, null);
+    assertEquals(4, sent.size());
   }
 
   @Test
