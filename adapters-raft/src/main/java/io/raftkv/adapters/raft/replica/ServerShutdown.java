@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -38,16 +39,18 @@ final class ServerShutdown {
   }
 
   /**
-   * Closes the server, whose replica is closing already. Blocks until the log is no longer written.
+   * Closes the server, whose replica is closing already. Blocks until neither the log nor the vote
+   * file is written any more.
    *
    * @param replica the replica, which may be closing since an earlier error; null if there was none
    */
   static void await(RaftServer server, RaftServer.@Nullable Division replica) {
-    Thread closing = new Thread(() -> close(server), "raft-end");
+    AtomicBoolean isIdle = new AtomicBoolean();
+    Thread closing = new Thread(() -> close(server, replica, isIdle), "raft-end");
     closing.setDaemon(true);
     closing.start();
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (replica != null && !isClosed(replica)) {
+    while (replica != null && !(isClosed(replica) && isIdle.get())) {
       ApplyThreads.endIfFailed(replica); // Ratis may have begun the closing itself
       if (System.nanoTime() - deadline > 0) {
         LOG.warn(
@@ -65,7 +68,15 @@ final class ServerShutdown {
     return replica.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED;
   }
 
-  private static void close(RaftServer server) {
+  private static void close(
+      RaftServer server, RaftServer.@Nullable Division replica, AtomicBoolean isIdle) {
+    if (replica != null) {
+      // Ratis writes the vote file under this lock, and begins no write once the replica is
+      // closing.
+      synchronized (replica) {
+        isIdle.set(true);
+      }
+    }
     try {
       server.close();
     } catch (IOException e) {

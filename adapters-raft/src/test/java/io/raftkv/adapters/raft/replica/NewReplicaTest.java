@@ -180,6 +180,42 @@ final class NewReplicaTest {
     verify(state, times(2)).apply(any());
   }
 
+  /** The next replica in this process could otherwise have its vote overwritten. */
+  @Test
+  void theClosingWaitsForAWriteOfTheVoteFile() throws Exception {
+    Replica replica = create(Duration.ofHours(1));
+    var writes = new CompletableFuture<Boolean>();
+    var mayWrite = new CompletableFuture<Boolean>();
+    CodeInjectionForTesting.put(
+        FileUtils.OPENED,
+        (file, _, _) ->
+            ((Path) file).endsWith("raft-meta.tmp") && writes.complete(true) && mayWrite.join());
+    GroupsService.Replica endpoint = endpoint();
+    Thread.ofPlatform()
+        .daemon()
+        .start(new FutureTask<>(() -> endpoint.appendEntriesAsync(append(7).build())));
+    writes.get();
+    Path file = folder.resolve(group.getUuid() + "/current/raft-meta");
+    var closing =
+        new FutureTask<>(
+            () -> {
+              replica.close();
+              return Files.readString(file);
+            });
+    Thread.ofPlatform().daemon().start(closing);
+    while (!closing.isDone()
+        && Thread.getAllStackTraces().keySet().stream().noneMatch(NewReplicaTest::awaitsReplica)) {
+      LockSupport.parkNanos(1_000_000);
+    }
+
+    mayWrite.complete(true);
+    assertTrue(closing.get().contains("term=7"));
+  }
+
+  private static boolean awaitsReplica(Thread thread) {
+    return thread.getName().equals("raft-end") && thread.getState() == Thread.State.BLOCKED;
+  }
+
   /** A leader whose disk fails closes its log, from which the apply thread still reads. */
   @Test
   void anApplyThreadThatFailsDuringTheClosingEnds() throws Exception {
