@@ -34,6 +34,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.dedup.DedupRules;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -230,8 +231,11 @@ public final class ReplicatedStore implements KeyValueStore {
    * thread then finds them in a cache, and a damaged one fails this request instead of the log.
    */
   private <R> CompletableFuture<R> withValues(
-      KvRequest<R> request, Supplier<Command> command, Supplier<CompletableFuture<R>> run) {
-    if (stateMachine.heapBytes() >= stateMachine.bytes()) {
+      KvRequest<R> request,
+      @Nullable RequestId id,
+      Supplier<Command> command,
+      Supplier<CompletableFuture<R>> run) {
+    if (stateMachine.heapBytes() >= stateMachine.bytes() || isRemembered(id)) {
       return run.get();
     }
     List<StoredValue> needed = NeededValues.of(command.get(), stateMachine.keySpace());
@@ -245,6 +249,12 @@ public final class ReplicatedStore implements KeyValueStore {
             () -> needed.forEach(value -> value.cache(value.unsafeArray())),
             environment.scheduler().disk())
         .thenCompose(_ -> run.get());
+  }
+
+  /** Returns whether this is a retry, which gets its earlier outcome and needs no value. */
+  private boolean isRemembered(@Nullable RequestId id) {
+    return id != null
+        && stateMachine.recall(DedupRules.clientOf(authContext, id), id.sequence()) != null;
   }
 
   CompletableFuture<WriteReply> submit(Command command, @Nullable RequestId id) {
@@ -330,13 +340,14 @@ public final class ReplicatedStore implements KeyValueStore {
       case KvRequest.SetTimeToLive set -> {
         Command command = new Command.SetDeadline(set.key(), deadlines.after(set.timeToLive()));
         yield request.futureOf(
-            set, withValues(set, () -> command, () -> submit(command, set.id())));
+            set, withValues(set, set.id(), () -> command, () -> submit(command, set.id())));
       }
       case KvRequest.Txn txn ->
           request.futureOf(
               txn,
               withValues(
                   txn,
+                  txn.id(),
                   txn.transaction()::command,
                   () -> txnWrites(txn.id()).run(txn.transaction())));
       case KvRequest.OrderedTxn txn -> request.futureOf(txn, runOrdered(txn));
@@ -363,6 +374,7 @@ public final class ReplicatedStore implements KeyValueStore {
     }
     return withValues(
         request,
+        request.id(),
         () ->
             new Command.OrderedTxn(
                 OrderedTxnValidator.tree(transaction), OrderedTransaction.KEYS_MAX),

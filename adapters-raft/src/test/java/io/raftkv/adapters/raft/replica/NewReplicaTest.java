@@ -45,6 +45,8 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.ApplyThreads;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.ProtoUtils;
@@ -244,6 +246,31 @@ final class NewReplicaTest {
     mayFail.complete(new AssertionError("an error that reaches Ratis"));
     assertTrue(closing.get(20, TimeUnit.SECONDS));
     assertTrue(applyThread.join(Duration.ofSeconds(20)));
+  }
+
+  /** Ratis would make a thread that was stopped from outside wait for itself. */
+  @Test
+  void anApplyThreadThatClosesItsReplicaItselfIsLeftAlone() throws Exception {
+    var applying = new CompletableFuture<Thread>();
+    var mayFail = new CompletableFuture<Error>();
+    when(codec.decode(any()))
+        .thenAnswer(
+            _ -> {
+              applying.complete(Thread.currentThread());
+              throw mayFail.join();
+            });
+    try (Replica replica = withTwoCommittedEntries()) {
+      var field = Replica.class.getDeclaredField("division");
+      field.setAccessible(true);
+      var division = (RaftServer.Division) field.get(replica);
+      Thread applyThread = applying.get();
+      mayFail.complete(new AssertionError("an error that reaches Ratis"));
+      long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+      while (applyThread.isAlive()) {
+        ApplyThreads.endIfFailed(division);
+        assertTrue(System.nanoTime() < deadline, "the apply thread waits for itself");
+      }
+    }
   }
 
   private static boolean joinsApplyThread(StackTraceElement[] calls) {

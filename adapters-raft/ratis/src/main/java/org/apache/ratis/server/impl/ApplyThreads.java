@@ -2,7 +2,9 @@ package org.apache.ratis.server.impl;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
 
 /**
  * Ends an apply thread that has failed while another thread closes its replica. Ratis expects the
@@ -11,14 +13,15 @@ import org.apache.ratis.server.RaftServer;
  * access the thread.
  */
 public final class ApplyThreads {
-  private static final VarHandle STATE = stateHandle();
+  private static final VarHandle STATE = handle("state", StateMachineUpdater.State.class);
+  private static final VarHandle THREAD = handle("updater", Thread.class);
 
   private ApplyThreads() {}
 
-  private static VarHandle stateHandle() {
+  private static VarHandle handle(String field, Class<?> type) {
     try {
       return MethodHandles.privateLookupIn(StateMachineUpdater.class, MethodHandles.lookup())
-          .findVarHandle(StateMachineUpdater.class, "state", StateMachineUpdater.State.class);
+          .findVarHandle(StateMachineUpdater.class, field, type);
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
@@ -27,12 +30,20 @@ public final class ApplyThreads {
   /** Ends the apply thread of a closing replica, if that thread has failed. Does not block. */
   public static void endIfFailed(RaftServer.Division division) {
     StateMachineUpdater updater = ((RaftServerImpl) division).getState().getStateMachineUpdater();
-    if (STATE.getVolatile(updater) == StateMachineUpdater.State.EXCEPTION) {
+    if (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING
+        && STATE.getVolatile(updater) == StateMachineUpdater.State.EXCEPTION
+        && !closesReplica((Thread) THREAD.get(updater))) {
       try {
         updater.stopAndJoin(); // in this state, it only stops
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
     }
+  }
+
+  /** A thread that does the closing itself would wait for its own end once it is stopped. */
+  private static boolean closesReplica(Thread thread) {
+    return Stream.of(thread.getStackTrace())
+        .anyMatch(call -> call.getClassName().equals(RaftServerImpl.class.getName()));
   }
 }
