@@ -235,12 +235,14 @@ public final class ReplicatedStore implements KeyValueStore {
       @Nullable RequestId id,
       Supplier<Command> command,
       Supplier<CompletableFuture<R>> run) {
-    if (stateMachine.heapBytes() >= stateMachine.bytes() || isRemembered(id)) {
+    if (stateMachine.heapBytes() >= stateMachine.bytes()) {
       return run.get();
     }
     List<StoredValue> needed = NeededValues.of(command.get(), stateMachine.keySpace());
     if (needed == null) {
-      return CompletableFuture.completedFuture(request.refused(Refusal.TOO_LARGE));
+      return isRemembered(id)
+          ? run.get()
+          : CompletableFuture.completedFuture(request.refused(Refusal.TOO_LARGE));
     }
     if (needed.stream().allMatch(value -> value.peek() != null)) {
       return run.get();
