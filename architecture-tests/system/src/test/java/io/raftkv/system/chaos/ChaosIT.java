@@ -58,9 +58,11 @@ final class ChaosIT {
             "--wal.compaction-margin=10");
     cluster.form(3);
     ChaosRun run = new ChaosRun(cluster, faults, seed);
-    run.run(Duration.ofSeconds(seconds));
+    long responsesMin = 10 * seconds;
+    run.run(Duration.ofSeconds(seconds), responsesMin);
     assertTrue(
-        run.responses() > 10 * seconds, "only " + run.responses() + " requests were answered");
+        run.responses() >= responsesMin,
+        "only " + run.responses() + " requests were answered with -Draftkv.chaos.seed=" + seed);
     assumeTrue(cuts, "passed, but without partitions, which need root and iproute2");
   }
 }

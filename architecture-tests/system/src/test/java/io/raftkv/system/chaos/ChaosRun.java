@@ -39,6 +39,7 @@ final class ChaosRun {
   private static final int CLIENTS = 8;
   private static final int TELLERS = 3;
   private static final int WATCHERS = 3;
+  private static final Duration OVERTIME_MAX = Duration.ofMinutes(2);
   private static final SearchLimits LIMITS = new SearchLimits(Duration.ofMinutes(5), 3_000_000);
   private static final Path KEPT = Path.of("target", "chaos");
 
@@ -80,7 +81,16 @@ final class ChaosRun {
 
   /** Causes faults for this time, and then checks the responses. */
   void run(Duration time) throws IOException {
-    run(time, ignored -> {});
+    run(time, 0);
+  }
+
+  /**
+   * Causes faults for this time, and then checks the responses. Some seeds keep a majority down or
+   * starting for most of a short run. So the faults go on until this many requests have been
+   * answered, for at most two more minutes.
+   */
+  void run(Duration time, long responsesMin) throws IOException {
+    run(time, responsesMin, ignored -> {});
   }
 
   /** Something to do to the cluster after the last fault, before the nodes are started again. */
@@ -94,6 +104,10 @@ final class ChaosRun {
    * checks the responses.
    */
   void run(Duration time, Extra extra) throws IOException {
+    run(time, 0, extra);
+  }
+
+  private void run(Duration time, long responsesMin, Extra extra) throws IOException {
     ChaosBank bank = moving == null ? null : new ChaosBank(cluster.nodes(), tally);
     if (moving != null) {
       moving.prepare();
@@ -119,7 +133,7 @@ final class ChaosRun {
           SplittableRandom own = random.split();
           watches.add(threads.submit(() -> bank.runWhile(goOn::get, own)));
         }
-        harm(threads, nemesis, extra, end, goOn);
+        harm(threads, nemesis, extra, () -> isOver(end, responsesMin), goOn);
         saveFaults();
         if (moving != null && bank != null) {
           watches.forEach(ChaosRun::join);
@@ -140,8 +154,17 @@ final class ChaosRun {
     }
   }
 
+  private boolean isOver(long end, long responsesMin) {
+    long overtime = System.nanoTime() - end;
+    return overtime >= (responses() >= responsesMin ? 0 : OVERTIME_MAX.toNanos());
+  }
+
   private void harm(
-      ExecutorService threads, Nemesis nemesis, Extra extra, long end, AtomicBoolean goOn)
+      ExecutorService threads,
+      Nemesis nemesis,
+      Extra extra,
+      BooleanSupplier over,
+      AtomicBoolean goOn)
       throws IOException {
     try {
       List<Future<?>> clients = new ArrayList<>();
@@ -150,7 +173,7 @@ final class ChaosRun {
         clients.add(threads.submit(() -> client.runWhile(goOn::get)));
       }
       BooleanSupplier more =
-          () -> System.nanoTime() < end && clients.stream().noneMatch(Future::isDone);
+          () -> !over.getAsBoolean() && clients.stream().noneMatch(Future::isDone);
       try {
         nemesis.runWhile(more);
         extra.harm(cluster);
