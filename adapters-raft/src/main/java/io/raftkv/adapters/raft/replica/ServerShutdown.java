@@ -40,7 +40,7 @@ final class ServerShutdown {
 
   /**
    * Closes the server, whose replica is closing already. Blocks until neither the log nor the vote
-   * file is written any more.
+   * file is written any more, even if this thread is interrupted.
    *
    * @param replica the replica, which may be closing since an earlier error; null if there was none
    */
@@ -50,17 +50,19 @@ final class ServerShutdown {
     closing.setDaemon(true);
     closing.start();
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    boolean wasInterrupted = false;
     while (replica != null && !(isClosed(replica) && isIdle.get())) {
       ApplyThreads.endIfFailed(replica); // Ratis may have begun the closing itself
       if (System.nanoTime() - deadline > 0) {
         LOG.warn(
             "Ratis has not closed its log in time; restart this node if it does not serve again");
-        return;
+        break;
       }
-      if (Thread.currentThread().isInterrupted()) {
-        return;
-      }
+      wasInterrupted |= Thread.interrupted();
       LockSupport.parkNanos(PAUSE.toNanos());
+    }
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -71,8 +73,8 @@ final class ServerShutdown {
   private static void close(
       RaftServer server, RaftServer.@Nullable Division replica, AtomicBoolean isIdle) {
     if (replica != null) {
-      // Ratis writes the vote file under this lock, and begins no write once the replica is
-      // closing.
+      // Ratis writes the vote file under this lock. No write begins once the replica is closing:
+      // Ratis checks that itself, except where GuardedReplica and our election class do.
       synchronized (replica) {
         isIdle.set(true);
       }

@@ -38,6 +38,9 @@ final class GuardedReplica implements GroupsService.Replica {
   /** The longest wait of repeated entries for the disk. The leader then sends them once more. */
   private static final long FLUSH_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
+  /** The longest wait of the closing for the notice of a snapshot, in case the disk hangs. */
+  private static final long NOTICE_SECONDS_MAX = 10;
+
   private final RaftServer server;
   private final RaftServer.Division division;
   private final StoredEntries stored;
@@ -55,6 +58,9 @@ final class GuardedReplica implements GroupsService.Replica {
   private final ReentrantLock order = new ReentrantLock();
 
   private volatile boolean closed;
+
+  /** Completes when Ratis has handled the latest notice of a snapshot. */
+  private volatile CompletableFuture<Boolean> notice = CompletableFuture.completedFuture(true);
 
   /**
    * Creates the guard of a replica.
@@ -122,7 +128,22 @@ final class GuardedReplica implements GroupsService.Replica {
   @Override
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
-    return inOrder(() -> server.installSnapshot(request));
+    return inOrder(() -> handleNotice(request));
+  }
+
+  /** Ratis writes the vote file for a notice even if the replica has closed in the meantime. */
+  private InstallSnapshotReplyProto handleNotice(InstallSnapshotRequestProto request)
+      throws IOException {
+    CompletableFuture<Boolean> handled = new CompletableFuture<>();
+    notice = handled;
+    try {
+      if (closed) { // checked after the notice was noted, so that no close misses it
+        throw new IOException("the group restarts");
+      }
+      return server.installSnapshot(request);
+    } finally {
+      handled.complete(true);
+    }
   }
 
   @Override
@@ -228,9 +249,13 @@ final class GuardedReplica implements GroupsService.Replica {
     }
   }
 
-  /** Ends all appends, since Ratis gives no response to those that a closed server gets. */
+  /**
+   * Ends all appends, since Ratis gives no response to those that a closed server gets. Blocks
+   * while Ratis handles the notice of a snapshot.
+   */
   void close() {
     closed = true;
     unanswered.forEach(Runnable::run);
+    var _ = notice.copy().completeOnTimeout(false, NOTICE_SECONDS_MAX, TimeUnit.SECONDS).join();
   }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
@@ -50,10 +51,13 @@ import org.apache.ratis.server.impl.ApplyThreads;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of a real Ratis server, n1, that begins with an empty log. Its peer n2 is scripted. */
 @Timeout(60)
@@ -183,8 +187,9 @@ final class NewReplicaTest {
   }
 
   /** The next replica in this process could otherwise have its vote overwritten. */
-  @Test
-  void theClosingWaitsForAWriteOfTheVoteFile() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theClosingWaitsForAWriteOfTheVoteFile(boolean isInterrupted) throws Exception {
     Replica replica = create(Duration.ofHours(1));
     var writes = new CompletableFuture<Boolean>();
     var mayWrite = new CompletableFuture<Boolean>();
@@ -197,16 +202,20 @@ final class NewReplicaTest {
         .daemon()
         .start(new FutureTask<>(() -> endpoint.appendEntriesAsync(append(7).build())));
     writes.get();
-    Path file = folder.resolve(group.getUuid() + "/current/raft-meta");
     var closing =
         new FutureTask<>(
             () -> {
+              if (isInterrupted) {
+                Thread.currentThread().interrupt();
+              }
               replica.close();
-              return Files.readString(file);
+              assertEquals(isInterrupted, Thread.interrupted());
+              return voteFile();
             });
-    Thread.ofPlatform().daemon().start(closing);
+    Thread closer = Thread.ofPlatform().daemon().start(closing);
     while (!closing.isDone()
-        && Thread.getAllStackTraces().keySet().stream().noneMatch(NewReplicaTest::awaitsReplica)) {
+        && !(blockedThread("raft-end") != null
+            && closer.getState() == Thread.State.TIMED_WAITING)) {
       LockSupport.parkNanos(1_000_000);
     }
 
@@ -214,8 +223,46 @@ final class NewReplicaTest {
     assertTrue(closing.get().contains("term=7"));
   }
 
-  private static boolean awaitsReplica(Thread thread) {
-    return thread.getName().equals("raft-end") && thread.getState() == Thread.State.BLOCKED;
+  @Test
+  void anElectionThatEndsAfterTheClosingWritesNoVoteFile() throws Exception {
+    var preVote = new CompletableFuture<RequestVoteReplyProto>();
+    when(channel.requestVote(any(), any())).thenReturn(preVote);
+    try (Replica replica = create(Duration.ofMillis(200))) {
+      verify(channel, timeout(30_000).atLeastOnce()).requestVote(any(), any());
+      RaftServer.Division division = divisionOf(replica);
+      Thread election;
+      synchronized (division) {
+        var refused = RaftRpcReplyProto.newBuilder().setReplyId(PEER.toByteString());
+        preVote.complete(
+            RequestVoteReplyProto.newBuilder().setServerReply(refused).setTerm(7).build());
+        while ((election = blockedThread(group + "-LeaderElection")) == null) {
+          LockSupport.parkNanos(1_000_000);
+        }
+        division.close();
+      }
+      election.join();
+      assertFalse(voteFile().contains("term=7"));
+    }
+  }
+
+  private String voteFile() throws IOException {
+    return Files.readString(folder.resolve(group.getUuid() + "/current/raft-meta"));
+  }
+
+  /** Returns a thread with this text in its name that waits for a monitor, or null. */
+  private static @Nullable Thread blockedThread(String name) {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().contains(name))
+        .filter(thread -> thread.getState() == Thread.State.BLOCKED)
+        .findAny()
+        .orElse(null);
+  }
+
+  private static RaftServer.Division divisionOf(Replica replica)
+      throws ReflectiveOperationException {
+    var field = Replica.class.getDeclaredField("division");
+    field.setAccessible(true);
+    return (RaftServer.Division) field.get(replica);
   }
 
   /** A leader whose disk fails closes its log, from which the apply thread still reads. */
@@ -260,9 +307,7 @@ final class NewReplicaTest {
               throw mayFail.join();
             });
     try (Replica replica = withTwoCommittedEntries()) {
-      var field = Replica.class.getDeclaredField("division");
-      field.setAccessible(true);
-      var division = (RaftServer.Division) field.get(replica);
+      RaftServer.Division division = divisionOf(replica);
       Thread applyThread = applying.get();
       mayFail.complete(new AssertionError("an error that reaches Ratis"));
       long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();

@@ -49,7 +49,11 @@ final class LeaderElection$ServerInterface$1 implements LeaderElection.ServerInt
 
   @Override
   public void rejected(long term, LeaderElection.ResultAndTerm result) throws IOException {
-    server.changeToFollowerAndPersistMetadata(term, false, result);
+    synchronized (server) {
+      if (isAlive()) { // else the vote file may belong to the next replica by now
+        server.changeToFollowerAndPersistMetadata(term, false, result);
+      }
+    }
   }
 
   @Override
