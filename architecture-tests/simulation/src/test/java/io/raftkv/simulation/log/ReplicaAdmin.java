@@ -160,6 +160,11 @@ final class ReplicaAdmin implements Cluster {
     return other.equals(newcomer);
   }
 
+  /** Returns whether any replica that this node has started is being admitted. */
+  boolean isAdmitting(String name) {
+    return newcomer != null && newcomer.name().equals(name);
+  }
+
   private ChangeReply admit(String name) {
     SimulatedReplica target = group.replica(name);
     if (target == null || !isConnectedTo(target)) {

@@ -147,7 +147,13 @@ public final class SimulatedGroup {
   public boolean canLose(String name) {
     boolean isWhole =
         voters.values().stream().allMatch(files -> files.term > 0 && !files.isDeleted);
-    return !isChangingMembers() && (!voters.containsKey(name) || (voters.size() >= 3 && isWhole));
+    // A newcomer that has caught up becomes a voter even if it loses its files just then.
+    boolean joins =
+        !voters.containsKey(name)
+            && replicas.values().stream().anyMatch(one -> one.admin().isAdmitting(name));
+    boolean isNeeded = joins || voters.containsKey(name);
+    int size = voters.size() + (joins ? 1 : 0);
+    return !isChangingMembers() && (!isNeeded || (size >= 3 && isWhole));
   }
 
   private boolean isChangingMembers() {
