@@ -100,6 +100,22 @@ final class SnapshotBytes {
     return both;
   }
 
+  /** Corrects all checksums of a header and its blocks, and adds an end block. */
+  static byte[] withChecksums(byte[] input) {
+    if (input.length < SnapshotFormat.HEADER_BYTES) {
+      return input;
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(input);
+    int at = SnapshotFormat.HEADER_BYTES;
+    while (at + SnapshotFormat.BLOCK_HEADER_BYTES <= input.length) {
+      int payload = at + SnapshotFormat.BLOCK_HEADER_BYTES;
+      int length = Math.clamp(bytes.getInt(at + 1), 0, input.length - payload);
+      SnapshotFormat.putBlockHeader(bytes, at, input[at], length);
+      at = payload + length;
+    }
+    return new SnapshotBytes(Arrays.copyOf(input, at)).fixHeaderChecksum().withEnd();
+  }
+
   /** Returns the offset of the next block. */
   int position() {
     return bytes.length;

@@ -114,18 +114,7 @@ final class SnapshotReaderFuzzTest implements FuzzTarget<StateMachine> {
 
   @Override
   public byte[] repair(byte[] input) {
-    if (input.length < SnapshotFormat.HEADER_BYTES) {
-      return input;
-    }
-    ByteBuffer bytes = ByteBuffer.wrap(input);
-    int at = SnapshotFormat.HEADER_BYTES;
-    while (at + SnapshotFormat.BLOCK_HEADER_BYTES <= input.length) {
-      int payload = at + SnapshotFormat.BLOCK_HEADER_BYTES;
-      int length = Math.clamp(bytes.getInt(at + 1), 0, input.length - payload);
-      SnapshotFormat.putBlockHeader(bytes, at, input[at], length);
-      at = payload + length;
-    }
-    return new SnapshotBytes(Arrays.copyOf(input, at)).fixHeaderChecksum().withEnd();
+    return SnapshotBytes.withChecksums(input);
   }
 
   /** Loads the snapshot twice: the state's hash, which the header must state, is a checksum too. */
