@@ -304,6 +304,15 @@ groups:
 
       # In order, the log holds what was written since the older of two snapshots, and one is taken at the
       # latest when 256 MiB, or as much as the last one took, have been written.
+      - alert: ValuesDamaged
+        expr: raftkv_value_scrub_damaged > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot read {{ $value }} of its values on disk"
+          description: "Reads of these values fail at this node, and so do its backups. Check the disk. In a cluster, let the node fetch its data again."
+          runbook_url: docs/runbook.md#valuesdamaged
+
       - alert: WALCompactionStalled
         expr: >
           raftkv_wal_size_bytes > 1024^3

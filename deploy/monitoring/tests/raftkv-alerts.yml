@@ -523,6 +523,24 @@ tests:
         eval_time: 8m
         exp_samples: []
 
+  - name: ValuesDamaged
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_value_scrub_damaged{job="raftkv", instance="n1"}', values: "0x5 2x5"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="ValuesDamaged", alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="ValuesDamaged", alertstate="firing", severity="critical", job="raftkv", instance="n1"}', value: 1}
+  - name: ValuesDamaged, not after a repair
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_value_scrub_damaged{job="raftkv", instance="n1"}', values: "2x5 0x5"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="ValuesDamaged", alertstate="firing"}
+        eval_time: 8m
+        exp_samples: []
+
   - name: DiskSpaceCritical, of the disk and of the log
     interval: 1m
     input_series:

@@ -19,6 +19,7 @@
 #  history_bytes: 67108864
 #  quota_bytes: 0
 #  disk_quota_bytes: 0
+#  scrub_bytes_per_second: 4194304
 #  snapshot_every: 10000
 
 #wal:

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.storage.value.ValueEnvironment;
+import io.raftkv.adapters.storage.value.ValueScrubber;
 import java.util.function.ToDoubleFunction;
 
 /** The metrics of a node's value files. */
@@ -28,6 +29,15 @@ public final class ValueMeters {
         "raftkv_value_moved_bytes",
         "values written again to empty their files",
         ValueEnvironment::movedBytes);
+    counter(
+        registry,
+        values,
+        "raftkv_value_scrub_reads",
+        "values that the scrub has checked",
+        environment -> environment.scrubber().checkedValues());
+    Gauge.builder("raftkv_value_scrub_damaged", values.scrubber(), ValueScrubber::damagedValues)
+        .description("values that the latest scrub could not read")
+        .register(registry);
   }
 
   private static void counter(

@@ -115,7 +115,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
       Optional<NodeTls> tls,
       Environment environment,
       Lazy<NodeState> status,
-      LatestCondition condition) {
+      LatestCondition condition,
+      NodeValues nodeValues) {
     this.configuration = configuration;
     this.inCluster = configuration.value(Settings.RAFT_ENABLED);
     this.keys = keys;
@@ -128,7 +129,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.status = status;
     this.condition = condition;
     this.guard = new HeapGuard(configuration);
-    this.nodeValues = new NodeValues(configuration, heap);
+    this.nodeValues = nodeValues;
   }
 
   /**

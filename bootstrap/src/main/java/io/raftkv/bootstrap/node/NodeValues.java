@@ -7,8 +7,11 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.time.SystemScheduler;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 
 /** The place of this node's large values, as the settings say. */
+@Singleton
 final class NodeValues {
   /** Below this size, the place of a value on disk would save too little memory. */
   private static final int THRESHOLD_BYTES = 1 << 10;
@@ -22,6 +25,7 @@ final class NodeValues {
   private final ValueEnvironment environment;
   private final long heapQuotaBytes;
 
+  @Inject
   NodeValues(Configuration configuration, HeapBudget heap) {
     long quota = configuration.value(Settings.DISK_QUOTA_BYTES);
     heapQuotaBytes = quota == 0 ? Long.MAX_VALUE : heap.quotaBytes(configuration);

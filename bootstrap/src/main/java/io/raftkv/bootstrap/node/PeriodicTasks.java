@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.node;
 
 import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.adapters.storage.value.ValueScrubber;
 import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.health.HealthEvaluator;
@@ -54,6 +55,7 @@ final class PeriodicTasks {
   private static final Duration BACKUPS = Duration.ofMillis(500);
   private static final Duration SHARDS = Duration.ofMillis(200);
   private static final Duration MEMBERS = Duration.ofSeconds(1);
+  private static final Duration SCRUB = Duration.ofSeconds(1);
 
   private final Configuration configuration;
   private final MeterRegistry registry;
@@ -71,11 +73,13 @@ final class PeriodicTasks {
   private final Optional<NodeTls> tls;
   private final NodeEncryption encryption;
   private final Optional<BackupSchedule> schedule;
+  private final NodeValues values;
   private final ScheduledExecutorService executor = thread("raftkv-ticks");
   private final ScheduledExecutorService files = thread("raftkv-files");
   private final ScheduledExecutorService dataDisk = thread("raftkv-data-disk");
   private final ScheduledExecutorService backups = thread("raftkv-backups");
   private final ScheduledExecutorService keys = thread("raftkv-keys");
+  private final ScheduledExecutorService scrubbing = thread("raftkv-scrub");
   private final ScheduledExecutorService opening = thread("raftkv-shards");
   private final ScheduledExecutorService moving = thread("raftkv-moves");
   private final ExecutorService transfers =
@@ -100,7 +104,8 @@ final class PeriodicTasks {
       Endpoints endpoints,
       Optional<NodeTls> tls,
       NodeEncryption encryption,
-      Optional<BackupSchedule> schedule) {
+      Optional<BackupSchedule> schedule,
+      NodeValues values) {
     this.configuration = configuration;
     this.registry = registry;
     this.group = group;
@@ -117,6 +122,7 @@ final class PeriodicTasks {
     this.tls = tls;
     this.encryption = encryption;
     this.schedule = schedule;
+    this.values = values;
   }
 
   private static ScheduledExecutorService thread(String name) {
@@ -156,6 +162,11 @@ final class PeriodicTasks {
     every(KEY_USE, authMaintenance::noteUse);
     encryption.period().ifPresent(period -> every(period, keys, encryption::tick));
     schedule.ifPresent(due -> every(BACKUPS, backups, () -> due.tick(status.status().notReady())));
+    long scrubBytes = configuration.value(Settings.SCRUB_BYTES_PER_SECOND) * SCRUB.toSeconds();
+    if (values.hasFiles() && scrubBytes > 0) {
+      ValueScrubber scrubber = values.environment().scrubber();
+      every(SCRUB, scrubbing, () -> scrubber.tick(scrubBytes, System.nanoTime()));
+    }
     if (!configuration.value(Settings.JOIN_ADDR).isEmpty()) {
       JoinClient request = JoinClient.of(group.replication(), configuration, tls);
       every(
@@ -237,6 +248,7 @@ final class PeriodicTasks {
     dataDisk.shutdownNow();
     backups.shutdownNow();
     keys.shutdownNow();
+    scrubbing.shutdownNow();
     opening.shutdownNow();
     moving.shutdownNow();
     transfers.shutdownNow();

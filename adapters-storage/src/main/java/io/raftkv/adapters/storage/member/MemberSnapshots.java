@@ -127,6 +127,7 @@ public final class MemberSnapshots implements SnapshotStore {
           new Snapshotter(
               folder, compactableLog(listener), every, observer, state, this::run, this::end);
       snapshotter.recovered(0, 0);
+      values.scrub(state);
       synchronized (gate) {
         parts = new Parts(folder, snapshotter, lock);
       }

@@ -29,6 +29,7 @@ public final class GroupValues implements ValueLog {
   private final AtomicLong addedBytes = new AtomicLong();
   private final Queue<StoredValue> kept = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Parts parts;
+  private volatile @Nullable GroupScrub scrub;
 
   private long addedAtCollection; // only used by the thread of the snapshots
 
@@ -54,6 +55,13 @@ public final class GroupValues implements ValueLog {
     parts =
         new Parts(
             files, new ValueQueue(files, environment), new ValueCollector(files, environment));
+  }
+
+  /** Lets the node's scrubber check the values of the recovered state, until the files close. */
+  public void scrub(ReplicatedState state) {
+    GroupScrub added = new GroupScrub(parts().files(), state);
+    scrub = added;
+    environment.scrubber().add(added);
   }
 
   private Parts parts() {
@@ -182,6 +190,10 @@ public final class GroupValues implements ValueLog {
   }
 
   private void close(boolean discards) throws IOException {
+    GroupScrub added = scrub;
+    if (added != null) {
+      environment.scrubber().remove(added);
+    }
     Parts open = parts;
     if (open != null) {
       open.queue().close();

@@ -27,6 +27,7 @@ public final class ValueEnvironment {
   final LongAdder reads = new LongAdder();
   private final LongAdder failedReads = new LongAdder();
   final LongAdder movedBytes = new LongAdder();
+  private final ValueScrubber scrubber = new ValueScrubber();
 
   /**
    * Creates the environment of a node.
@@ -49,6 +50,11 @@ public final class ValueEnvironment {
   /** Returns an environment in which files are read, but no value goes to a file. */
   public static ValueEnvironment off() {
     return new ValueEnvironment(ValueOptions.OFF, Runnable::run);
+  }
+
+  /** Returns the scrubber of all open value files. It reads nothing until it is called. */
+  public ValueScrubber scrubber() {
+    return scrubber;
   }
 
   /** Returns the length of all value files, with history and garbage. */
@@ -75,7 +81,7 @@ public final class ValueEnvironment {
   void readFailed(String message) {
     failedReads.increment();
     if (!options.equals(ValueOptions.OFF)) {
-      LOG.error("{}; raftkv verify names the keys of damaged values", message);
+      LOG.error("{}; {}", message, ValueFile.ADVICE);
     }
   }
 

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One file from which values are read. Thread-safe. */
 final class ValueFile {
+  /** The end of each message about a value that cannot be read. */
+  static final String ADVICE = "raftkv verify names the keys of damaged values";
+
   final long number;
   final String name;
 
@@ -36,6 +39,16 @@ final class ValueFile {
 
   byte[] read(int offset, int size) {
     environment.reads.increment();
+    try {
+      return readUncounted(offset, size);
+    } catch (UnreadableValueException e) {
+      environment.readFailed(String.valueOf(e.getMessage()));
+      throw e;
+    }
+  }
+
+  /** Reads a value, and neither counts nor logs that. */
+  byte[] readUncounted(int offset, int size) {
     boolean wasInterrupted = false;
     try {
       while (true) {
@@ -51,7 +64,6 @@ final class ValueFile {
     } catch (IOException | MalformedBytesException e) {
       String why = e instanceof NoSuchFileException ? "the file is gone" : e.getMessage();
       String message = folder.describe(name) + " cannot be read at offset " + offset + ": " + why;
-      environment.readFailed(message);
       throw new UnreadableValueException(message, e);
     } finally {
       if (wasInterrupted) {

@@ -184,16 +184,22 @@ final class ValueFiles {
       hasUnsyncedName = false;
     }
     created.clear();
-    return extents();
+    return inUse();
   }
 
   /** Returns the files in use that get no further values. */
   synchronized List<FileExtent> sealed() {
-    List<FileExtent> all = extents();
+    List<FileExtent> all = inUse();
     return newest == null ? all : all.subList(0, all.size() - 1);
   }
 
-  private List<FileExtent> extents() {
+  /** Returns whether the state may have values in the file, and the files are open. */
+  synchronized boolean isInUse(long number) {
+    return !closed && inUse.containsKey(number);
+  }
+
+  /** Returns the files in use, the oldest first. */
+  synchronized List<FileExtent> inUse() {
     List<FileExtent> all = new ArrayList<>();
     inUse.forEach((number, bytes) -> all.add(new FileExtent(number, bytes)));
     return all;

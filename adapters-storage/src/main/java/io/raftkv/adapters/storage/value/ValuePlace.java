@@ -2,6 +2,7 @@ package io.raftkv.adapters.storage.value;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.UnreadableValueException;
 import org.jspecify.annotations.Nullable;
 
 /** The place of a value in a file. Thread-safe. */
@@ -27,6 +28,19 @@ public final class ValuePlace implements StoredValue.Location {
   /** Returns the position of the record in the file. */
   public int offset() {
     return offset;
+  }
+
+  int size() {
+    return size;
+  }
+
+  /**
+   * Reads the value for a scrub, which reports failures itself.
+   *
+   * @throws UnreadableValueException if the value is damaged, or the disk fails
+   */
+  void check() {
+    var _ = file.readUncounted(offset, size);
   }
 
   @Override

@@ -126,6 +126,7 @@ final class OpenedLog {
                   threads.snapshots(),
                   snapshotEnded);
           snapshotter.recovered(recovered.replayed(), recovered.replayedBytes());
+          values.scrub(state);
           opened = true;
           yield new Result.Opened(
               new OpenedLog(writer, snapshotter, threads, values, lock), ready(recovered));

@@ -56,11 +56,13 @@ final class MonitoringIT {
           "raftkv_response_memory_bytes",
           "raftkv_responses_refused_total",
           "raftkv_responses_dropped_total",
-          // These need values on disk; ValuesOnDiskIT and ValueFilesTest have some.
+          // These need values on disk; ValuesOnDiskIT reads each of them.
           "raftkv_value_files_bytes",
           "raftkv_value_reads_total",
           "raftkv_value_read_failures_total",
           "raftkv_value_moved_bytes_total",
+          "raftkv_value_scrub_reads_total",
+          "raftkv_value_scrub_damaged",
           "raftkv_alarm",
           "raftkv_connections_excess_total",
           "raftkv_raft_state_mismatches",

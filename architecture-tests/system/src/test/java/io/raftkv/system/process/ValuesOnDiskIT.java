@@ -9,6 +9,7 @@ import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.inspect.FolderReport;
 import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
 import io.raftkv.adapters.storage.offline.inspect.Verifier;
+import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.Distribution;
 import io.raftkv.system.harness.ServerClient;
 import io.raftkv.system.harness.ServerClient.Reply;
@@ -21,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -47,6 +49,7 @@ final class ValuesOnDiskIT {
             "--server.http-addr=127.0.0.1:0",
             "--server.grpc-addr=127.0.0.1:0",
             "--storage.data-dir=" + folder,
+            "--storage.scrub-bytes-per-second=" + 2 * VALUE_BYTES,
             "--storage.disk-quota-bytes=" + (KEYS * (VALUE_BYTES + 200L))));
     server = ServerProcess.run(command, Map.of());
     client = new ServerClient(server.awaitReady());
@@ -103,6 +106,12 @@ final class ValuesOnDiskIT {
     assertEquals(List.of(), report.notes());
 
     start();
+    Await.until(
+        Duration.ofMinutes(1),
+        "the scrub finds the damage",
+        () ->
+            metric("raftkv_value_scrub_damaged") == 1
+                && metric("raftkv_value_scrub_reads_total") > 0);
     assertEquals(500, client.get("/keys/k1").status());
     assertEquals(500, client.call("PUT", "/keys/k1/ttl?ttl=1h", "").status());
     assertEquals(2, metric("raftkv_value_read_failures_total"));
@@ -111,6 +120,7 @@ final class ValuesOnDiskIT {
     for (int i = 1; i <= KEYS; i++) {
       assertValue(i == 2 ? KEYS + UPDATES : i, "/keys/k" + i);
     }
+    assertTrue(metric("raftkv_value_reads_total") > KEYS / 2.0);
     byte[] backup = client.download("/admin/backup");
     assertEquals(
         KEYS,

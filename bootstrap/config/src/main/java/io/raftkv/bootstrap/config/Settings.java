@@ -160,6 +160,13 @@ public final class Settings {
           "keeps values of 1 KiB and more on disk, and limits all keys and values to so many bytes;"
               + " 0 keeps all values in memory");
 
+  public static final Setting<Long> SCRUB_BYTES_PER_SECOND =
+      plain(
+          "storage.scrub_bytes_per_second",
+          SettingType.number("bytes", 0, 1L << 40),
+          "4194304",
+          "how fast a node reads its values on disk to find damage, once a day; 0 means never");
+
   public static final Setting<Long> SNAPSHOT_EVERY =
       plain(
           "storage.snapshot_every",
