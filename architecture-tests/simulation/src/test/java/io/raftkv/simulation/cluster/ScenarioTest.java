@@ -267,6 +267,27 @@ class ScenarioTest {
         });
   }
 
+  /** Four voters of which two have lost their files have no quorum, so that is no fair fault. */
+  @Test
+  void theNodeThatReplacesALostReplicaIsNotWipedWhileItJoins() {
+    play(
+        () -> {
+          Node newcomer = requireNonNull(cluster.node(outsideShard().name()));
+          Node lost = requireNonNull(cluster.node(leaderOf(SHARD).name()));
+          lost.crash();
+          lost.disk().wipe();
+          assertTrue(cluster.group(SHARD).canLose(newcomer.name()));
+
+          for (int i = 0; i < 60_000 && !newcomer.disk().hasMember(SHARD); i++) {
+            client.sleep(Duration.ofMillis(1));
+          }
+
+          assertTrue(newcomer.disk().hasMember(SHARD));
+          assertFalse(cluster.group(SHARD).members().contains(newcomer.name()));
+          assertFalse(cluster.group(SHARD).canLose(newcomer.name()));
+        });
+  }
+
   private UUID addGuest(Server server) {
     String name = SimulatedUser.GUEST.userName();
     asAdmin(
