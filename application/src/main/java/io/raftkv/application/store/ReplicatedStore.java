@@ -40,7 +40,6 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.StoredValue;
-import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.NeededValues;
@@ -248,18 +247,11 @@ public final class ReplicatedStore implements KeyValueStore {
     if (needed.stream().allMatch(value -> value.peek() != null)) {
       return run.get();
     }
-    return CompletableFuture.runAsync(() -> load(needed, id), environment.scheduler().disk())
+    // A retry reads them too: its own entry may expire its client, and is then applied anew.
+    return CompletableFuture.runAsync(
+            () -> needed.forEach(value -> value.cache(value.unsafeArray())),
+            environment.scheduler().disk())
         .thenCompose(_ -> run.get());
-  }
-
-  private void load(List<StoredValue> values, @Nullable RequestId id) {
-    try {
-      values.forEach(value -> value.cache(value.unsafeArray()));
-    } catch (UnreadableValueException e) {
-      if (!isRemembered(id)) {
-        throw e;
-      }
-    }
   }
 
   /** Returns whether this is a retry, which gets its earlier outcome and needs no value. */

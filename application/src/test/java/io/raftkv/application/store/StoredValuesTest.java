@@ -145,21 +145,17 @@ final class StoredValuesTest {
   }
 
   @Test
-  void aRetryGetsItsOutcomeAlthoughTheValueIsDamagedByNow() {
+  void notEvenARetryBringsADamagedValueIntoTheLog() {
     var _ = put("k", LARGE_BYTES);
     Duration hour = Duration.ofHours(1);
-    var first =
-        assertInstanceOf(
-            WriteReply.Applied.class, store.setTimeToLive(Key.of("k"), hour, ID).join());
+    assertInstanceOf(WriteReply.Applied.class, store.setTimeToLive(Key.of("k"), hour, ID).join());
+    long index = machine.view().appliedIndex();
     disk.isDamaged = true;
 
-    var retry =
-        assertInstanceOf(
-            WriteReply.Applied.class, store.setTimeToLive(Key.of("k"), hour, ID).join());
-    assertEquals(first.outcome(), retry.outcome());
-    var other = store.setTimeToLive(Key.of("k"), hour, new RequestId("client", 2));
-    Throwable error = assertThrows(CompletionException.class, other::join).getCause();
+    var retry = store.setTimeToLive(Key.of("k"), hour, ID);
+    Throwable error = assertThrows(CompletionException.class, retry::join).getCause();
     assertInstanceOf(UnreadableValueException.class, error);
+    assertEquals(index, machine.view().appliedIndex());
   }
 
   @Test
