@@ -165,6 +165,11 @@ final class ReplicaAdmin implements Cluster {
     return newcomer != null && newcomer.name().equals(name);
   }
 
+  boolean admitsLostFiles() {
+    ReplicaDisk files = newcomer == null ? null : newcomer.files();
+    return files != null && files.isDeleted;
+  }
+
   private ChangeReply admit(String name) {
     SimulatedReplica target = group.replica(name);
     if (target == null || !isConnectedTo(target)) {

@@ -146,7 +146,8 @@ public final class SimulatedGroup {
   /** Returns whether the group survives the loss of a node's files. */
   public boolean canLose(String name) {
     boolean isWhole =
-        voters.values().stream().allMatch(files -> files.term > 0 && !files.isDeleted);
+        voters.values().stream().allMatch(files -> files.term > 0 && !files.isDeleted)
+            && replicas.values().stream().noneMatch(one -> one.admin().admitsLostFiles());
     // A newcomer that has caught up becomes a voter even if it loses its files just then.
     boolean joins =
         !voters.containsKey(name)
