@@ -302,8 +302,6 @@ groups:
           description: "The log is shortened after each snapshot: check whether snapshots are taken."
           runbook_url: docs/runbook.md#diskspacewarning
 
-      # In order, the log holds what was written since the older of two snapshots, and one is taken at the
-      # latest when 256 MiB, or as much as the last one took, have been written.
       - alert: ValuesDamaged
         expr: raftkv_value_scrub_damaged > 0
         labels:
@@ -313,6 +311,8 @@ groups:
           description: "Reads of these values fail at this node, and so do its backups. Check the disk. In a cluster, let the node fetch its data again."
           runbook_url: docs/runbook.md#valuesdamaged
 
+      # In order, the log holds what was written since the older of two snapshots, and one is taken at the
+      # latest when 256 MiB, or as much as the last one took, have been written.
       - alert: WALCompactionStalled
         expr: >
           raftkv_wal_size_bytes > 1024^3

@@ -75,7 +75,10 @@ final class GroupScrub {
     while (bytes < bytesMax && !remainingValues.isEmpty()) {
       ValuePlace place = remainingValues.remove();
       if (files.isInUse(place.file())) {
-        check(place);
+        if (!check(place)) {
+          remainingValues.addFirst(place);
+          break;
+        }
         values++;
         bytes += Math.max(PAGE_BYTES, place.size());
       }
@@ -130,10 +133,14 @@ final class GroupScrub {
     }
   }
 
-  private void check(ValuePlace place) {
+  /** Returns false if the process lacks file descriptors, which says nothing about the value. */
+  private boolean check(ValuePlace place) {
     try {
       place.check();
     } catch (UnreadableValueException e) {
+      if (String.valueOf(e.getMessage()).contains("Too many open files")) {
+        return false;
+      }
       if (files.isInUse(place.file())) { // else the file may have been removed meanwhile
         damagedInPass++;
         damagedValues = Math.max(damagedValues, damagedInPass);
@@ -143,5 +150,6 @@ final class GroupScrub {
         }
       }
     }
+    return true;
   }
 }

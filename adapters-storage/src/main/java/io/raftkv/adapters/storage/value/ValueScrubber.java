@@ -1,5 +1,8 @@
 package io.raftkv.adapters.storage.value;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.LongAdder;
@@ -11,6 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class ValueScrubber {
   private final Set<GroupScrub> groups = new CopyOnWriteArraySet<>();
   private final LongAdder checkedValues = new LongAdder();
+  private int turns;
   private long creditBytes; // negative after a value that was larger than the rest of a tick
 
   ValueScrubber() {}
@@ -30,7 +34,10 @@ public final class ValueScrubber {
    */
   public void tick(long bytes, long nowNanos) {
     creditBytes = Math.min(creditBytes, 0) + bytes;
-    for (GroupScrub group : groups) {
+    // The groups take turns to be first, since damaged ones are due again and again.
+    List<GroupScrub> inOrder = new ArrayList<>(groups);
+    Collections.rotate(inOrder, creditBytes > 0 ? -turns++ : 0);
+    for (GroupScrub group : inOrder) {
       if (creditBytes > 0) {
         GroupScrub.Progress progress = group.advance(creditBytes, nowNanos);
         creditBytes -= progress.bytes();

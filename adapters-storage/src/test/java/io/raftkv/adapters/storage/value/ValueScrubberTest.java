@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.disk.DiskFile;
+import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.Command;
@@ -18,10 +19,13 @@ import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +51,11 @@ final class ValueScrubberTest {
             new Retention(HISTORY, 1 << 20), RequestLimits.STANDARD, values, ChangeListener.NONE);
 
     Group(String folder) throws IOException {
-      values.open(disk.folder(folder), List.of());
+      this(disk.folder(folder));
+    }
+
+    Group(Folder folder) throws IOException {
+      values.open(folder, List.of());
       values.scrub(ReplicatedState.of(machine));
       fill();
     }
@@ -109,6 +117,39 @@ final class ValueScrubberTest {
       checked += tick(Duration.ofSeconds(1), VALUE_BYTES / 10);
     }
     assertEquals(10, checked);
+  }
+
+  @Test
+  void aGroupThatIsAlwaysDueKeepsNoOtherWaiting() throws IOException {
+    var _ = new Group("second");
+    damageFirstValue();
+    disk.folder("second").delete(ValueFormat.name(1));
+    for (int i = 0; i < 20; i++) {
+      assertEquals(1, tick(Duration.ofHours(1), VALUE_BYTES));
+    }
+    assertEquals(1 + 10, scrubber.damagedValues());
+  }
+
+  @Test
+  void waitsForFileDescriptors() throws IOException {
+    Folder real = disk.folder("second");
+    AtomicBoolean lacksDescriptors = new AtomicBoolean(true);
+    InvocationHandler calls =
+        (_, method, arguments) -> {
+          if (method.getName().equals("openToRead") && lacksDescriptors.get()) {
+            throw new IOException("Too many open files");
+          }
+          return method.invoke(real, arguments);
+        };
+    var _ =
+        new Group(
+            (Folder)
+                Proxy.newProxyInstance(
+                    Folder.class.getClassLoader(), new Class<?>[] {Folder.class}, calls));
+    assertEquals(KEYS, tick(Duration.ZERO, ALL));
+    lacksDescriptors.set(false);
+    assertEquals(KEYS, tick(Duration.ZERO, ALL));
+    assertEquals(0, scrubber.damagedValues());
   }
 
   @Test

@@ -56,7 +56,7 @@ final class MonitoringIT {
           "raftkv_response_memory_bytes",
           "raftkv_responses_refused_total",
           "raftkv_responses_dropped_total",
-          // These need values on disk; ValuesOnDiskIT reads each of them.
+          // These need values on disk; ValuesOnDiskIT and ValueFilesTest have some.
           "raftkv_value_files_bytes",
           "raftkv_value_reads_total",
           "raftkv_value_read_failures_total",
