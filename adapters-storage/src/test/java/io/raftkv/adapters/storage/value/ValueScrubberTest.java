@@ -67,9 +67,12 @@ final class ValueScrubberTest {
     }
 
     void put(String key, int bytes) throws IOException {
-      Command put = new Command.Put(Key.of(key), Value.wrap(new byte[bytes]), 0, Precondition.NONE);
+      apply(new Command.Put(Key.of(key), Value.wrap(new byte[bytes]), 0, Precondition.NONE));
+    }
+
+    void apply(Command command) throws IOException {
       long index = machine.view().appliedIndex() + 1;
-      var _ = machine.apply(new LogEntry(index, new CommandBatch(1, List.of(put))));
+      var _ = machine.apply(new LogEntry(index, new CommandBatch(1, List.of(command))));
       var _ = values.sync();
     }
 
@@ -172,6 +175,18 @@ final class ValueScrubberTest {
     assertEquals(1, tick(Duration.ofMinutes(10), 1));
     assertEquals(1, scrubber.damagedValues(), "the pass has not ended");
     assertEquals(KEYS - 2, tick(Duration.ZERO, ALL));
+    assertEquals(0, scrubber.damagedValues());
+  }
+
+  /** The manual's repair. The change that overwrites a value keeps it as its previous value. */
+  @Test
+  void aCompactionAfterTheOverwriteEndsTheDamage() throws IOException {
+    damageFirstValue();
+    group.put("k0", 1);
+    group.put("small", 1);
+    group.apply(new Command.Compact(group.machine.view().revision()));
+    group.put("small", 1);
+    assertEquals(KEYS - 1, tick(Duration.ZERO, ALL));
     assertEquals(0, scrubber.damagedValues());
   }
 
