@@ -123,6 +123,9 @@ public final class LogReader implements CommitObserver {
     List<Command> commands = entry.batch().commands();
     if (id == 0) {
       noteLeases(group, entry, outcomes);
+      if (outcomes.stream().filter(Outcome.AccessChanged.class::isInstance).count() > 1) {
+        rights.noteHiddenChanges();
+      }
       noteFirstGroup(group.state);
     }
     for (int i = 0; i < commands.size(); i++) {

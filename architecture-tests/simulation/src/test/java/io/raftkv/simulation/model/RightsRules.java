@@ -24,10 +24,14 @@ public final class RightsRules {
 
     void note(boolean held) {
       if (held && !isHeld) {
-        heldNanos = simulator.nanos();
-        endByBeginning.replaceAll((_, end) -> Math.min(end, heldNanos));
+        noteGain();
       }
       isHeld = held;
+    }
+
+    void noteGain() {
+      heldNanos = simulator.nanos();
+      endByBeginning.replaceAll((_, end) -> Math.min(end, heldNanos));
     }
 
     void revoked(long sentNanos) {
@@ -53,6 +57,15 @@ public final class RightsRules {
         guest != null && !guest.disabled() && guest.scope().contains(SimulatedUser.GUEST.key(0));
     reading.note(reads);
     writing.note(guest != null && reads && guest.role() != Role.READ);
+  }
+
+  /**
+   * Notes an entry with several changes of access. The state after it hides whether a late grant
+   * has followed a revocation.
+   */
+  void noteHiddenChanges() {
+    reading.noteGain();
+    writing.noteGain();
   }
 
   /** Notes the acknowledgement of a request that takes the right to write, and perhaps to read. */
