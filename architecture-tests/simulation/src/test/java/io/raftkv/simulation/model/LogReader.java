@@ -1,5 +1,6 @@
 package io.raftkv.simulation.model;
 
+import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
@@ -92,7 +93,8 @@ public final class LogReader implements CommitObserver {
     if (id == 0) {
       var _ = reference.leases().onEnd(group.endedLeases::add);
       reference.leases().all().forEach(lease -> leases.granted(lease.id(), lease.grantIndex()));
-      noteFirstGroup(reference);
+      noteShards(reference);
+      rights.begin(reference.authState());
     }
     for (KeyEntry restored : ownedKeys(group)) {
       Version version = Version.of(restored.key(), 0, restored.versioned());
@@ -112,9 +114,8 @@ public final class LogReader implements CommitObserver {
     return keys;
   }
 
-  private void noteFirstGroup(StateMachine first) {
+  private void noteShards(StateMachine first) {
     first.ownership().map().all().forEach(shard -> timeline.noteShard(shard.range()));
-    rights.note(first.authState());
   }
 
   @Override
@@ -122,11 +123,8 @@ public final class LogReader implements CommitObserver {
     GroupLog group = Objects.requireNonNull(groups.get(id));
     List<Command> commands = entry.batch().commands();
     if (id == 0) {
-      noteLeases(group, entry, outcomes);
-      if (outcomes.stream().filter(Outcome.AccessChanged.class::isInstance).count() > 1) {
-        rights.noteHiddenChanges();
-      }
-      noteFirstGroup(group.state);
+      noteLeasesAndRights(group, entry, outcomes);
+      noteShards(group.state);
     }
     for (int i = 0; i < commands.size(); i++) {
       read(group, commands.get(i), outcomes.get(i));
@@ -138,7 +136,7 @@ public final class LogReader implements CommitObserver {
     }
   }
 
-  private void noteLeases(GroupLog first, LogEntry entry, List<Outcome> outcomes) {
+  private void noteLeasesAndRights(GroupLog first, LogEntry entry, List<Outcome> outcomes) {
     Set<Long> revoked = new HashSet<>();
     for (int i = 0; i < outcomes.size(); i++) {
       Command sent = entry.batch().commands().get(i);
@@ -148,6 +146,9 @@ public final class LogReader implements CommitObserver {
             leases.granted(grant.id(), entry.index());
         case Command.RevokeLease revoke when outcome instanceof Outcome.LeasesEnded ->
             revoked.add(revoke.id());
+        case Command.ChangeAccess(AccessChange change)
+            when outcome instanceof Outcome.AccessChanged ->
+            rights.note(change);
         default -> {}
       }
     }

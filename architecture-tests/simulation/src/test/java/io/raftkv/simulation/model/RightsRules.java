@@ -1,8 +1,10 @@
 package io.raftkv.simulation.model;
 
+import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.User;
+import io.raftkv.domain.hash.StateHash;
 import io.raftkv.simulation.engine.Simulator;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -13,6 +15,7 @@ import java.util.TreeMap;
  */
 public final class RightsRules {
   private final Simulator simulator;
+  private final AuthState users = new AuthState(new StateHash());
   private final Right reading = new Right();
   private final Right writing = new Right();
 
@@ -24,14 +27,10 @@ public final class RightsRules {
 
     void note(boolean held) {
       if (held && !isHeld) {
-        noteGain();
+        heldNanos = simulator.nanos();
+        endByBeginning.replaceAll((_, end) -> Math.min(end, heldNanos));
       }
       isHeld = held;
-    }
-
-    void noteGain() {
-      heldNanos = simulator.nanos();
-      endByBeginning.replaceAll((_, end) -> Math.min(end, heldNanos));
     }
 
     void revoked(long sentNanos) {
@@ -51,21 +50,27 @@ public final class RightsRules {
     this.simulator = simulator;
   }
 
-  void note(AuthState state) {
-    User guest = state.user(SimulatedUser.GUEST.userName());
+  /** Begins with the users of a new or restored store. */
+  void begin(AuthState first) {
+    first.entries().forEach(users::load);
+    noteGuest();
+  }
+
+  /**
+   * Notes a change that the first group has made. The state after a whole entry would hide whether
+   * a late grant has followed a revocation.
+   */
+  void note(AccessChange change) {
+    var _ = users.apply(change, false);
+    noteGuest();
+  }
+
+  private void noteGuest() {
+    User guest = users.user(SimulatedUser.GUEST.userName());
     boolean reads =
         guest != null && !guest.disabled() && guest.scope().contains(SimulatedUser.GUEST.key(0));
     reading.note(reads);
     writing.note(guest != null && reads && guest.role() != Role.READ);
-  }
-
-  /**
-   * Notes an entry with several changes of access. The state after it hides whether a late grant
-   * has followed a revocation.
-   */
-  void noteHiddenChanges() {
-    reading.noteGain();
-    writing.noteGain();
   }
 
   /** Notes the acknowledgement of a request that takes the right to write, and perhaps to read. */
