@@ -21,6 +21,9 @@ final class SlowClientsTest {
   private static final Duration BETWEEN_BYTES = Duration.ofMillis(50);
   private static final long PATIENCE_NANOS = 10_000_000_000L;
 
+  /** Far more connections than the server has threads. A handshake of TLS takes some 25 ms. */
+  private static final int IDLE = Boolean.getBoolean("raftkv.http.tls") ? 300 : 2_000;
+
   private static final String HEAD = "PUT /keys/slow HTTP/1.1\r\nHost: t\r\n";
 
   /**
@@ -71,11 +74,11 @@ final class SlowClientsTest {
   }
 
   @Test
-  void thousandsOfIdleConnectionsDoNotDisturbOthers() throws IOException {
+  void manyIdleConnectionsDoNotDisturbOthers() throws IOException {
     List<RawHttp> idle = new ArrayList<>();
     try (ServedStore server = new ServedStore()) {
       try {
-        for (int i = 0; i < 2_000; i++) {
+        for (int i = 0; i < IDLE; i++) {
           RawHttp one = server.connect();
           idle.add(one);
           if (i % 2 == 0) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests how nodes form a cluster, and that nodes with other settings or data stay out of it. */
 final class ClusterCreationIT {
   @RegisterExtension final Clusters clusters = new Clusters();
+  @RegisterExtension final Clusters inProcess = Clusters.inProcess();
 
   private static void put(ClusterNode node, String key) throws IOException {
     NodeResponse response = node.client().put(key, "of " + key);
@@ -57,7 +58,7 @@ final class ClusterCreationIT {
 
   @Test
   void fiveNodesServeWithoutTwoOfThem() throws IOException {
-    ClusterProcesses cluster = clusters.form(5, "--raft.election-timeout=1s");
+    ClusterProcesses cluster = inProcess.form(5, "--raft.election-timeout=1s");
     try (SteadyWriter writer =
         new SteadyWriter("five-", cluster.without(cluster.node("n4"), cluster.node("n5")))) {
       writer.awaitAcknowledged(30);

@@ -53,7 +53,7 @@ public final class SteadyLoad implements AutoCloseable {
         }
         done.incrementAndGet();
         longestNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
-        Await.pass(THINKING);
+        Thinking.after(began, THINKING);
       }
       client.close();
     }

@@ -72,7 +72,7 @@ public final class SteadyWriter implements AutoCloseable {
         case Ending.Unexpected(NodeResponse response) ->
             strange.add(node + " answered " + response);
       }
-      Await.pass(THINKING);
+      Thinking.after(begun, THINKING);
     }
   }
 
