@@ -15,6 +15,7 @@
 #storage:
 #  data_dir: ./data
 #  sync_on_write: true
+#  history_retention: 0s
 #  history_revisions: 100000
 #  history_bytes: 67108864
 #  quota_bytes: 0

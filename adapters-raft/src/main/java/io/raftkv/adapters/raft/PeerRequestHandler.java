@@ -175,6 +175,6 @@ final class PeerRequestHandler implements PeerHandler {
     if (newest == null || newest.appliedIndex() < request.leastIndex()) {
       throw new IOException("this node has no snapshot of entry " + request.leastIndex());
     }
-    return snapshots.read();
+    return snapshots.read(request.withHistory());
   }
 }

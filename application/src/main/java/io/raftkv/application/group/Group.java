@@ -12,6 +12,7 @@ import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.Replication;
+import io.raftkv.application.store.HistoryCompactor;
 import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.application.store.TtlSweeper;
 import io.raftkv.application.watch.ChangePublisher;
@@ -24,6 +25,7 @@ import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -43,6 +45,7 @@ public final class Group {
   private final ReplicatedStore store;
   private final LeaseExpirer leaseExpirer;
   private final TtlSweeper ttlSweeper;
+  private final HistoryCompactor historyCompactor;
   private final Snapshots snapshots;
   private final WatchHub watches;
   private volatile ReplicatedState state;
@@ -87,12 +90,9 @@ public final class Group {
             this.replication.leaseRenewer(leaseExpirer),
             options.values());
     store.limitHeap(options.heapQuotaBytes());
-    ttlSweeper =
-        new TtlSweeper(
-            stateMachine,
-            commit,
-            this.replication.clock(),
-            () -> this.replication.cluster().leadership().isLeader());
+    BooleanSupplier leads = () -> this.replication.cluster().leadership().isLeader();
+    ttlSweeper = new TtlSweeper(stateMachine, commit, this.replication.clock(), leads);
+    historyCompactor = new HistoryCompactor(stateMachine, commit, this.replication.clock(), leads);
     snapshots = new LogSnapshots(this.replication.log(), this.replication.barrier());
     watches = new WatchHub(stateMachine, readGate, store::isOpen, watching, observer, nanoTime);
     publisher.onPublished(watches::published);
@@ -177,6 +177,10 @@ public final class Group {
 
   public TtlSweeper ttlSweeper() {
     return ttlSweeper;
+  }
+
+  public HistoryCompactor historyCompactor() {
+    return historyCompactor;
   }
 
   public Snapshots snapshots() {

@@ -282,9 +282,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   /** Returns the memory that all groups together may use for history. */
   private Retention retention() {
     return new Retention(
-        configuration.value(Settings.HISTORY_REVISIONS),
-        heap.historyBytes(configuration),
-        heap.imageBytes());
+        configuration.historyRevisions(), heap.historyBytes(configuration), heap.imageBytes());
   }
 
   private GroupOptions options(Retention retention, long batchBytes, GroupValues values) {

@@ -14,12 +14,14 @@ import io.raftkv.application.shard.routing.AuthStatePropagator;
 import io.raftkv.application.shard.routing.LeaseCopies;
 import io.raftkv.application.shard.transfer.RangeTransferWorker;
 import io.raftkv.application.shard.txn.IntentResolver;
+import io.raftkv.application.store.HistoryCompactor;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.health.DiskMonitor;
 import io.raftkv.bootstrap.health.HeapTrimmer;
 import io.raftkv.bootstrap.join.JoinClient;
 import io.raftkv.bootstrap.metrics.DiskMeters;
+import io.raftkv.bootstrap.metrics.HistoryMeters;
 import io.raftkv.bootstrap.startup.HeapGuard;
 import io.raftkv.bootstrap.tls.NodeTls;
 import jakarta.inject.Inject;
@@ -74,6 +76,7 @@ final class PeriodicTasks {
   private final NodeEncryption encryption;
   private final Optional<BackupSchedule> schedule;
   private final NodeValues values;
+  private final HistoryMaintenance history;
   private final ScheduledExecutorService executor = thread("raftkv-ticks");
   private final ScheduledExecutorService files = thread("raftkv-files");
   private final ScheduledExecutorService dataDisk = thread("raftkv-data-disk");
@@ -123,6 +126,8 @@ final class PeriodicTasks {
     this.encryption = encryption;
     this.schedule = schedule;
     this.values = values;
+    this.history =
+        new HistoryMaintenance(configuration.historyRetention(), new HistoryMeters(registry));
   }
 
   private static ScheduledExecutorService thread(String name) {
@@ -153,6 +158,7 @@ final class PeriodicTasks {
     reads.tick(); // completes at once if there are no peers
     every(CATCH_UP, reads::tick); // even if no client reads
     every(EXPIRY, this::sweepAll);
+    every(HistoryCompactor.PERIOD, this::maintainHistory);
     every(LeaseExpirer.PERIOD, group.leaseExpirer()::tick);
     every(OVERDUE, this::abandonOverdue);
     if (configuration.value(Settings.RAFT_ENABLED)) {
@@ -200,6 +206,11 @@ final class PeriodicTasks {
   private void abandonOverdue() {
     group.commit().abandonOverdue();
     shards.shards().forEach(shard -> shard.commit().abandonOverdue());
+  }
+
+  private void maintainHistory() {
+    history.tick(group.historyCompactor());
+    shards.shards().forEach(shard -> history.tick(shard.historyCompactor()));
   }
 
   private void sweepAll() {

@@ -29,6 +29,8 @@ public final class ChangeHistory {
   private long newest;
   private long count; // of the kept revisions
   private final AtomicLong bytes = new AtomicLong(); // other threads only read it
+  private final AtomicLong evicted = new AtomicLong();
+  private volatile long evictedAtMillis;
 
   /**
    * The bytes of values that have left the store without a change, by the revision that has them.
@@ -128,6 +130,51 @@ public final class ChangeHistory {
     return chunk == null ? null : chunk.get(slot(revision));
   }
 
+  /**
+   * Returns the changes of this revision and the earlier ones, the newest first. The list ends
+   * where the history begins, or skips a revision.
+   */
+  public List<Changes> backFrom(long revision) {
+    List<Changes> found = new ArrayList<>();
+    for (Changes next = at(revision); next != null; next = at(next.revision() - 1)) {
+      found.add(next);
+    }
+    return found;
+  }
+
+  /**
+   * Returns the revision that was the newest at a time, or the floor if that revision was dropped.
+   *
+   * @param published the revision of a view, which is returned if it is not later than the time
+   */
+  public long revisionAt(long millis, long published) {
+    long found = floor;
+    long low = found + 1;
+    long high = published;
+    while (low <= high) {
+      long middle = (low + high) >>> 1;
+      long probed = afterBump(middle);
+      Changes changes = at(probed);
+      if (probed > high || (changes != null && changes.atMillis() > millis)) {
+        high = middle - 1;
+      } else {
+        found = probed;
+        low = probed + 1;
+      }
+    }
+    return found;
+  }
+
+  /** Returns the number of revisions that were dropped because they exceeded the limits. */
+  public long evicted() {
+    return evicted.get();
+  }
+
+  /** Returns the time of the last of these revisions, in milliseconds since the epoch. */
+  public long evictedAtMillis() {
+    return evictedAtMillis;
+  }
+
   /** Passes the versions before and after each change to the visitor. Any thread may call this. */
   @DomainOnly
   public void forEachVersion(Consumer<VersionedValue> visitor) {
@@ -201,6 +248,11 @@ public final class ChangeHistory {
     Retention retention = limits.get();
     while (floor + 1 < newest
         && (count > retention.revisions() || bytes.get() > retention.bytes())) {
+      Changes oldest = at(floor + 1);
+      if (oldest != null) {
+        evictedAtMillis = oldest.atMillis();
+        evicted.incrementAndGet();
+      }
       dropOldest();
     }
   }

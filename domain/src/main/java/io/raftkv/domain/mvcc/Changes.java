@@ -1,6 +1,8 @@
 package io.raftkv.domain.mvcc;
 
 import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All changes of keys at one revision, as watches receive them.
@@ -10,14 +12,27 @@ import java.util.List;
  * @param term the term of the log entry; 0 on a standalone server
  * @param atMillis the replicated time, in milliseconds since the epoch
  * @param changes one change for each changed key, in the order of the command; never empty
+ * @param author the id of the user who sent the command; null if it had no sender
  */
 public record Changes(
-    long revision, long index, long term, long atMillis, List<KeyChange> changes) {
+    long revision,
+    long index,
+    long term,
+    long atMillis,
+    List<KeyChange> changes,
+    @Nullable UUID author) {
   /** The approximate memory for a revision besides its changes, in bytes. */
   private static final int OVERHEAD_BYTES = 64;
 
+  private static final int AUTHOR_BYTES = 24;
+
   public Changes {
     changes = List.copyOf(changes);
+  }
+
+  /** Creates changes without an author. */
+  public Changes(long revision, long index, long term, long atMillis, List<KeyChange> changes) {
+    this(revision, index, term, atMillis, changes, null);
   }
 
   /**
@@ -25,7 +40,7 @@ public record Changes(
    * replaced or removed it. Until then, the value is a part of the store's current keys.
    */
   long approximateBytes() {
-    long bytes = OVERHEAD_BYTES;
+    long bytes = OVERHEAD_BYTES + (author == null ? 0 : AUTHOR_BYTES);
     for (KeyChange change : changes) {
       bytes += change.approximateBytes();
     }

@@ -156,21 +156,41 @@ public final class KeySpace {
     // Only a command with several changes can write a key twice, so others save the search.
     VersionedValue replaced = versioned.modRevision() == lastAddedRevision ? newest.get(key) : null;
     lastAddedRevision = versioned.modRevision();
-    newest.put(key, versioned);
-    longestKeyBytes = Math.max(longestKeyBytes, key.size());
-    VersionedValue previous = versioned.previous();
-    if (previous != null || versioned.isTombstone()) {
-      long bytes = VERSION_OVERHEAD_BYTES + (versioned.isTombstone() ? key.size() : 0L);
-      bytes += versioned.bytesReplacedOf(previous);
-      if (replaced != null && replaced != previous && !replaced.isTombstone()) {
-        // No reader sees this version, but the history holds it.
-        bytes += MemoryEstimate.inHistory(replaced.value());
-      }
-      history.add(new Superseded(versioned.isTombstone() ? key : null, versioned, bytes));
-      historyBytes += bytes;
+    put(key, versioned);
+    // No reader sees a version that its own revision has replaced, but the history holds it.
+    long unseenBytes =
+        replaced != null && replaced != versioned.previous() && !replaced.isTombstone()
+            ? MemoryEstimate.inHistory(replaced.value())
+            : 0;
+    long bytes = supersede(key, versioned, unseenBytes);
+    if (bytes > 0) {
       bytesSinceCompaction += bytes;
       supersededSinceCompaction++;
     }
+  }
+
+  void put(Key key, VersionedValue versioned) {
+    newest.put(key, versioned);
+    longestKeyBytes = Math.max(longestKeyBytes, key.size());
+  }
+
+  /** Counts what a version from a snapshot has superseded. The oldest version must come first. */
+  void countLoaded(Key key, VersionedValue versioned) {
+    var _ = supersede(key, versioned, 0);
+    publishedHistoryBytes = historyBytes;
+  }
+
+  /** Adds the versions before this one to the history, and returns their bytes; 0 if none. */
+  private long supersede(Key key, VersionedValue by, long moreBytes) {
+    VersionedValue previous = by.previous();
+    if (previous == null && !by.isTombstone()) {
+      return 0;
+    }
+    long bytes = VERSION_OVERHEAD_BYTES + (by.isTombstone() ? key.size() : 0L);
+    bytes += by.bytesReplacedOf(previous) + moreBytes;
+    history.add(new Superseded(by.isTombstone() ? key : null, by, bytes));
+    historyBytes += bytes;
+    return bytes;
   }
 
   /**

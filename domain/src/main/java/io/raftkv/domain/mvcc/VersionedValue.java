@@ -222,6 +222,16 @@ public sealed class VersionedValue {
     return (VersionedValue) PREVIOUS.getAcquire(this);
   }
 
+  /** Returns this version with another value, and without the versions before it. */
+  VersionedValue with(Value other) {
+    return of(other, version, createRevision, modRevision, deadlineMillis, lease(), null);
+  }
+
+  /** Links an older version from a snapshot, before other threads can see this one. */
+  void extendHistory(VersionedValue older) {
+    previous = older;
+  }
+
   void cutHistory() {
     PREVIOUS.setRelease(this, null);
   }

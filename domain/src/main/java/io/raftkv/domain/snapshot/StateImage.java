@@ -8,6 +8,8 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.ChangeHistory;
+import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.OwnedKeys;
@@ -27,6 +29,7 @@ import java.util.function.Predicate;
  */
 public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image {
   private final KeySpace keySpace;
+  private final ChangeHistory history;
   private final AppliedState view;
   private final List<Lease> leases;
   private final long compacted;
@@ -40,6 +43,7 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
   @DomainOnly
   public StateImage(
       KeySpace keySpace,
+      ChangeHistory history,
       AppliedState view,
       List<Lease> leases,
       long compacted,
@@ -47,6 +51,7 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
       List<ClientSession> clients,
       List<ShardEntry> shards) {
     this.keySpace = keySpace;
+    this.history = history;
     this.view = view;
     this.leases = leases;
     this.compacted = compacted;
@@ -144,6 +149,14 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
   @Override
   public List<ClientSession> clients() {
     return clients;
+  }
+
+  /**
+   * Returns the changes that have led to this state, the newest first. They end at the last move of
+   * keys to or from the group, since every move skips a revision.
+   */
+  public List<Changes> changes() {
+    return history.backFrom(view.revision());
   }
 
   /** Releases the history. Closing an image again has no effect. */

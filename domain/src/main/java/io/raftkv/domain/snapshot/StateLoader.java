@@ -13,6 +13,8 @@ import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.lease.LeaseTable;
 import io.raftkv.domain.mvcc.DeadlineIndex;
+import io.raftkv.domain.mvcc.HistoryEntry;
+import io.raftkv.domain.mvcc.HistoryLoader;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.Retention;
@@ -34,6 +36,7 @@ public final class StateLoader implements StateSink {
   @DomainOnly public final ClientTable clientTable;
   @DomainOnly public final LeaseTable leases;
   @DomainOnly public final ShardOwnership ownership;
+  @DomainOnly public final HistoryLoader history;
   private final ValueStore values;
   private long bytes;
   private long savedByDisk;
@@ -43,6 +46,7 @@ public final class StateLoader implements StateSink {
   public StateLoader(Supplier<Retention> retention, RequestLimits limits, ValueStore values) {
     this.values = values;
     keySpace = new KeySpace(retention);
+    history = new HistoryLoader(keySpace, retention, values);
     check = new StateCheck(limits);
     hash = check.hash;
     authState = check.authState;
@@ -121,6 +125,13 @@ public final class StateLoader implements StateSink {
   @Override
   public void add(ShardEntry entry) {
     check.add(entry);
+  }
+
+  @Override
+  public void add(HistoryEntry entry) {
+    if (values.keepsHistory()) { // else the values of one large deletion could fill the heap
+      history.add(entry);
+    }
   }
 
   /** Returns the {@link MemoryEstimate} of the keys. */

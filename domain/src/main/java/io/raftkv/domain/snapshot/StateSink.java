@@ -7,6 +7,7 @@ import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.HistoryEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardEntry;
 
@@ -79,6 +80,9 @@ public interface StateSink {
    * @throws IllegalArgumentException if the entry contradicts the entries added before
    */
   void add(ShardEntry entry);
+
+  /** Adds an entry of the history, after everything else. A sink may ignore the history. */
+  default void add(HistoryEntry entry) {}
 
   /** Returns the number of keys added so far. */
   long keys();

@@ -32,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,19 +73,14 @@ final class KeyApplier {
   }
 
   /** Creates an applier for a loaded state with this view. */
-  KeyApplier(
-      Supplier<Retention> retention,
-      StateLoader loaded,
-      ValueStore values,
-      ChangeListener listener,
-      AppliedState at) {
+  KeyApplier(StateLoader loaded, ValueStore values, ChangeListener listener, AppliedState at) {
     this.values = values;
     this.ownership = loaded.ownership;
     this.keySpace = loaded.keySpace;
     this.indexes = new LiveKeyIndexes(loaded);
     this.hash = loaded.hash;
     this.listener = listener;
-    this.history = new ChangeHistory(retention, at.revision());
+    this.history = loaded.history.finish(at.revision(), loaded.compacted());
     this.transfer = new TransferApplier(keySpace, history, indexes, ownership, values, listener);
     this.counter = new KeyCounter(keySpace, history);
     keySpace.publishCounts(at.revision());
@@ -117,11 +113,20 @@ final class KeyApplier {
   }
 
   /** Ends a command by adding its changes to the history. */
-  void endCommand(LogEntry entry, long atMillis) {
+  void endCommand(LogEntry entry, Command command, long atMillis) {
     if (!changed.isEmpty()) {
+      UUID author =
+          command instanceof Command.Authenticated sent
+              ? sent.authContext().actor().userId()
+              : null;
       history.add(
           new Changes(
-              revision, entry.index(), entry.term(), atMillis, List.copyOf(changed.values())));
+              revision,
+              entry.index(),
+              entry.term(),
+              atMillis,
+              List.copyOf(changed.values()),
+              author));
       changed.clear();
     }
   }

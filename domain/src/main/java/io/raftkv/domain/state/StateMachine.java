@@ -221,7 +221,7 @@ public final class StateMachine {
     List<Outcome> outcomes = new ArrayList<>(commands.size());
     for (Command command : commands) {
       outcomes.add(isAnonymous(command) ? DENIED_ANONYMOUS : apply(command));
-      keys.endCommand(entry, clientTable.nowMillis());
+      keys.endCommand(entry, command, clientTable.nowMillis());
     }
     publishSizes();
     keys.keySpace().publishCounts(keys.revision());
@@ -292,6 +292,7 @@ public final class StateMachine {
     checkWhole();
     return new StateImage(
         keySpace(),
+        history(),
         view,
         leases().all(),
         keys.compacted(),
@@ -307,9 +308,9 @@ public final class StateMachine {
   }
 
   /**
-   * Replaces the state with a loaded one, as if all entries up to its view had been applied.
-   * Revisions before the view cannot be read afterwards. Readers continue meanwhile, and see either
-   * the old state or the new one.
+   * Replaces the state with a loaded one, as if all entries up to its view had been applied. The
+   * history is replaced by the loaded one, if any. Readers continue meanwhile, and see either the
+   * old state or the new one.
    *
    * @throws IllegalStateException if the loaded state is older than the current one
    * @throws IllegalArgumentException if the view does not belong to the loaded state
@@ -325,10 +326,9 @@ public final class StateMachine {
     if (loaded.keys() != at.keys() || !loaded.hash().equals(at.hash())) {
       throw new IllegalArgumentException("the loaded state is not that of " + at);
     }
-    loaded.keySpace.beginHistoryAt(at.revision());
     loaded.clientTable.setTime(at.clockMillis());
     hash = loaded.hash;
-    keys = new KeyApplier(() -> retention, loaded, values, listener, at);
+    keys = new KeyApplier(loaded, values, listener, at);
     leases = new LeaseApplier(keys, hash, listener);
     authState = loaded.authState;
     clientTable = loaded.clientTable; // first, since a reader of the new epoch relies on them

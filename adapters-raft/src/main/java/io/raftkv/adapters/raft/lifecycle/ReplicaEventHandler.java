@@ -259,7 +259,9 @@ public final class ReplicaEventHandler implements ReplicaEvents {
     long began = System.nanoTime();
     LOG.info("fetching a snapshot from {}: its log begins at entry {}", leader, firstIndex);
     try (InputStream in =
-        peers.snapshot(leader, new PeerMessage.FetchSnapshot(clusterId, firstIndex - 1))) {
+        peers.snapshot(
+            leader,
+            new PeerMessage.FetchSnapshot(clusterId, firstIndex - 1, snapshots.keepsHistory()))) {
       AppliedState view = snapshots.adopt(in);
       observer.installed(System.nanoTime() - began);
       LOG.info("fetched a snapshot of {} keys, up to entry {}", view.keys(), view.appliedIndex());

@@ -136,8 +136,15 @@ public sealed interface PeerMessage {
    * Asks for the newest snapshot, as a stream.
    *
    * @param leastIndex the entry that the snapshot must cover
+   * @param withHistory whether the history is wanted, too. Nodes of earlier versions refuse that
    */
-  record FetchSnapshot(UUID clusterId, long leastIndex) implements NodeMessage {}
+  record FetchSnapshot(UUID clusterId, long leastIndex, boolean withHistory)
+      implements NodeMessage {
+    /** Asks for the snapshot without its history. */
+    public FetchSnapshot(UUID clusterId, long leastIndex) {
+      this(clusterId, leastIndex, false);
+    }
+  }
 
   /** Carries an encoded request for a shard of which the sender has no replica. */
   record ShardCall(Bytes request) implements NodeMessage {}

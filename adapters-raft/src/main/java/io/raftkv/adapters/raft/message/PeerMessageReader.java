@@ -86,7 +86,9 @@ final class PeerMessageReader {
       case PeerMessageWriter.ACK -> new PeerMessage.Ack();
       case PeerMessageWriter.SHARD_CALL -> new PeerMessage.ShardCall(rest());
       case PeerMessageWriter.SHARD_REPLY -> new PeerMessage.ShardReply(rest());
-      case PeerMessageWriter.FETCH_SNAPSHOT -> new PeerMessage.FetchSnapshot(uuid(), in.getLong());
+      case PeerMessageWriter.FETCH_SNAPSHOT, PeerMessageWriter.FETCH_HISTORY ->
+          new PeerMessage.FetchSnapshot(
+              uuid(), in.getLong(), tag == PeerMessageWriter.FETCH_HISTORY);
       case PeerMessageWriter.LEASE_REQUEST ->
           new PeerMessage.LeaseRequest(
               uuid(), new LeaseRenewer.Request(in.getLong(), numbers(), numbers()));

@@ -43,6 +43,7 @@ final class PeerMessageWriter {
   static final int ACCESS_CHANGED = 22;
   static final int SHARD_CALL = 23;
   static final int SHARD_REPLY = 24;
+  static final int FETCH_HISTORY = 25;
   static final int CHANGE_DONE = 1;
   static final int CHANGE_NOT_MEMBER = 2;
   static final int CHANGE_REFUSED = 3;
@@ -196,8 +197,8 @@ final class PeerMessageWriter {
         out.writeByte(SHARD_REPLY);
         rest(response);
       }
-      case PeerMessage.FetchSnapshot(UUID clusterId, long leastIndex) -> {
-        out.writeByte(FETCH_SNAPSHOT);
+      case PeerMessage.FetchSnapshot(UUID clusterId, long leastIndex, boolean withHistory) -> {
+        out.writeByte(withHistory ? FETCH_HISTORY : FETCH_SNAPSHOT);
         uuid(clusterId);
         out.writeLong(leastIndex);
       }

@@ -3,8 +3,10 @@ package io.raftkv.adapters.raft.peer;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.application.port.MalformedBytesException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -94,11 +96,31 @@ public final class PeerCalls {
 
   /**
    * Opens the snapshot of the node at the address. The caller reads and closes the stream. Reading
-   * blocks. It fails if the peer fails or sends nothing for half a minute.
+   * blocks. It fails if the peer fails or sends nothing for half a minute. If the peer refuses the
+   * history, as earlier versions do, the snapshot comes without it.
    */
   public InputStream snapshot(String address, PeerMessage.FetchSnapshot request)
       throws IOException {
-    return snapshot(address, request, SILENCE);
+    if (request.withHistory()) {
+      try {
+        return awaitFirstByte(snapshot(address, request, SILENCE));
+      } catch (IOException refused) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw refused;
+        }
+      }
+    }
+    return snapshot(
+        address, new PeerMessage.FetchSnapshot(request.clusterId(), request.leastIndex()), SILENCE);
+  }
+
+  private static InputStream awaitFirstByte(InputStream in) throws IOException {
+    try {
+      return new SequenceInputStream(new ByteArrayInputStream(in.readNBytes(1)), in);
+    } catch (IOException e) {
+      in.close();
+      throw e;
+    }
   }
 
   InputStream snapshot(String address, PeerMessage.FetchSnapshot request, Duration silence)

@@ -114,7 +114,8 @@ final class PeerMessageTest {
           new PeerMessage.Changed(new ChangeReply.Unknown("lost")),
           new PeerMessage.Leave(ID, "n3"),
           new PeerMessage.Ack(),
-          new PeerMessage.FetchSnapshot(ID, 12));
+          new PeerMessage.FetchSnapshot(ID, 12),
+          new PeerMessage.FetchSnapshot(ID, 12, true));
 
   private static PeerMessage.Bytes bytes(int... values) {
     ByteBuffer buffer = ByteBuffer.allocate(values.length);

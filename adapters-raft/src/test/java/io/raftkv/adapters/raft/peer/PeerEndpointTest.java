@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.peer;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,6 +19,7 @@ import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
 import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.testkit.keys.InvertingCipher;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -49,6 +51,7 @@ import org.junit.jupiter.api.Test;
 /** The peers' port serves Raft and our own service for all groups, and nothing else. */
 final class PeerEndpointTest {
   private static final long HANGS = 99;
+  private static final long HAS_HISTORY = 77;
   private static final UUID CLUSTER = new UUID(1, 2);
 
   private final PeerPair nodes = new PeerPair();
@@ -79,7 +82,10 @@ final class PeerEndpointTest {
 
     @Override
     public InputStream snapshot(PeerMessage.FetchSnapshot request) throws IOException {
-      if (request.leastIndex() == 0) {
+      if (request.withHistory() && request.leastIndex() == HAS_HISTORY) {
+        return new ByteArrayInputStream(new byte[] {1, 2, 3});
+      }
+      if (request.leastIndex() == 0 || request.withHistory()) {
         throw new IOException("there is none");
       }
       return new InputStream() {
@@ -127,6 +133,20 @@ final class PeerEndpointTest {
       assertEquals(7, in.read());
     }
     await(() -> isClosed);
+  }
+
+  @Test
+  void snapshotComesWithoutItsHistoryOnlyIfThatIsRefused() throws Exception {
+    PeerCalls calls = nodes.calls(null);
+    UUID cluster = new UUID(1, 2);
+    try (InputStream granted =
+            calls.snapshot(
+                nodes.address(), new PeerMessage.FetchSnapshot(cluster, HAS_HISTORY, true));
+        InputStream refused =
+            calls.snapshot(nodes.address(), new PeerMessage.FetchSnapshot(cluster, 1, true))) {
+      assertArrayEquals(new byte[] {1, 2, 3}, granted.readNBytes(4));
+      assertEquals(7, refused.read());
+    }
   }
 
   @Test

@@ -277,7 +277,12 @@ public final class MemberSnapshots implements SnapshotStore {
   }
 
   @Override
-  public InputStream read() throws IOException {
+  public boolean keepsHistory() {
+    return values.keepsHistory();
+  }
+
+  @Override
+  public InputStream read(boolean withHistory) throws IOException {
     SnapshotFolder folder = folder();
     writing.lock(); // or the newest snapshot could be replaced before it is opened
     try {
@@ -285,7 +290,7 @@ public final class MemberSnapshots implements SnapshotStore {
       if (stored.isEmpty()) {
         throw new FileNotFoundException("there is no snapshot in " + dataFolder);
       }
-      return folder.open(stored.getFirst());
+      return folder.open(stored.getFirst(), withHistory);
     } finally {
       writing.unlock();
     }

@@ -46,8 +46,8 @@ public final class HistoryReplay {
 
   /**
    * Brings the state to the newest snapshot. Returns the header of that snapshot. Returns null if
-   * the caller must load a snapshot, because there is no history to keep. The state is still empty
-   * then.
+   * the caller must load a snapshot, because there is no history to keep, or the snapshot has it.
+   * The state is still empty then.
    *
    * @throws IOException if the newest snapshot could be read once, but not again
    */
@@ -64,7 +64,9 @@ public final class HistoryReplay {
       SnapshotFolder.Stored older = stored.size() == 1 ? null : stored.get(1);
       first += older == null ? 0 : older.index();
       long longest = LOG_PARTS * Snapshotter.longestInterval(snapshots.bytes(newest));
-      if (!log.reachBackTo(first, newest.index(), longest) || wouldCopyValues(older, newest)) {
+      if (snapshots.loadsHistorySince(newest, older)
+          || !log.reachBackTo(first, newest.index(), longest)
+          || wouldCopyValues(older, newest)) {
         return null;
       }
       goal = snapshots.verify(newest);

@@ -20,6 +20,7 @@ import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
+import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateSink;
@@ -36,10 +37,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The folder of a node's snapshots. For one thread at a time. */
 public final class SnapshotFolder {
@@ -119,11 +120,16 @@ public final class SnapshotFolder {
 
   /**
    * Opens the snapshot for reading, for any length of time. The stream has the plain bytes with all
-   * values, and stays whole even if the snapshot is removed. Thread-safe.
+   * values and no history, and stays whole even if the snapshot is removed. Thread-safe.
    */
   public InputStream open(Stored stored) throws IOException {
+    return open(stored, false);
+  }
+
+  /** Works as {@link #open(Stored)}, but may leave the history in. */
+  public InputStream open(Stored stored, boolean withHistory) throws IOException {
     try {
-      return open(stored.name());
+      return whole(stored.name(), withHistory);
     } catch (MalformedSnapshotException e) {
       throw new IOException(describe(stored) + " is corrupt " + e.getMessage(), e);
     } catch (UnreadableBytesException e) {
@@ -134,6 +140,11 @@ public final class SnapshotFolder {
   /** Works as {@link #open(Stored)}, for a file of any name. */
   public InputStream open(String name)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
+    return whole(name, false);
+  }
+
+  private InputStream whole(String name, boolean withHistory)
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
     BufferedInputStream in = new BufferedInputStream(read(name));
     Closeable opened = in;
     try {
@@ -142,14 +153,14 @@ public final class SnapshotFolder {
       }
       SnapshotReader reader = new SnapshotReader(SnapshotReader.Source.of(in));
       SnapshotHeader header = reader.header();
-      Closeable pin = values.pin(reader.files());
+      Closeable pin = values.pin(reader.contents().files());
       opened =
           () -> {
             try (pin) {
               in.close();
             }
           };
-      return new WholeSnapshot(reader, header, reader.open(this::valuesIn), opened);
+      return new WholeSnapshot(reader, header, reader.open(this::valuesIn), withHistory, opened);
     } catch (IOException | MalformedSnapshotException | UnreadableBytesException e) {
       opened.close();
       throw e;
@@ -184,22 +195,33 @@ public final class SnapshotFolder {
     return header;
   }
 
+  /** A receiver of values that cannot be read. */
+  @FunctionalInterface
+  public interface Damage {
+    /**
+     * Takes the key of a value, and the reason.
+     *
+     * @param isOld whether only the history has the value
+     */
+    void found(Key key, boolean isOld, String why);
+  }
+
   /**
    * Reads the values to which a sound snapshot refers, which a load does not.
    *
    * @param isNew takes the number of a file and an offset, and returns whether to read that value
-   * @param damaged takes the key of each value that cannot be read, and the reason
    */
-  public void checkValues(
-      Stored stored, BiPredicate<Long, Integer> isNew, BiConsumer<Key, String> damaged)
+  public void checkValues(Stored stored, BiPredicate<Long, Integer> isNew, Damage damage)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
     if (!hasValueFiles() || valueFiles(stored).isEmpty()) {
       return;
     }
+    long keys = beginning(stored).header().view().keys();
+    StateCheck state = new StateCheck();
     var _ =
         load(
             stored,
-            new StateCheck(),
+            state,
             files -> {
               SnapshotReader.Values listed = valuesIn(files);
               return (key, file, offset, size) -> {
@@ -207,7 +229,7 @@ public final class SnapshotFolder {
                 try {
                   var _ = isNew.test(file, offset) ? value.inMemory() : value;
                 } catch (UnreadableValueException e) {
-                  damaged.accept(key, String.valueOf(e.getMessage()));
+                  damage.found(key, state.keys() == keys, String.valueOf(e.getMessage()));
                 }
                 return value;
               };
@@ -244,10 +266,29 @@ public final class SnapshotFolder {
   /** Returns the value files that the snapshot lists. Reads only its beginning. */
   public List<FileExtent> valueFiles(Stored stored)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
+    return beginning(stored).contents().files();
+  }
+
+  /**
+   * Returns whether a load of the snapshot gives all the history since an older one. Reads only
+   * their beginnings.
+   *
+   * @param older null for the empty store
+   */
+  public boolean loadsHistorySince(Stored stored, @Nullable Stored older)
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
+    return values.keepsHistory()
+        && beginning(stored).contents().historyFloor()
+            <= (older == null ? 0 : beginning(older).header().view().revision());
+  }
+
+  private record Beginning(SnapshotHeader header, Contents contents) {}
+
+  private Beginning beginning(Stored stored)
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
     try (InputStream in = read(stored.name())) {
       SnapshotReader reader = new SnapshotReader(SnapshotReader.Source.of(in));
-      var _ = reader.header();
-      return reader.files();
+      return new Beginning(reader.header(), reader.contents());
     }
   }
 
@@ -322,12 +363,18 @@ public final class SnapshotFolder {
    *
    * @param bytes the size of the snapshot before encryption
    * @param wholeBytes the size that {@link #open} gives, with the values from value files
+   * @param historyBytes the part of {@code bytes} that the history takes
    */
-  public record Written(Stored stored, long bytes, long wholeBytes) {}
+  public record Written(Stored stored, long bytes, long wholeBytes, long historyBytes) {}
 
-  /** Works as {@link #write(StateSource, long)}, but leaves the values in these files. */
-  Written write(StateSource image, long nowMillis, List<FileExtent> files) throws IOException {
-    return write(image, new SnapshotHeader(image.view(), nowMillis), files, () -> {});
+  /**
+   * Works as {@link #write(StateSource, long)}, for the running group. With values on disk, the
+   * snapshot leaves them in their files, and has the history.
+   */
+  Written writeOwn(StateImage image, long nowMillis) throws IOException {
+    List<Changes> history = values.keepsHistory() ? image.changes() : List.of();
+    return write(
+        image, new SnapshotHeader(image.view(), nowMillis), values.sync(), history, () -> {});
   }
 
   /**
@@ -337,7 +384,8 @@ public final class SnapshotFolder {
    * @throws IOException if the disk fails or is full; the unfinished file is removed
    */
   public Written write(StateSource image, long nowMillis) throws IOException {
-    return write(image, nowMillis, List.of());
+    return write(
+        image, new SnapshotHeader(image.view(), nowMillis), List.of(), List.of(), () -> {});
   }
 
   /** A step that runs between two others. */
@@ -356,11 +404,19 @@ public final class SnapshotFolder {
    */
   public Written writeSeed(StateImage image, long nowMillis, Step beforeNamed) throws IOException {
     return write(
-        image, new SnapshotHeader(image.view(), nowMillis).asRestored(), List.of(), beforeNamed);
+        image,
+        new SnapshotHeader(image.view(), nowMillis).asRestored(),
+        List.of(),
+        List.of(),
+        beforeNamed);
   }
 
   private Written write(
-      StateSource image, SnapshotHeader header, List<FileExtent> files, Step beforeNamed)
+      StateSource image,
+      SnapshotHeader header,
+      List<FileExtent> files,
+      List<Changes> history,
+      Step beforeNamed)
       throws IOException {
     long index = image.view().appliedIndex();
     String name = name(index);
@@ -369,7 +425,7 @@ public final class SnapshotFolder {
     folder.delete(temporary);
     try (DiskFile file = folder.create(temporary)) {
       try (OutputStream out = writing(file)) {
-        size = SnapshotWriter.write(image, header, files, SnapshotWriter.Sink.of(out));
+        size = SnapshotWriter.write(image, header, files, history, SnapshotWriter.Sink.of(out));
       }
       file.sync();
       beforeNamed.run();
@@ -384,7 +440,8 @@ public final class SnapshotFolder {
       discard(name, e); // a name that may be lost is no reason to remove older data
       throw e;
     }
-    return new Written(new Stored(name, index), size.bytes(), size.wholeBytes());
+    return new Written(
+        new Stored(name, index), size.bytes(), size.wholeBytes(), size.historyBytes());
   }
 
   private static String name(long index) {
@@ -411,7 +468,7 @@ public final class SnapshotFolder {
    */
   public Adopted adopt(SnapshotReader.Source from)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    return adopt(from, sink -> sink);
+    return adopt(from, sink -> sink, true);
   }
 
   /**
@@ -423,10 +480,11 @@ public final class SnapshotFolder {
    */
   public Adopted adoptSeed(SnapshotReader.Source from, boolean restored)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    return adopt(from, sink -> new SeedCopy(sink, restored));
+    return adopt(from, sink -> new SeedCopy(sink, restored), false);
   }
 
-  private Adopted adopt(SnapshotReader.Source from, UnaryOperator<SnapshotWriter.Sink> through)
+  private Adopted adopt(
+      SnapshotReader.Source from, UnaryOperator<SnapshotWriter.Sink> through, boolean takesHistory)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
     String temporary = PREFIX + "adopted" + SUFFIX + TEMPORARY;
     folder.delete(temporary);
@@ -436,14 +494,16 @@ public final class SnapshotFolder {
     try (DiskFile file = folder.create(temporary)) {
       try (OutputStream out = writing(file)) {
         SnapshotWriter.Sink copy = through.apply(SnapshotWriter.Sink.of(out));
+        SnapshotReader.Source copied =
+            into -> {
+              int start = into.position();
+              from.read(into);
+              copy.write(into.duplicate().flip().position(start));
+            };
         header =
-            SnapshotReader.load(
-                into -> {
-                  int start = into.position();
-                  from.read(into);
-                  copy.write(into.duplicate().flip().position(start));
-                },
-                state);
+            takesHistory
+                ? SnapshotReader.loadWithHistory(copied, state)
+                : SnapshotReader.load(copied, state);
       }
       bytes = file.size();
       file.sync();

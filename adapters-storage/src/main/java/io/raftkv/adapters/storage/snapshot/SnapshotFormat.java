@@ -13,10 +13,13 @@ final class SnapshotFormat {
   static final int BLOCK_HEADER_BYTES = 13;
   static final int SHA256_BYTES = 32;
 
-  /** The newest version, for a node's own snapshots whose large values lie in value files. */
-  static final int VERSION = 11;
+  /** The newest version, for snapshots with history. Only nodes with values on disk have them. */
+  static final int VERSION = 12;
 
-  /** The version for groups that require fences, and the newest one that holds all values. */
+  /** The version for a node's own snapshots whose large values lie in value files. */
+  static final int VERSION_WITH_FILES = 11;
+
+  /** The version for groups that require fences, and the newest one that a backup has. */
   static final int VERSION_WITH_FENCES = 10;
 
   /** The version for states with owners of leases, and for groups that keep expired keys. */
@@ -55,7 +58,8 @@ final class SnapshotFormat {
   static final byte FLOOR = 8;
   static final byte SHARDS = 9;
   static final byte OWNED_LEASES = 18;
-  static final byte VALUE_FILES = 19;
+  static final byte CONTENTS = 19;
+  static final byte HISTORY = 20;
   static final byte END = (byte) 255;
 
   /** The size at which a block ends, after the entry that reaches it. */

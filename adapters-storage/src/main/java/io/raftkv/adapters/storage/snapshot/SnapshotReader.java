@@ -17,6 +17,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.HistoryEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.snapshot.StateSink;
@@ -39,11 +40,15 @@ public final class SnapshotReader {
    */
   private static final int TRUSTED_BYTES = 4 * SnapshotFormat.BLOCK_BYTES;
 
+  private static final Values NO_VALUES =
+      (_, _, _, _) -> {
+        throw new BufferUnderflowException();
+      };
+
   private final Source source;
   private final MessageDigest sha256 = SnapshotFormat.sha256();
   private long offset;
-  private List<FileExtent> files = List.of();
-  private int wholeVersion;
+  private Contents contents = Contents.WHOLE;
   private byte last = SnapshotFormat.KEYS; // the type of the previous block
 
   /** Supplies the bytes in order. */
@@ -102,13 +107,18 @@ public final class SnapshotReader {
    */
   public static SnapshotHeader load(Source source, Opening opening)
       throws IOException, MalformedSnapshotException, NewerFormatException {
-    return load(
-        source,
-        opening,
-        _ -> {
-          throw new MalformedBytesException(
-              "its large values lie in the value files of its data folder, which only a backup includes");
-        });
+    return load(source, opening, _ -> refuseFiles());
+  }
+
+  /** Works as {@link #load(Source, StateSink)}, for a snapshot that may have history. */
+  public static SnapshotHeader loadWithHistory(Source source, StateSink into)
+      throws IOException, MalformedSnapshotException, NewerFormatException {
+    return load(source, _ -> into, files -> files.isEmpty() ? NO_VALUES : refuseFiles());
+  }
+
+  private static Values refuseFiles() throws MalformedBytesException {
+    throw new MalformedBytesException(
+        "it depends on the value files of its data folder, which only a backup includes");
   }
 
   /** Works as {@link #load(Source, Opening)}, for a snapshot that may refer to value files. */
@@ -153,27 +163,15 @@ public final class SnapshotReader {
     return null;
   }
 
-  /** Returns the value files that the snapshot lists, once the header is read. */
-  List<FileExtent> files() {
-    return files;
+  /** Returns the snapshot's value files and the extent of its history, once the header is read. */
+  Contents contents() {
+    return contents;
   }
 
-  /**
-   * Returns the least version of a snapshot that lists value files, if it held the values itself.
-   */
-  int wholeVersion() {
-    return wholeVersion;
-  }
-
-  /** Opens the value files. A snapshot that lists none refers to no value. */
+  /** Opens the value files. A snapshot that has the form of a backup refers to no value. */
   Values open(ValueSource valueSource) throws IOException, MalformedSnapshotException {
-    if (files.isEmpty()) {
-      return (_, _, _, _) -> {
-        throw new BufferUnderflowException();
-      };
-    }
     try {
-      return valueSource.open(files);
+      return contents.equals(Contents.WHOLE) ? NO_VALUES : valueSource.open(contents.files());
     } catch (MalformedBytesException e) {
       throw malformed(String.valueOf(e.getMessage()));
     }
@@ -206,14 +204,16 @@ public final class SnapshotReader {
     return SnapshotFormat.hasShards(start);
   }
 
-  /** Returns whether the snapshot refers to value files. The stream stays where it is. */
+  /** Returns whether the snapshot has value files or history. The stream stays where it is. */
   public static boolean isIndex(BufferedInputStream in) throws IOException {
     in.mark(SnapshotFormat.HEADER_BYTES);
     ByteBuffer start = ByteBuffer.wrap(in.readNBytes(SnapshotFormat.HEADER_BYTES));
     in.reset();
-    return isBeginning(start)
-        && start.limit() == SnapshotFormat.HEADER_BYTES
-        && start.getShort(SnapshotFormat.MAGIC_BYTES) == SnapshotFormat.VERSION;
+    int version =
+        isBeginning(start) && start.limit() == SnapshotFormat.HEADER_BYTES
+            ? start.getShort(SnapshotFormat.MAGIC_BYTES)
+            : 0;
+    return version == SnapshotFormat.VERSION_WITH_FILES || version == SnapshotFormat.VERSION;
   }
 
   /** Returns whether a file that begins like this may be a snapshot, of any format version. */
@@ -245,8 +245,8 @@ public final class SnapshotReader {
       throw new MalformedSnapshotException("impossible numbers in the header", 0);
     }
     Store store = store(version);
-    if (version == SnapshotFormat.VERSION) {
-      readFiles();
+    if (version >= SnapshotFormat.VERSION_WITH_FILES) {
+      contents = Contents.of(nextBlock(), version);
     }
     return new SnapshotHeader(
         new AppliedState(
@@ -267,6 +267,7 @@ public final class SnapshotReader {
   private Store store(int version) throws IOException, MalformedSnapshotException {
     return switch (version) {
       case SnapshotFormat.VERSION,
+          SnapshotFormat.VERSION_WITH_FILES,
           SnapshotFormat.VERSION_WITH_FENCES,
           SnapshotFormat.VERSION_WITH_OWNERS,
           SnapshotFormat.VERSION_WITH_SHARDS,
@@ -291,23 +292,6 @@ public final class SnapshotReader {
       throw new MalformedSnapshotException("it does not say whose it is", first.start());
     }
     return first.payload();
-  }
-
-  private void readFiles() throws IOException, MalformedSnapshotException {
-    Block block = nextBlock();
-    ByteBuffer payload = block.payload();
-    wholeVersion = payload.remaining() > Short.BYTES ? payload.getShort() : 0;
-    if (block.type() != SnapshotFormat.VALUE_FILES
-        || wholeVersion < SnapshotFormat.VERSION_WITHOUT_STORE
-        || wholeVersion > SnapshotFormat.VERSION_WITH_FENCES) {
-      throw new MalformedSnapshotException("it does not list its value files", block.start());
-    }
-    List<FileExtent> listed = new ArrayList<>();
-    parse(
-        payload,
-        block.start(),
-        () -> listed.add(new FileExtent(payload.getLong(), payload.getInt())));
-    files = listed;
   }
 
   record Block(byte type, ByteBuffer payload, long start) {}
@@ -362,13 +346,19 @@ public final class SnapshotReader {
       case SnapshotFormat.SHARDS ->
           parse(payload, start, () -> into.add(ShardEntryCodec.entry(payload)));
       case SnapshotFormat.FLOOR -> parse(payload, start, () -> into.compactedTo(payload.getLong()));
-
+      case SnapshotFormat.HISTORY -> {
+        if (!contents.hasHistory()) {
+          throw new MalformedSnapshotException("history in a format without it", start);
+        }
+        last = SnapshotFormat.HISTORY;
+        parse(payload, start, () -> into.add(historyEntry(payload, values, revision)));
+      }
       default -> throw new MalformedSnapshotException("unknown block type " + block.type(), start);
     }
     return true;
   }
 
-  /** Checks the order of the blocks: keys first, then the auth state, then the clients. */
+  /** Checks the order of the blocks: keys first, then the auth state, then the rest. */
   private void checkOrder(byte type, String otherwise, long start)
       throws MalformedSnapshotException {
     if (last != SnapshotFormat.KEYS && last != type) {
@@ -393,12 +383,8 @@ public final class SnapshotReader {
   private static void entry(
       ByteBuffer payload, StateSink into, Values values, boolean hasLease, long revision) {
     Key key = KeyCodec.decode(payload);
-    int length = payload.getInt();
-    boolean isReference = (length & SnapshotFormat.REFERENCE) != 0;
-    Value value =
-        isReference
-            ? values.at(key, payload.getLong(), payload.getInt(), length ^ SnapshotFormat.REFERENCE)
-            : Value.wrap(bytes(payload, length));
+    Value value = value(key, payload, values);
+    boolean isReference = value instanceof StoredValue;
     long digestHigh = isReference ? payload.getLong() : 0;
     long digestLow = isReference ? payload.getLong() : 0;
     long version = payload.getLong();
@@ -417,6 +403,22 @@ public final class SnapshotReader {
     } else {
       into.add(key, value, version, createRevision, modRevision, deadlineMillis, lease);
     }
+  }
+
+  /** Reads a value of the key, or its place in a file. */
+  static Value value(Key key, ByteBuffer payload, Values values) {
+    int length = payload.getInt();
+    return (length & SnapshotFormat.REFERENCE) != 0
+        ? values.at(key, payload.getLong(), payload.getInt(), length ^ SnapshotFormat.REFERENCE)
+        : Value.wrap(bytes(payload, length));
+  }
+
+  private static HistoryEntry historyEntry(ByteBuffer payload, Values values, long revision) {
+    HistoryEntry entry = HistoryFormat.decode(payload, values);
+    if (entry instanceof HistoryEntry.Revision begun && begun.revision() > revision) {
+      throw new IllegalArgumentException("history that is newer than the snapshot");
+    }
+    return entry;
   }
 
   private static ClientSession client(ByteBuffer payload) {

@@ -13,9 +13,13 @@ import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.HistoryEntry;
+import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateSource;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,9 +27,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Writes a snapshot. The package description specifies the format. For one thread. */
 public final class SnapshotWriter {
@@ -35,9 +40,10 @@ public final class SnapshotWriter {
   private long written;
 
   /** The value files by their numbers; empty if the snapshot holds all values itself. */
-  private final Map<Long, FileExtent> files = new HashMap<>();
+  private final Map<Long, FileExtent> files = new LinkedHashMap<>();
 
-  // By so many bytes the values are longer than their references: in the block, and in all blocks.
+  // By so many bytes the values are longer than their references: in the block, and in all
+  // blocks of keys.
   private long referredInBlock;
   private long referred;
 
@@ -72,61 +78,96 @@ public final class SnapshotWriter {
 
   /** Works as {@link #write(StateSource, long, Sink)}, with a given header. */
   static long write(StateSource image, SnapshotHeader header, Sink sink) throws IOException {
-    return write(image, header, List.of(), sink).bytes();
+    return write(image, header, List.of(), List.of(), sink).bytes();
+  }
+
+  /** Works as {@link #write(StateSource, long, Sink)}, and adds the history. No backup has that. */
+  public static long writeWithHistory(StateImage image, long nowMillis, Sink sink)
+      throws IOException {
+    SnapshotHeader header = new SnapshotHeader(image.view(), nowMillis);
+    return write(image, header, List.of(), image.changes(), sink).bytes();
   }
 
   /**
    * The size of a snapshot.
    *
-   * @param wholeBytes the size with the values in place of their references
+   * @param wholeBytes the size with the values in place of their references, and without history
+   * @param historyBytes the part of {@code bytes} that the history takes
    */
-  record Size(long bytes, long wholeBytes) {}
+  record Size(long bytes, long wholeBytes, long historyBytes) {}
 
   /**
    * Writes a snapshot that refers to the values in these files, instead of holding them.
    *
+   * @param changes the history, as {@link StateImage#changes} returns it
    * @throws IOException also if a value cannot be read, or lies in none of the files
    */
-  static Size write(StateSource image, SnapshotHeader header, List<FileExtent> files, Sink sink)
+  static Size write(
+      StateSource image,
+      SnapshotHeader header,
+      List<FileExtent> files,
+      List<Changes> changes,
+      Sink sink)
       throws IOException {
     SnapshotWriter writer = new SnapshotWriter(sink);
-    byte keys = image.leases().isEmpty() ? SnapshotFormat.KEYS : SnapshotFormat.LEASED_KEYS;
-    writer.begin(header, leastVersion(image), files);
+    files.forEach(extent -> writer.files.put(extent.number(), extent));
+    writer.begin(header, leastVersion(image), changes);
     try {
-      if (image.compacted() != Command.Compact.NEVER) {
-        writer.beginBlock();
-        writer.block.putLong(image.compacted());
-        writer.endBlock(SnapshotFormat.FLOOR);
-      }
-      writer.beginBlock();
-      image.shards().forEach(writer::add);
-      writer.endBlock(SnapshotFormat.SHARDS);
-      writer.beginBlock();
-      byte leases = hasOwners(image) ? SnapshotFormat.OWNED_LEASES : SnapshotFormat.LEASES;
-      image.leases().forEach(lease -> writer.add(lease, leases));
-      writer.endBlock(leases);
-      writer.beginBlock();
-      image.scan(
-          entry -> {
-            writer.add(entry, keys);
-            return !image.isVoid();
-          });
-      writer.endBlock(keys);
-      checkNotVoid(image);
-      writer.beginBlock();
-      image.authEntries().forEach(writer::add);
-      writer.endBlock(SnapshotFormat.AUTH_STATE);
-      writer.beginBlock();
-      image.clients().forEach(writer::add);
-      writer.endBlock(SnapshotFormat.CLIENTS);
+      writer.writeState(image);
+      long stateBytes = writer.written;
+      writer.writeHistory(changes);
+      long historyBytes = writer.written - stateBytes;
+      writer.emit(SnapshotFormat.end(writer.sha256));
+      return new Size(
+          writer.written, writer.written - historyBytes + writer.referred, historyBytes);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } catch (UnreadableValueException e) {
       checkNotVoid(image);
       throw new IOException(e.getMessage(), e);
     }
-    writer.emit(SnapshotFormat.end(writer.sha256));
-    return new Size(writer.written, writer.written + writer.referred);
+  }
+
+  private void writeState(StateSource image) throws IOException {
+    byte keys = image.leases().isEmpty() ? SnapshotFormat.KEYS : SnapshotFormat.LEASED_KEYS;
+    if (image.compacted() != Command.Compact.NEVER) {
+      beginBlock();
+      block.putLong(image.compacted());
+      endBlock(SnapshotFormat.FLOOR);
+    }
+    beginBlock();
+    image.shards().forEach(this::add);
+    endBlock(SnapshotFormat.SHARDS);
+    beginBlock();
+    byte leases = hasOwners(image) ? SnapshotFormat.OWNED_LEASES : SnapshotFormat.LEASES;
+    image.leases().forEach(lease -> add(lease, leases));
+    endBlock(leases);
+    beginBlock();
+    image.scan(
+        entry -> {
+          add(entry, keys);
+          return !image.isVoid();
+        });
+    endBlock(keys);
+    checkNotVoid(image);
+    beginBlock();
+    image.authEntries().forEach(this::add);
+    endBlock(SnapshotFormat.AUTH_STATE);
+    beginBlock();
+    image.clients().forEach(this::add);
+    endBlock(SnapshotFormat.CLIENTS);
+  }
+
+  private void writeHistory(List<Changes> history) throws IOException {
+    beginBlock();
+    for (Changes changes : history) {
+      add(HistoryEntry.Revision.of(changes), null);
+      for (KeyChange change : changes.changes()) {
+        HistoryEntry.Change entry = HistoryEntry.Change.of(change);
+        add(entry, entry.before());
+      }
+    }
+    endBlock(SnapshotFormat.HISTORY);
   }
 
   private static void checkNotVoid(StateSource image) throws IOException {
@@ -172,23 +213,16 @@ public final class SnapshotWriter {
             .anyMatch(request -> OutcomeCodec.isNewerThanFirstRelease(request.outcome()));
   }
 
-  private void begin(SnapshotHeader header, int least, List<FileExtent> extents)
-      throws IOException {
+  private void begin(SnapshotHeader header, int least, List<Changes> history) throws IOException {
     ByteBuffer whole = SnapshotFormat.beginning(header, least);
-    if (extents.isEmpty()) {
+    if (files.isEmpty() && history.isEmpty()) {
       emitBeginning(whole);
       return;
     }
-    emitBeginning(SnapshotFormat.beginning(header, SnapshotFormat.VERSION));
-    beginBlock();
-    makeRoom(
-        SnapshotFormat.VALUE_FILES, Short.BYTES + extents.size() * SnapshotFormat.EXTENT_BYTES);
-    block.putShort((short) least);
-    for (FileExtent extent : extents) {
-      files.put(extent.number(), extent);
-      block.putLong(extent.number()).putInt(extent.bytes());
-    }
-    endBlock(SnapshotFormat.VALUE_FILES);
+    long floor = history.isEmpty() ? Contents.NO_HISTORY : history.getLast().revision() - 1;
+    Contents contents = new Contents(least, floor, List.copyOf(files.values()));
+    emitBeginning(SnapshotFormat.beginning(header, contents.version()));
+    emit(contents.block());
     referred = whole.remaining() - written;
   }
 
@@ -224,20 +258,23 @@ public final class SnapshotWriter {
   /** Adds a key to a block of this type, with the key's lease if the type has room for it. */
   private void add(KeyEntry entry, byte type) {
     VersionedValue versioned = entry.versioned();
-    VersionedValue.Stored stored =
-        !files.isEmpty() && versioned instanceof VersionedValue.Stored inFile ? inFile : null;
+    ValuePlace place = placeOf(versioned);
+    int size = versioned.value().size();
     makeRoom(
         type,
         SnapshotFormat.ENTRY_FIXED_BYTES
             + Long.BYTES
             + KeyCodec.size(entry.key())
             - Short.BYTES // which the fixed bytes include
-            + (stored == null ? versioned.value().size() : SnapshotFormat.REFERENCE_BYTES));
+            + (place == null ? size : SnapshotFormat.REFERENCE_BYTES));
     KeyCodec.encode(entry.key(), block);
-    if (stored == null) {
-      versioned.value().writeTo(block.putInt(versioned.value().size()));
+    if (place != null && versioned instanceof VersionedValue.Stored stored) {
+      block.putInt(SnapshotFormat.REFERENCE | size).putLong(place.file()).putInt(place.offset());
+      block.putLong(stored.digestHigh()).putLong(stored.digestLow());
+      referredInBlock += size - SnapshotFormat.REFERENCE_BYTES;
+      referred += size - SnapshotFormat.REFERENCE_BYTES;
     } else {
-      putReference(stored);
+      versioned.value().writeTo(block.putInt(size));
     }
     block
         .putLong(versioned.version())
@@ -250,19 +287,25 @@ public final class SnapshotWriter {
     endFullBlock(type);
   }
 
-  private void putReference(VersionedValue.Stored stored) {
-    int size = stored.value().size();
-    if (!(stored.value() instanceof StoredValue value
-        && value.location() instanceof ValuePlace place
-        && isListed(place, size))) {
-      throw new UncheckedIOException(
-          new IOException(
-              "the state was replaced, or has lost its history, while the snapshot began"));
+  private void add(HistoryEntry entry, @Nullable VersionedValue before) {
+    ValuePlace place = before == null ? null : placeOf(before);
+    makeRoom(SnapshotFormat.HISTORY, HistoryFormat.size(entry, place));
+    HistoryFormat.encode(entry, place, block);
+    referredInBlock += before == null || place == null ? 0 : before.value().size();
+    endFullBlock(SnapshotFormat.HISTORY);
+  }
+
+  /** Returns where the version's value lies, or null if the snapshot must hold the value. */
+  private @Nullable ValuePlace placeOf(VersionedValue version) {
+    if (files.isEmpty() || !(version.value() instanceof StoredValue value)) {
+      return null;
     }
-    block.putInt(SnapshotFormat.REFERENCE | size).putLong(place.file()).putInt(place.offset());
-    block.putLong(stored.digestHigh()).putLong(stored.digestLow());
-    referredInBlock += size - SnapshotFormat.REFERENCE_BYTES;
-    referred += size - SnapshotFormat.REFERENCE_BYTES;
+    if (value.location() instanceof ValuePlace place && isListed(place, value.size())) {
+      return place;
+    }
+    throw new UncheckedIOException(
+        new IOException(
+            "the state was replaced, or has lost its history, while the snapshot began"));
   }
 
   private boolean isListed(ValuePlace place, int size) {

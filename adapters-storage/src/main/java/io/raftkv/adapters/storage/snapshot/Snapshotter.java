@@ -1,7 +1,6 @@
 package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.adapters.storage.disk.NoSpaceException;
-import io.raftkv.adapters.storage.value.FileExtent;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
@@ -46,6 +45,7 @@ public final class Snapshotter {
   private List<CompletableFuture<SnapshotReply>> currentCallers = List.of();
   private @Nullable Snapshot newest; // used by the executor's thread only
   private volatile long newestBytes;
+  private volatile long historyBytes; // in the newest snapshot; 0 if an earlier process took it
   private long writesSince;
   private long logBytesSince;
   private long valueBytesDue = LONG_LOG_BYTES; // as the value log counts them
@@ -124,11 +124,13 @@ public final class Snapshotter {
   }
 
   /**
-   * Returns whether the log has grown by a quarter of the newest snapshot. If a large state changes
-   * little, more snapshots would write far more than the log itself.
+   * Returns whether the log has grown by a quarter of the newest snapshot's state, and by all of
+   * its history. If a large state changes little, more snapshots would write far more than the log
+   * itself.
    */
   private boolean isWorthwhile() {
-    return logBytesSince >= newestBytes / LOG_SHARE;
+    long history = historyBytes;
+    return logBytesSince >= (newestBytes - history) / LOG_SHARE + history;
   }
 
   /** Counts the entries that the start found after the newest snapshot, each as one write. */
@@ -234,10 +236,9 @@ public final class Snapshotter {
     long began = System.nanoTime();
     Snapshot taken;
     try {
-      List<FileExtent> files = snapshots.values().sync();
-      SnapshotFolder.Written written = snapshots.write(image, System.currentTimeMillis(), files);
-
+      SnapshotFolder.Written written = snapshots.writeOwn(image, System.currentTimeMillis());
       newestBytes = written.bytes();
+      historyBytes = written.historyBytes();
       SnapshotFolder.Stored stored = written.stored();
       taken =
           new Snapshot(

@@ -3,6 +3,7 @@ package io.raftkv.adapters.storage.snapshot;
 import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.UnreadableValueException;
+import io.raftkv.domain.mvcc.HistoryEntry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,17 +12,23 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 
 /**
  * A snapshot that refers to value files, read as one that holds its values. Backups and other nodes
- * get this form, which has the oldest version that can express the state. For one thread.
+ * get this form. Without its history, it has the oldest version that can express the state. For one
+ * thread.
  */
 final class WholeSnapshot extends InputStream {
+  private static final Logger LOG = LogManager.getLogger(WholeSnapshot.class);
+
   private final SnapshotReader reader;
   private final SnapshotReader.Values values;
   private final Closeable files;
   private final MessageDigest sha256 = SnapshotFormat.sha256();
   private ByteBuffer current;
+  private boolean passesHistory;
   private boolean ended;
   private boolean closed;
 
@@ -31,11 +38,25 @@ final class WholeSnapshot extends InputStream {
    * @param files closes the snapshot, and releases its value files
    */
   WholeSnapshot(
-      SnapshotReader reader, SnapshotHeader header, SnapshotReader.Values values, Closeable files) {
+      SnapshotReader reader,
+      SnapshotHeader header,
+      SnapshotReader.Values values,
+      boolean withHistory,
+      Closeable files) {
     this.reader = reader;
     this.values = values;
     this.files = files;
-    current = SnapshotFormat.beginning(header, reader.wholeVersion());
+    Contents contents = reader.contents();
+    passesHistory = withHistory && contents.hasHistory();
+    if (passesHistory) {
+      ByteBuffer first = SnapshotFormat.beginning(header, SnapshotFormat.VERSION);
+      ByteBuffer second =
+          new Contents(contents.wholeVersion(), contents.historyFloor(), List.of()).block();
+      current =
+          ByteBuffer.allocate(first.remaining() + second.remaining()).put(first).put(second).flip();
+    } else {
+      current = SnapshotFormat.beginning(header, contents.wholeVersion());
+    }
     sha256.update(current.duplicate());
   }
 
@@ -48,7 +69,7 @@ final class WholeSnapshot extends InputStream {
   @Override
   public int read(byte[] into, int offset, int length) throws IOException {
     Objects.checkFromIndexSize(offset, length, into.length);
-    if (length > 0 && !current.hasRemaining()) {
+    while (length > 0 && !current.hasRemaining()) {
       if (ended) {
         return -1;
       }
@@ -66,8 +87,12 @@ final class WholeSnapshot extends InputStream {
         ended = true;
         return SnapshotFormat.end(sha256);
       }
-      List<ByteBuffer> parts = parts(block);
+      List<ByteBuffer> parts =
+          block.type() == SnapshotFormat.HISTORY ? historyParts(block) : parts(block);
       int length = parts.stream().mapToInt(ByteBuffer::remaining).sum();
+      if (length == 0) {
+        return ByteBuffer.allocate(0);
+      }
       ByteBuffer out = ByteBuffer.allocate(SnapshotFormat.BLOCK_HEADER_BYTES + length);
       out.position(SnapshotFormat.BLOCK_HEADER_BYTES);
       parts.forEach(out::put);
@@ -108,6 +133,29 @@ final class WholeSnapshot extends InputStream {
           }
           parts.add(in.slice(start, in.position() - start));
         });
+    return parts;
+  }
+
+  /** Works as {@link #parts}. A damaged value ends the history, so that the keys still arrive. */
+  private List<ByteBuffer> historyParts(SnapshotReader.Block block)
+      throws MalformedSnapshotException {
+    List<ByteBuffer> parts = new ArrayList<>();
+    if (passesHistory) {
+      try {
+        SnapshotReader.parse(
+            block.payload(),
+            block.start(),
+            () -> {
+              HistoryEntry entry = HistoryFormat.decode(block.payload(), values);
+              ByteBuffer part = ByteBuffer.allocate(HistoryFormat.size(entry, null));
+              HistoryFormat.encode(entry, null, part);
+              parts.add(part.flip());
+            });
+      } catch (UnreadableValueException e) {
+        LOG.warn("{}; another node gets only the history after that value", e.getMessage());
+        passesHistory = false;
+      }
+    }
     return parts;
   }
 

@@ -74,6 +74,11 @@ public final class GroupValues implements ValueLog {
   }
 
   @Override
+  public boolean keepsHistory() {
+    return !environment.options.equals(ValueOptions.OFF);
+  }
+
+  @Override
   public Value keep(Value value) {
     if (value.size() < thresholdBytes()) {
       return value.inMemory();

@@ -20,8 +20,10 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateImage;
+import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.testkit.fuzz.FuzzTarget;
@@ -44,6 +46,20 @@ import org.junit.jupiter.api.Test;
 final class IndexSnapshotFuzzTest implements FuzzTarget<byte[]> {
   private static final int THRESHOLD_BYTES = 10;
 
+  /** Takes the history, and writes no value. */
+  private static final ValueStore IN_PLACE =
+      new ValueStore() {
+        @Override
+        public int thresholdBytes() {
+          return 0;
+        }
+
+        @Override
+        public boolean keepsHistory() {
+          return true;
+        }
+      };
+
   private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
   private final Folder folder = disk.folder("snapshots");
   private final GroupValues values =
@@ -60,10 +76,18 @@ final class IndexSnapshotFuzzTest implements FuzzTarget<byte[]> {
   void anySnapshotIsReadOrRefused() throws Exception {
     values.open(folder, List.of());
     addSample(
+        false,
         put("a", 30, Command.NO_LEASE),
         put("b", 1, Command.NO_LEASE),
         put("c", 99, Command.NO_LEASE));
-    addSample(new Command.GrantLease(7, 5_000, null), put("d", THRESHOLD_BYTES, 7));
+    addSample(false, new Command.GrantLease(7, 5_000, null), put("d", THRESHOLD_BYTES, 7));
+    addSample(
+        true,
+        put("a", 2, Command.NO_LEASE),
+        new Command.SetDeadline(Key.of("c"), 9),
+        new Command.Delete(Key.of("b"), Precondition.NONE),
+        new Command.RevokeLease(7),
+        put("b", 20, Command.NO_LEASE));
     Fuzzer.run(this, 2_000);
   }
 
@@ -71,18 +95,26 @@ final class IndexSnapshotFuzzTest implements FuzzTarget<byte[]> {
     return new Command.Put(Key.of(key), Value.wrap(new byte[bytes]), 0, Precondition.NONE, lease);
   }
 
-  private void addSample(Command... commands) throws IOException, MalformedBytesException {
+  private void addSample(boolean withHistory, Command... commands)
+      throws IOException, MalformedBytesException {
     long index = machine.view().appliedIndex() + 1;
     var _ = machine.apply(new LogEntry(index, new CommandBatch(1, List.of(commands))));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (StateImage image = machine.image()) {
       SnapshotHeader header = new SnapshotHeader(image.view(), 1);
-      var _ = SnapshotWriter.write(image, header, values.sync(), SnapshotWriter.Sink.of(out));
+      var _ =
+          SnapshotWriter.write(
+              image,
+              header,
+              values.sync(),
+              withHistory ? image.changes() : List.of(),
+              SnapshotWriter.Sink.of(out));
     }
     byte[] snapshot = out.toByteArray();
     byte[] whole = whole(snapshot);
     assertFalse(Arrays.equals(snapshot, whole));
-    assertEquals(machine.view(), SnapshotReader.load(source(whole), new StateCheck()).view());
+    assertEquals(
+        machine.view(), SnapshotReader.loadWithHistory(source(whole), new StateCheck()).view());
     int end = SnapshotFormat.BLOCK_HEADER_BYTES + SnapshotFormat.SHA256_BYTES;
     samples.add(Arrays.copyOf(snapshot, snapshot.length - end));
   }
@@ -101,7 +133,12 @@ final class IndexSnapshotFuzzTest implements FuzzTarget<byte[]> {
   @Override
   public byte @Nullable [] parse(byte[] input) throws IOException {
     try {
-      var _ = SnapshotReader.load(source(input), _ -> new StateCheck(), this::valuesIn);
+      StateMachine started =
+          new StateMachine(
+              new Retention(100, 1 << 20), RequestLimits.STANDARD, IN_PLACE, ChangeListener.NONE);
+      StateLoader loader = started.loader();
+      started.install(
+          loader, SnapshotReader.load(source(input), _ -> loader, this::valuesIn).view());
     } catch (MalformedBytesException refused) {
       // Most changes alter the state's hash, which only this reader checks.
     }
@@ -121,11 +158,11 @@ final class IndexSnapshotFuzzTest implements FuzzTarget<byte[]> {
   private byte[] whole(byte[] snapshot) throws IOException, MalformedBytesException {
     SnapshotReader reader = new SnapshotReader(source(snapshot));
     SnapshotHeader header = reader.header();
-    if (reader.files().isEmpty()) {
+    if (reader.contents().files().isEmpty()) {
       throw new MalformedBytesException("not an index");
     }
     try (InputStream in =
-        new WholeSnapshot(reader, header, reader.open(this::valuesIn), () -> {})) {
+        new WholeSnapshot(reader, header, reader.open(this::valuesIn), true, () -> {})) {
       return in.readAllBytes();
     }
   }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.storage.cipher.DataKey;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.DiskFile;
+import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
@@ -33,6 +34,9 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.HistoryEntry;
+import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.state.StateMachine;
 import java.io.ByteArrayInputStream;
@@ -43,12 +47,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -73,6 +79,7 @@ final class ValueFilesTest {
   private ValueEnvironment environment = ValueEnvironment.off();
   private GroupValues values = GroupValues.off();
   private StateMachine machine = Batches.machine();
+  private long history = HISTORY;
   private OpenedLog log;
 
   @BeforeEach
@@ -92,7 +99,7 @@ final class ValueFilesTest {
                 new ValueOptions(1_000, FILE_BYTES, 1, UNWRITTEN_BYTES, 0), Runnable::run)
             : ValueEnvironment.off();
     values = new GroupValues(environment);
-    machine = Batches.machine(values, HISTORY);
+    machine = Batches.machine(values, history);
     return OpenedLog.open(
         new SimulatedWalEnvironment(disk, values),
         OPTIONS,
@@ -208,6 +215,70 @@ final class ValueFilesTest {
     assertTrue(environment.movedBytes() < (long) updates * VALUE_BYTES);
     start();
     assertHasAll();
+  }
+
+  @Test
+  void historyOutlastsSnapshotsRestartsAndTheMovesOfItsValues() throws IOException {
+    history = 90;
+    start();
+    for (int round = 0; round < 6; round++) {
+      for (int i = 0; i < 40; i++) {
+        write(put("k" + random.nextInt(30), random.nextBoolean() ? VALUE_BYTES : 20));
+      }
+      var _ = snapshot();
+      var _ = snapshot();
+      start();
+      assertEquals(0, environment.reads());
+      assertEquals(Math.max(0, model.view().revision() - history), machine.keySpace().floor());
+      assertHasAll();
+    }
+  }
+
+  @Test
+  void anotherNodeGetsTheHistoryUpToADamagedValue() throws Exception {
+    for (int i = 0; i < 5; i++) {
+      write(put("k", VALUE_BYTES));
+    }
+    var _ = snapshot();
+    assertEquals(0, fetched().keySpace().floor());
+
+    change(
+        FIRST_FILE,
+        bytes -> {
+          bytes[VALUE_BYTES + 500] ^= 1; // of revision 2
+          return bytes;
+        });
+    StateMachine follower = fetched();
+    assertEquals(3, follower.keySpace().floor());
+    assertEquals(Batches.contents(model, 3), Batches.contents(follower, 3));
+
+    SnapshotFolder folder = new SnapshotFolder(disk.folder("snapshots"));
+    List<String> damaged = new ArrayList<>();
+    folder.checkValues(
+        folder.newestFirst().getFirst(),
+        (_, _) -> true,
+        (key, isOld, _) -> damaged.add(key.utf8() + " " + isOld));
+    assertEquals(List.of("k true"), damaged);
+  }
+
+  /** Returns the state of another node that has fetched the newest snapshot with its history. */
+  private StateMachine fetched() throws IOException, MalformedBytesException {
+    Folder files = new SimulatedDisk(random.split()).folder("snapshots");
+    GroupValues theirs = new GroupValues(environment);
+    SnapshotFolder to = new SnapshotFolder(files, theirs);
+    to.openValues();
+    SnapshotFolder from = new SnapshotFolder(disk.folder("snapshots"));
+    SnapshotFolder.Stored stored;
+    try (InputStream in = from.open(from.newestFirst().getFirst(), true)) {
+      stored = to.adopt(SnapshotReader.Source.of(in)).stored();
+    }
+    try (InputStream backup = to.open(stored)) {
+      assertEquals(model.view(), loaded(backup.readAllBytes()).view());
+    }
+    StateMachine follower = Batches.machine(theirs, history);
+    StateLoader loader = follower.loader();
+    follower.install(loader, to.load(stored, loader).view());
+    return follower;
   }
 
   @Test
@@ -357,6 +428,8 @@ final class ValueFilesTest {
 
   @Test
   void damageThatOnlyTheHistoryNeedsPreventsNoStart() throws IOException {
+    history = 1; // so that the start applies the log to the older snapshot
+    start();
     write(put("k", VALUE_BYTES));
     var _ = snapshot();
     write(new Command.SetDeadline(Key.of("k"), 9));
@@ -474,18 +547,7 @@ final class ValueFilesTest {
   /** The folder was written by the first version with value files, and never changes. */
   @Test
   void theKeptFolderOfSnapshotFormat11Opens(@TempDir Path copy) throws Exception {
-    Path kept = Path.of(Objects.requireNonNull(getClass().getResource("/snapshot-11")).toURI());
-    Files.createDirectory(copy.resolve("snapshots"));
-    try (Stream<Path> files = Files.list(kept)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, copy.resolve("snapshots").resolve(file.getFileName().toString()));
-      }
-    }
-    StateMachine opened = Batches.machine();
-    WriteAheadLog wal = new WriteAheadLog(copy, DataKeys.none(), OPTIONS, WalObserver.NONE);
-    assertInstanceOf(LogStart.Ready.class, wal.start(ReplicatedState.of(opened)));
-    wal.close();
-
+    StateMachine opened = openKept("/snapshot-11", copy);
     assertEquals(
         Map.of(
             Key.of("large"),
@@ -495,5 +557,46 @@ final class ValueFilesTest {
             Key.of("small"),
             Value.of("small")),
         Batches.contents(opened, opened.view().revision()));
+  }
+
+  /** The folder was written by the first version with history in snapshots, and never changes. */
+  @Test
+  void theKeptFolderOfSnapshotFormat12Opens(@TempDir Path copy) throws Exception {
+    StateMachine opened = openKept("/snapshot-12", copy);
+    Key large = Key.of("large");
+    Key small = Key.of("small");
+    Value first = Value.of("old ".repeat(300));
+    Value second = Value.of("new ".repeat(300));
+    assertEquals(Map.of(large, first, small, Value.of("small")), Batches.contents(opened, 2));
+    assertEquals(Map.of(large, second, small, Value.of("small")), Batches.contents(opened, 4));
+    assertEquals(Map.of(large, second), Batches.contents(opened, 5));
+    List<Changes> changes = opened.history().backFrom(5);
+    assertEquals(
+        List.of(
+            KeyChange.Kind.DELETE,
+            KeyChange.Kind.TTL,
+            KeyChange.Kind.PUT,
+            KeyChange.Kind.PUT,
+            KeyChange.Kind.PUT),
+        changes.stream().map(one -> one.changes().getFirst().kind()).toList());
+    assertEquals(
+        new HistoryEntry.Revision(3, 3, 0, 3_000, 1, new UUID(1, 2)),
+        HistoryEntry.Revision.of(changes.get(2)));
+  }
+
+  private StateMachine openKept(String resource, Path copy) throws Exception {
+    Path kept = Path.of(Objects.requireNonNull(getClass().getResource(resource)).toURI());
+    Files.createDirectory(copy.resolve("snapshots"));
+    try (Stream<Path> files = Files.list(kept)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve("snapshots").resolve(file.getFileName().toString()));
+      }
+    }
+    GroupValues ofCopy = new GroupValues(environment);
+    StateMachine opened = Batches.machine(ofCopy, HISTORY);
+    WriteAheadLog wal = new WriteAheadLog(copy, DataKeys.none(), ofCopy, OPTIONS, WalObserver.NONE);
+    assertInstanceOf(LogStart.Ready.class, wal.start(ReplicatedState.of(opened)));
+    wal.close();
+    return opened;
   }
 }

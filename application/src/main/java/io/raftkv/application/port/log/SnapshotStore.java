@@ -68,13 +68,22 @@ public interface SnapshotStore {
   /** Returns the last entry in the older snapshot, as {@link Listener#taken} reports it. */
   long oldest();
 
+  /** Returns whether these snapshots hold the history, and so should one from elsewhere. */
+  boolean keepsHistory();
+
   /**
    * Opens the newest snapshot, to be sent elsewhere. The stream stays readable when newer snapshots
    * replace this one.
    *
+   * @param withHistory whether the receiver wants the history, if the snapshot has it
    * @throws java.io.FileNotFoundException if there is no snapshot
    */
-  InputStream read() throws IOException;
+  InputStream read(boolean withHistory) throws IOException;
+
+  /** Opens the newest snapshot without its history. */
+  default InputStream read() throws IOException {
+    return read(false);
+  }
 
   /**
    * Stores a snapshot from elsewhere. The snapshot is verified while it is written to a temporary

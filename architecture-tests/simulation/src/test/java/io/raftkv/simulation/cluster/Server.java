@@ -11,6 +11,7 @@ import io.raftkv.application.account.RoleService;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.api.Origin;
+import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Snapshots;
@@ -46,8 +47,11 @@ import io.raftkv.application.shard.transfer.RangeTransferWorker;
 import io.raftkv.application.shard.txn.IntentResolver;
 import io.raftkv.application.shard.watch.RangeFeedServer;
 import io.raftkv.application.shard.watch.ShardedWatches;
+import io.raftkv.application.store.HistoryCompactor;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.domain.access.Action;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.engine.SeededRandom;
 import io.raftkv.simulation.engine.SimulatedExecutor;
 import io.raftkv.simulation.engine.SimulatedProcess;
@@ -214,6 +218,9 @@ public final class Server implements ReplicaFactory {
   private void startGroupTasks() {
     process.every(Duration.ofMillis(50), new ReadWarmup(first.readGate(), process::nanoTime)::tick);
     process.every(PLANNING, this::collectValues);
+    if (settings.historyRetention().isPositive()) {
+      process.every(HistoryCompactor.PERIOD, () -> groups().forEach(this::compactOldHistory));
+    }
     process.every(LeaseExpirer.PERIOD, first.leaseExpirer()::tick);
     process.every(
         Duration.ofMillis(100),
@@ -232,6 +239,20 @@ public final class Server implements ReplicaFactory {
               environment);
       process.every(PLANNING, () -> failOnError(admin.attempt()));
     }
+  }
+
+  private void compactOldHistory(Group group) {
+    failOnError(
+        group
+            .historyCompactor()
+            .compact(settings.historyRetention())
+            .thenAccept(
+                reply ->
+                    process
+                        .simulator()
+                        .countIf(
+                            reply instanceof WriteReply.Applied(Outcome.Compacted _),
+                            RareEvent.OLD_HISTORY_COMPACTED)));
   }
 
   private void collectValues() {

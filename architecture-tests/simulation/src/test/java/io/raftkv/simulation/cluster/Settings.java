@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param fills whether a client keeps adding keys, far beyond the quota
  * @param clockErrorMillis how far a clock that counts can be from the true time
  * @param faultPauseMillis the longest time between two faults
+ * @param historyRetention the age at which leaders compact the history; zero if they do not
  */
 public record Settings(
     int nodes,
@@ -40,7 +41,8 @@ public record Settings(
     BalancerOptions balancer,
     List<Fault> faults,
     int clockErrorMillis,
-    int faultPauseMillis) {
+    int faultPauseMillis,
+    Duration historyRetention) {
 
   public static Settings draw(SeededRandom random) {
     int entryBytes = random.oneOf(4, 8, 16) << 10;
@@ -74,7 +76,8 @@ public record Settings(
         balancer,
         faults,
         faults.contains(Fault.CLOCK_JUMP) ? 5_000 : 2,
-        random.oneOf(1_500, 4_000, 10_000));
+        random.oneOf(1_500, 4_000, 10_000),
+        Duration.ofSeconds(random.oneOf(0, 0, 5, 20)));
   }
 
   /** Returns settings without faults or tight limits, in which no shard moves by itself. */
@@ -99,7 +102,8 @@ public record Settings(
         balancer,
         List.of(),
         /* clockErrorMillis= */ 0,
-        /* faultPauseMillis= */ 0);
+        /* faultPauseMillis= */ 0,
+        /* historyRetention= */ Duration.ZERO);
   }
 
   /** Returns the size of the largest entry. The first group takes larger ones than a shard. */

@@ -61,6 +61,11 @@ final class SimulatedValues implements ValueLog {
   }
 
   @Override
+  public boolean keepsHistory() {
+    return thresholdBytes < Integer.MAX_VALUE;
+  }
+
+  @Override
   public Value keep(Value value) {
     if (value.size() < thresholdBytes) {
       return value.inMemory();

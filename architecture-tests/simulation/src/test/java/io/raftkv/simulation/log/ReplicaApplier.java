@@ -19,6 +19,9 @@ import java.util.concurrent.CompletableFuture;
  * outcomes and the same hash as the reference, whatever snapshot it began with.
  */
 final class ReplicaApplier {
+  /** The share of the snapshots that have history, as on nodes with values on disk. */
+  private static final double WITH_HISTORY = 0.3;
+
   private final SimulatedReplica replica;
   private final SimulatedGroup group;
   private final Simulator simulator;
@@ -53,7 +56,8 @@ final class ReplicaApplier {
 
   void applyUpTo(long index) {
     commitIndex = Math.max(commitIndex, index);
-    if (!isScheduled && appliedIndex < commitIndex) {
+    boolean isHeld = group.holdsFollowers && replica.ledTerm() == null;
+    if (!isScheduled && !isHeld && appliedIndex < commitIndex) {
       isScheduled = true;
       replica.process().runAfter(replica.diskDelay(), this::applySome);
     }
@@ -83,6 +87,9 @@ final class ReplicaApplier {
 
   private void install(StoredSnapshot snapshot) {
     snapshot.installInto(state);
+    try (StateImage installed = state.image()) {
+      simulator.countIf(!installed.changes().isEmpty(), RareEvent.HISTORY_FROM_SNAPSHOT);
+    }
     appliedIndex = snapshot.index();
     snapshotBegunAt = appliedIndex;
     replica.applied(appliedIndex, new AppendReply.Unknown("a snapshot has replaced its entry"));
@@ -124,8 +131,12 @@ final class ReplicaApplier {
   private SnapshotReply write(StateImage image) {
     try (image) {
       StoredSnapshot snapshot = StoredSnapshot.of(image);
-      snapshot.verify(); // now, since most snapshots are never loaded
-      replica.requireFiles().add(snapshot);
+      if (simulator.random().chance(WITH_HISTORY)) {
+        replica.requireFiles().add(StoredSnapshot.withHistory(image, simulator));
+      } else {
+        snapshot.verify(); // now, since most snapshots are never loaded
+        replica.requireFiles().add(snapshot);
+      }
       return new SnapshotReply.Taken(snapshot.asSnapshot());
     } catch (IOException isVoid) {
       return new SnapshotReply.Failed(isVoid.toString());

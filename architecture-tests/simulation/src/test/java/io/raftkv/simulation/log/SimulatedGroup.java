@@ -47,6 +47,7 @@ public final class SimulatedGroup {
   private long firstIndex = 1;
   private @Nullable Term term;
   private long quorumNanos;
+  boolean holdsFollowers;
 
   /** A committed entry, with what the reference state made of it. The log's own have no batch. */
   record Entry(
@@ -94,6 +95,11 @@ public final class SimulatedGroup {
 
   public StateMachine reference() {
     return reference;
+  }
+
+  /** Sets whether followers only store the committed entries, and apply none. */
+  public void holdFollowers(boolean holds) {
+    holdsFollowers = holds;
   }
 
   public List<String> members() {

@@ -6,12 +6,19 @@ import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.snapshot.StateCheck;
+import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.snapshot.StateSink;
 import io.raftkv.domain.snapshot.StateSource;
+import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.state.StateMachine;
+import io.raftkv.simulation.engine.Simulator;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,6 +30,34 @@ public record StoredSnapshot(AppliedState view, Value file) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     var _ = SnapshotWriter.write(state, state.view().clockMillis(), SnapshotWriter.Sink.of(out));
     return new StoredSnapshot(state.view(), Value.wrap(out.toByteArray()));
+  }
+
+  /** Writes a state with its history, and checks that a node with enough room gets all of that. */
+  static StoredSnapshot withHistory(StateImage image, Simulator simulator) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    var _ =
+        SnapshotWriter.writeWithHistory(
+            image, image.view().clockMillis(), SnapshotWriter.Sink.of(out));
+    StoredSnapshot snapshot = new StoredSnapshot(image.view(), Value.wrap(out.toByteArray()));
+    StateMachine loaded =
+        new StateMachine(
+            new Retention(Integer.MAX_VALUE, 1L << 40),
+            RequestLimits.STANDARD,
+            new SimulatedHistory(),
+            ChangeListener.NONE);
+    snapshot.installInto(ReplicatedState.of(loaded));
+    simulator.check(
+        loaded.history().backFrom(image.revision()).size() == image.changes().size(),
+        () -> "the history in the snapshot of entry " + snapshot.index() + " contradicts its keys");
+    return snapshot;
+  }
+
+  /** Keeps history, and all values in the heap. */
+  private record SimulatedHistory() implements ValueStore {
+    @Override
+    public boolean keepsHistory() {
+      return true;
+    }
   }
 
   /** Reads a file, and verifies it. */
@@ -45,7 +80,8 @@ public record StoredSnapshot(AppliedState view, Value file) {
 
   private static AppliedState load(byte[] file, StateSink into) {
     try {
-      return SnapshotReader.load(SnapshotReader.Source.of(new ByteArrayInputStream(file)), into)
+      return SnapshotReader.loadWithHistory(
+              SnapshotReader.Source.of(new ByteArrayInputStream(file)), into)
           .view();
     } catch (IOException | MalformedSnapshotException | NewerFormatException e) {
       throw new AssertionError("a snapshot cannot be read", e);

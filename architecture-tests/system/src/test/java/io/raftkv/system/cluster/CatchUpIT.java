@@ -35,6 +35,9 @@ final class CatchUpIT {
   private ClusterProcesses cluster;
   private ClusterNode late;
 
+  /** A revision of the key {@code past} that only the history in a snapshot has. */
+  private long pastRevision;
+
   @BeforeEach
   void writeWhileOneNodeIsDown() throws IOException {
     cluster =
@@ -51,6 +54,8 @@ final class CatchUpIT {
     late = cluster.without(cluster.awaitLeader()).getFirst();
     late.kill();
     write(50, 2_400);
+    pastRevision = cluster.awaitLeader().client().put("past", VALUE).revision();
+    assertEquals(201, cluster.awaitLeader().client().put("past", "overwritten").status());
     assertEquals(200, cluster.awaitLeader().client().post("/admin/snapshot", "").status());
     write(2_400, 2_450);
   }
@@ -101,6 +106,7 @@ final class CatchUpIT {
     assertTrue(
         late.log().contains("fetched a snapshot"), "no snapshot was fetched:\n" + late.logTail());
     assertCounted();
+    assertEquals(VALUE, late.client().get("/keys/past?revision=" + pastRevision).body());
     NodeResponse ttl = late.client().get("/keys/timed/ttl");
     assertTrue(ttl.json().number("ttl_seconds") > 3_000, ttl::toString);
     assertServes();
@@ -112,6 +118,9 @@ final class CatchUpIT {
       Exposition metrics = Exposition.of(node.client().get("/metrics").body());
       assertTrue(metrics.sum("raftkv_wal_entries_compacted_total") > 0);
       assertTrue(metrics.sum("raftkv_compaction_duration_seconds_sum") > 0);
+      assertTrue(metrics.sum("raftkv_history_evicted_revisions_total") > 0);
+      assertTrue(metrics.sum("raftkv_history_evicted_age_seconds") > 0);
+      assertTrue(node.log().contains("the history is full"), node::logTail);
     }
     Exposition metrics = Exposition.of(late.client().get("/metrics").body());
     double fetched =
@@ -130,5 +139,8 @@ final class CatchUpIT {
     cluster.without(late).getFirst().restart();
     cluster.awaitReady(cluster.nodes());
     cluster.awaitSameContent(cluster.nodes());
+    for (ClusterNode node : cluster.nodes()) {
+      assertEquals(VALUE, node.client().get("/keys/past?revision=" + pastRevision).body());
+    }
   }
 }

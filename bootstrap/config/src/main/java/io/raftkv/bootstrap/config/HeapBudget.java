@@ -112,7 +112,7 @@ public record HeapBudget(long heapBytes) {
 
   /** Returns the limit for superseded values. */
   public long historyBytes(Configuration configuration) {
-    return Math.min(configuration.value(Settings.HISTORY_BYTES), heapBytes / 8);
+    return Math.min(configuration.historyBytes(), heapBytes / 8);
   }
 
   /** Returns the limit for superseded values while a snapshot is written, which needs them. */

@@ -130,19 +130,27 @@ public final class Settings {
           "sync each write to disk before it is acknowledged; with false, a power cut loses"
               + " writes");
 
+  public static final Setting<Duration> HISTORY_RETENTION =
+      plain(
+          "storage.history_retention",
+          SettingType.DURATION,
+          "0s",
+          "the age at which history is compacted; 0 means never; with values on disk, the default is 24h");
+
   public static final Setting<Long> HISTORY_REVISIONS =
       plain(
           "storage.history_revisions",
           SettingType.number("revisions", 0, Long.MAX_VALUE),
           "100000",
-          "how many past revisions can still be read");
+          "how many past revisions can still be read; with values on disk, the default is no limit");
 
   public static final Setting<Long> HISTORY_BYTES =
       plain(
           "storage.history_bytes",
           SettingType.number("bytes", 0, Long.MAX_VALUE),
           "67108864",
-          "the most memory for superseded values, in bytes; never more than an eighth of the heap");
+          "the most memory for superseded values, in bytes; never more than an eighth of the heap;"
+              + " with values on disk, the default is 256 MiB");
 
   public static final Setting<Long> QUOTA_BYTES =
       plain(

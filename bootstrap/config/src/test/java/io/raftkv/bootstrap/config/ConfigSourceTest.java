@@ -10,6 +10,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -309,6 +310,34 @@ final class ConfigSourceTest {
     String again = print("--print-config", "--config", file("p.yaml", printed));
     assertEquals(
         printed.replaceAll("  # .*", ""), again.replaceAll("  # /.*", "").replaceAll("  # .*", ""));
+  }
+
+  @Test
+  void valuesOnDiskChangeOnlyTheDefaultsOfHistory() throws IOException {
+    Configuration inHeap = run(Map.of());
+    assertEquals(Duration.ZERO, inHeap.historyRetention());
+    assertEquals(100_000, inHeap.historyRevisions());
+    assertEquals(64 << 20, inHeap.historyBytes());
+
+    String quota = "--storage.disk-quota-bytes=1000000";
+    Configuration printed =
+        run(Map.of(), "--config", file("p.yaml", print("--print-config", quota)));
+    for (Configuration onDisk : List.of(run(Map.of(), quota), printed)) {
+      assertEquals(Duration.ofDays(1), onDisk.historyRetention());
+      assertEquals(Long.MAX_VALUE, onDisk.historyRevisions());
+      assertEquals(256 << 20, onDisk.historyBytes());
+    }
+
+    Configuration set =
+        run(
+            Map.of(),
+            quota,
+            "--storage.history-retention=0s",
+            "--storage.history-revisions=100000",
+            "--storage.history-bytes=7");
+    assertEquals(Duration.ZERO, set.historyRetention());
+    assertEquals(100_000, set.historyRevisions());
+    assertEquals(7, set.historyBytes());
   }
 
   @Test

@@ -37,7 +37,7 @@ final class DamagedValues {
       try {
         if (reports.get(i) instanceof FileReport.Snapshot) {
           snapshots.checkValues(
-              stored.get(i), found::isNew, (key, why) -> found.add(key, index, why));
+              stored.get(i), found::isNew, (key, isOld, why) -> found.add(key, isOld, index, why));
         }
       } catch (MalformedSnapshotException e) {
         found.lines.add(snapshots.describe(stored.get(i)) + " is corrupt " + e.getMessage());
@@ -57,9 +57,10 @@ final class DamagedValues {
     return isNew;
   }
 
-  private void add(Key key, long index, String why) {
+  private void add(Key key, boolean isOld, long index, String why) {
     if (++count <= NAMED_MAX) {
-      lines.add(why + "; it is the value of the key " + escaped(key) + " as of entry " + index);
+      String which = isOld ? "an old value" : "the value";
+      lines.add(why + "; it is " + which + " of the key " + escaped(key) + " as of entry " + index);
     }
   }
 

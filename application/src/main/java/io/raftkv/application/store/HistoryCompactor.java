@@ -1,0 +1,101 @@
+package io.raftkv.application.store;
+
+import io.raftkv.application.log.GroupCommit;
+import io.raftkv.domain.access.Actor;
+import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.access.Credential;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.mvcc.ChangeHistory;
+import io.raftkv.domain.state.StateMachine;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposes the compaction of history that is older than its retention. Only the leader proposes,
+ * and the command goes through the log, so the history of all replicas begins at the same revision.
+ * One thread calls the methods at regular intervals; they do not block.
+ */
+public final class HistoryCompactor {
+  public static final Duration PERIOD = Duration.ofSeconds(1);
+
+  /** History may outlast its retention by a tenth, up to this time. That saves entries. */
+  private static final long SLACK_MILLIS_MAX = Duration.ofHours(1).toMillis();
+
+  private static final int SLACK_SHARE = 10;
+
+  /**
+   * The sender of compactions, which need one in every version. It is no user, so a command is
+   * denied if the auth state changes before it is applied. The next call then proposes another one.
+   */
+  private static final Actor NODE = new Actor(new UUID(0, 0), new Credential.Certificate());
+
+  private final StateMachine state;
+  private final GroupCommit groupCommit;
+  private final InstantSource clock;
+  private final BooleanSupplier leads;
+  private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+  private ChangeHistory counted;
+  private long evicted;
+
+  /**
+   * Revisions that were dropped early, because the history had reached a limit of its size.
+   *
+   * @param age the age of the last of them
+   */
+  public record Eviction(long revisions, Duration age) {}
+
+  /**
+   * Creates a compactor that compares the times in the history with the clock.
+   *
+   * @param leads whether this node leads or stands alone; must not block
+   */
+  public HistoryCompactor(
+      StateMachine state, GroupCommit groupCommit, InstantSource clock, BooleanSupplier leads) {
+    this.state = state;
+    this.groupCommit = groupCommit;
+    this.clock = clock;
+    this.leads = leads;
+    this.counted = state.history();
+  }
+
+  /**
+   * Proposes a compaction if one is due, and no earlier one is in progress. The revision that was
+   * the newest {@code retention} ago stays readable.
+   *
+   * @return completes when the proposal has its outcome, or at once if there is none
+   */
+  public CompletableFuture<?> compact(Duration retention) {
+    if (underWay.isDone() && leads.getAsBoolean()) {
+      long published = state.view().revision();
+      ChangeHistory history = state.history();
+      long horizon = clock.millis() - retention.toMillis();
+      long slack = Math.min(retention.toMillis() / SLACK_SHARE, SLACK_MILLIS_MAX);
+      if (history.revisionAt(horizon - slack, published) > history.floor() + 1) {
+        underWay =
+            groupCommit.submit(
+                new Command.Authenticated(
+                    new AuthContext(NODE, state.authState().revision()),
+                    new Command.Compact(history.revisionAt(horizon, published))));
+        return underWay;
+      }
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Returns what this replica has dropped early since the last call, or null if nothing. */
+  public @Nullable Eviction pollEviction() {
+    ChangeHistory history = state.history();
+    long before = history.equals(counted) ? evicted : 0; // a snapshot brings another history
+    counted = history;
+    evicted = history.evicted();
+    if (evicted == before) {
+      return null;
+    }
+    long age = Math.max(0, clock.millis() - history.evictedAtMillis());
+    return new Eviction(evicted - before, Duration.ofMillis(age));
+  }
+}
