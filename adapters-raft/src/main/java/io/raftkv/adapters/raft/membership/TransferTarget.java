@@ -10,13 +10,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the member to which a leader transfers its leadership. A process that has just started
  * executes its code slowly, because the JVM has not compiled it yet. So the node that has run for
- * longest is preferred, as long as its log is nearly complete.
+ * longest is preferred, as long as it has applied nearly all entries. A leader serves only after
+ * that.
  */
 final class TransferTarget {
   /** The time after which the JVM has compiled what a leader needs most. */
   private static final Duration WARM = Duration.ofMinutes(1);
 
-  /** The number of entries by which a log may be shorter than the longest one. */
+  /** The number of entries that a member may have applied less than the one that is furthest. */
   private static final long BEHIND_MAX = 1_000;
 
   private TransferTarget() {}
@@ -25,9 +26,9 @@ final class TransferTarget {
   static @Nullable String among(List<PeerStatus> reports) {
     List<PeerStatus> able =
         reports.stream().filter(report -> report.unavailableReason().isEmpty()).toList();
-    long longest = able.stream().mapToLong(PeerStatus::lastLogIndex).max().orElse(0);
+    long furthest = able.stream().mapToLong(PeerStatus::appliedIndex).max().orElse(0);
     return able.stream()
-        .filter(report -> report.lastLogIndex() >= longest - BEHIND_MAX)
+        .filter(report -> report.appliedIndex() >= furthest - BEHIND_MAX)
         .max(
             Comparator.comparingLong(TransferTarget::warmMillis)
                 .thenComparingLong(PeerStatus::lastLogIndex))

@@ -19,6 +19,11 @@ final class TransferTargetTest {
 
   private static PeerStatus report(
       String name, long lastIndex, Duration uptime, String unavailableReason) {
+    return report(name, lastIndex, lastIndex, uptime, unavailableReason);
+  }
+
+  private static PeerStatus report(
+      String name, long lastIndex, long appliedIndex, Duration uptime, String unavailableReason) {
     return new PeerStatus(
             name,
             new Release("1.0.0", 1),
@@ -31,7 +36,7 @@ final class TransferTargetTest {
             1,
             lastIndex,
             lastIndex,
-            lastIndex,
+            appliedIndex,
             0,
             List.of("n1", "n2", "n3"),
             unavailableReason,
@@ -49,6 +54,14 @@ final class TransferTargetTest {
             List.of(
                 report("n3", 5_010, Duration.ofSeconds(5), ""),
                 report("n2", 5_000, Duration.ofSeconds(30), ""))));
+  }
+
+  @Test
+  void aNodeThatHasYetToApplyItsLogIsPassedOver() {
+    assertEquals(
+        "n2",
+        TransferTarget.among(
+            List.of(report("n2", 5_000, DAY, ""), report("n3", 5_001, 100, DAY, ""))));
   }
 
   @Test

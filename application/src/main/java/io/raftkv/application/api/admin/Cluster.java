@@ -110,8 +110,19 @@ public interface Cluster {
     /** The state of a member that does not answer. */
     public static final String UNREACHABLE = "unreachable";
 
+    /** The entries of its own log that a member which keeps up may not have applied. */
+    private static final long UNAPPLIED_MAX = 100;
+
     public Member {
       addresses = Map.copyOf(addresses);
+    }
+
+    /**
+     * Returns whether the member would serve at once as the leader. A leader first applies its
+     * whole log, which takes a member that has just started a while.
+     */
+    public boolean canLeadAtOnce() {
+      return unavailableReason == null && matchIndex - appliedIndex <= UNAPPLIED_MAX;
     }
 
     /** Creates a member without further APIs. */

@@ -147,6 +147,7 @@ public final class ReplicaReconciler {
                 shard -> !changes.containsKey(shard.id()) && transferred.isOver(shard.id(), now))
             .stream()
             .filter(one -> one.from().equals(groups.shardClient().nodeId()))
+            .filter(this::isTargetReady)
             .findFirst()
             .orElse(null);
     Cluster cluster = move == null ? null : led(move.shard().id());
@@ -166,5 +167,13 @@ public final class ReplicaReconciler {
                     }
                   }));
     }
+  }
+
+  /** Raft hands over to any member that has the log, even if it has applied none of it. */
+  private boolean isTargetReady(ReplicaAllocator.ReplicaMove move) {
+    Cluster cluster = led(move.shard().id());
+    return cluster != null
+        && cluster.lastReported().stream()
+            .anyMatch(member -> member.id().equals(move.to().id()) && member.canLeadAtOnce());
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -105,6 +106,29 @@ class ScenarioTest {
 
           assertFalse(cluster.group(0).members().contains(leader));
           assertFalse(cluster.group(SHARD).members().contains(leader));
+        });
+  }
+
+  @Test
+  void aReplicaGetsNoLeadershipBeforeItHasAppliedItsLog() {
+    play(
+        () -> {
+          Server leader = leaderOf(SHARD);
+          cluster.group(SHARD).holdFollowers(true);
+          for (int i = 0; i < 150; i++) {
+            checkTimeToLive(leader, "s1");
+          }
+          leader
+              .members()
+              .transfer(leader.name())
+              .join(); // it now leads two groups more than others
+          client.sleep(CALM.multipliedBy(2));
+          assertEquals(leader.name(), cluster.group(0).leaderName());
+          assertEquals(leader.name(), cluster.group(SHARD).leaderName());
+
+          cluster.group(SHARD).holdFollowers(false);
+          client.sleep(CALM.multipliedBy(2));
+          assertNotEquals(leader.name(), cluster.group(SHARD).leaderName());
         });
   }
 

@@ -55,8 +55,13 @@ final class ReplicaAdmin implements Cluster {
           name.equals(replica.name())
               || (nanos != null && !group.simulator.hasPassed(RECENT, nanos));
       String state = responds ? Leadership.FOLLOWER : Member.UNREACHABLE;
+      SimulatedReplica other = group.replica(name);
+      ReplicaDisk files = other == null ? null : other.files();
+      long last = files == null ? 0 : files.lastIndex;
+      long applied = other == null ? 0 : other.appliedIndex();
       members.add(
-          new Member(name, name, true, state, null, null, 0, 0, 0, responds ? null : state));
+          new Member(
+              name, name, true, state, null, null, last, applied, 0, responds ? null : state));
     }
     return members;
   }
