@@ -13,6 +13,7 @@ import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.network.PeerShardTransport;
 import io.raftkv.adapters.raft.read.LeaderConfirmation;
 import io.raftkv.adapters.raft.read.LeaseRenewalForwarder;
+import io.raftkv.adapters.raft.read.ValueExchange;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
 import io.raftkv.application.api.Refusal;
@@ -35,6 +36,7 @@ final class PeerRequestHandler implements PeerHandler {
   private final ProposalRouter router;
   private final LeaderConfirmation confirmation;
   private final LeaseRenewalForwarder leases;
+  private final ValueExchange values;
   private final StatusGossip gossip;
   private final MembershipChanger membership;
   private final JoinHandler joinHandler;
@@ -50,6 +52,7 @@ final class PeerRequestHandler implements PeerHandler {
       ProposalRouter router,
       LeaderConfirmation confirmation,
       LeaseRenewalForwarder leases,
+      ValueExchange values,
       StatusGossip gossip,
       MembershipChanger membership,
       JoinHandler joinHandler,
@@ -63,6 +66,7 @@ final class PeerRequestHandler implements PeerHandler {
     this.router = router;
     this.confirmation = confirmation;
     this.leases = leases;
+    this.values = values;
     this.gossip = gossip;
     this.membership = membership;
     this.joinHandler = joinHandler;
@@ -110,6 +114,8 @@ final class PeerRequestHandler implements PeerHandler {
           isOurCluster(clusterId)
               ? leases.handle(leaseRequest)
               : completed(new PeerMessage.NotLeader());
+      case PeerMessage.FetchValue fetch when isOurCluster(fetch.clusterId()) ->
+          inBackground(() -> values.handle(fetch));
       case PeerMessage.ShardCall(PeerMessage.Bytes shardRequest) ->
           shardTransport.handle(shardRequest);
       default -> completed(new PeerMessage.Refused(Refusal.NO_LEADER)); // not a request

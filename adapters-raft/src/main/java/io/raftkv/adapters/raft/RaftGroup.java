@@ -31,6 +31,7 @@ import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.read.LeaderConfirmation;
 import io.raftkv.adapters.raft.read.LeaseRenewalForwarder;
 import io.raftkv.adapters.raft.read.ReadIndexBarrier;
+import io.raftkv.adapters.raft.read.ValueExchange;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.replica.ReplicaPorts;
@@ -47,8 +48,10 @@ import io.raftkv.application.port.log.ReplicatedLog;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.port.log.SnapshotStore;
+import io.raftkv.application.port.log.ValueReplicas;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -97,6 +100,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final ProposalRouter router;
   private final ReadIndexBarrier barrier;
   private final LeaseRenewalForwarder leases;
+  private final ValueExchange values;
   private final ReplicaEventHandler events;
   private final RaftMetricsPoller metricsPoller;
   private final MembershipClient changes;
@@ -188,6 +192,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     leases =
         new LeaseRenewalForwarder(
             identity, serving, current, peers, confirmation, options.heartbeatTimeout());
+    values = new ValueExchange(identity, serving, current, peers);
     MembershipChanger membership =
         new MembershipChanger(options.group(), identity, current, peers, reports, gossip);
     events =
@@ -244,6 +249,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
                 router,
                 confirmation,
                 leases,
+                values,
                 gossip,
                 membership,
                 new JoinHandler(identity, joinState, current, supervisor),
@@ -271,6 +277,11 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   @Override
   public LeaseRenewer leaseRenewer(LeaseRenewer own) {
     return leases.over(own);
+  }
+
+  @Override
+  public ValueReplicas valueReplicas(StateMachine own) {
+    return values.over(own);
   }
 
   @Override

@@ -72,6 +72,7 @@ public final class Group {
         new StateMachine(options.retention(), RequestLimits.STANDARD, options.values(), publisher);
     state = ReplicatedState.of(stateMachine);
     this.replication = replication.apply(stateMachine::view);
+    options.values().repairFrom(this.replication.valueReplicas(stateMachine), stateMachine);
     commit =
         new GroupCommit(this.replication.log(), options.commit(), environment.clock(), nanoTime);
     readGate = new ReadGate(this.replication.barrier());

@@ -9,6 +9,8 @@ import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -42,6 +44,17 @@ public final class HistoryCompactor {
   private long evicted;
 
   /**
+   * The ages of revisions that a full history has dropped. Old versions of keys, and replicas with
+   * more room, may still have those revisions.
+   */
+  private final Deque<Mark> marks = new ArrayDeque<>();
+
+  private long markedRevision;
+
+  /** The revision that was the newest at a time. */
+  private record Mark(long millis, long revision) {}
+
+  /**
    * Revisions that were dropped early, because the history had reached a limit of its size.
    *
    * @param age the age of the last of them
@@ -69,21 +82,38 @@ public final class HistoryCompactor {
    * @return completes when the proposal has its outcome, or at once if there is none
    */
   public CompletableFuture<?> compact(Duration retention) {
+    long published = state.view().revision();
+    long now = clock.millis();
+    long horizon = now - retention.toMillis();
+    long slack = Math.min(retention.toMillis() / SLACK_SHARE, SLACK_MILLIS_MAX);
+    long marked = updateMarks(new Mark(now, published), slack, horizon);
     if (underWay.isDone() && leads.getAsBoolean()) {
-      long published = state.view().revision();
       ChangeHistory history = state.history();
-      long horizon = clock.millis() - retention.toMillis();
-      long slack = Math.min(retention.toMillis() / SLACK_SHARE, SLACK_MILLIS_MAX);
-      if (history.revisionAt(horizon - slack, published) > history.floor() + 1) {
+      long due =
+          history.revisionAt(horizon - slack, published) > history.floor() + 1
+              ? history.revisionAt(horizon, published)
+              : Math.min(marked, history.floor());
+      if (due > Math.max(0, state.compacted())) {
         underWay =
             groupCommit.submit(
                 new Command.Authenticated(
-                    new AuthContext(NODE, state.authState().revision()),
-                    new Command.Compact(history.revisionAt(horizon, published))));
+                    new AuthContext(NODE, state.authState().revision()), new Command.Compact(due)));
         return underWay;
       }
     }
     return CompletableFuture.completedFuture(null);
+  }
+
+  /** Adds the mark if one is due, and returns the revision of the last mark before the horizon. */
+  private long updateMarks(Mark now, long slack, long horizon) {
+    Mark last = marks.peekLast();
+    if (last == null || now.millis() - last.millis() >= slack) {
+      marks.add(now);
+    }
+    while (!marks.isEmpty() && marks.element().millis() <= horizon) {
+      markedRevision = marks.remove().revision();
+    }
+    return markedRevision;
   }
 
   /** Returns what this replica has dropped early since the last call, or null if nothing. */

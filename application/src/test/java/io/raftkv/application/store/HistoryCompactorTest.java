@@ -83,6 +83,21 @@ final class HistoryCompactorTest {
     assertTrue(compactions < 40, compactions + " compactions");
   }
 
+  /** New keys fill the changes, and supersede no version. */
+  @Test
+  void anOldValueLeavesInTimeAlthoughItsChangeWasEvicted() {
+    machine.retain(new Retention(Long.MAX_VALUE, 2_000));
+    write(2);
+    for (int i = 0; i < 300; i++) {
+      seconds++;
+      apply(new Command.Put(Key.of("new" + i), Value.EMPTY, 0, Precondition.NONE));
+      var _ = compacts();
+      long age = seconds - machine.keySpace().floor();
+      assertTrue(age >= Math.min(seconds, 100) && age <= 111 + 2, "an age of " + age);
+    }
+    assertTrue(log.appended.size() < 302 + 25, log.appended.size() + " entries");
+  }
+
   @Test
   void aQuietStoreKeepsItsLastRevisionAndIsCompactedOnce() {
     write(5);

@@ -35,6 +35,12 @@ public final class ValueMeters {
         "raftkv_value_scrub_reads",
         "values that the scrub has checked",
         environment -> environment.scrubber().checkedValues());
+    counter(
+        registry,
+        values,
+        "raftkv_value_repairs",
+        "damaged values that were replaced by the copy of another node",
+        environment -> environment.repairer().repairedValues());
     Gauge.builder("raftkv_value_scrub_damaged", values.scrubber(), ValueScrubber::damagedValues)
         .description("values that the latest scrub could not read")
         .register(registry);

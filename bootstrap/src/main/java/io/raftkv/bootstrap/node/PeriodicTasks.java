@@ -168,6 +168,9 @@ final class PeriodicTasks {
     every(KEY_USE, authMaintenance::noteUse);
     encryption.period().ifPresent(period -> every(period, keys, encryption::tick));
     schedule.ifPresent(due -> every(BACKUPS, backups, () -> due.tick(status.status().notReady())));
+    if (values.hasFiles()) {
+      every(SCRUB, scrubbing, () -> values.environment().repairer().tick(System.nanoTime()));
+    }
     long scrubBytes = configuration.value(Settings.SCRUB_BYTES_PER_SECOND) * SCRUB.toSeconds();
     if (values.hasFiles() && scrubBytes > 0) {
       ValueScrubber scrubber = values.environment().scrubber();

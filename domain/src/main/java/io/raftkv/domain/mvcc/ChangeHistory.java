@@ -1,13 +1,14 @@
 package io.raftkv.domain.mvcc;
 
 import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.key.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -177,20 +178,20 @@ public final class ChangeHistory {
 
   /** Passes the versions before and after each change to the visitor. Any thread may call this. */
   @DomainOnly
-  public void forEachVersion(Consumer<VersionedValue> visitor) {
+  public void forEachVersion(BiConsumer<Key, VersionedValue> visitor) {
     Kept now = all;
     now.earlier().forEach(span -> forEachVersion(span.window(), visitor));
     forEachVersion(now.window(), visitor);
   }
 
-  private static void forEachVersion(Window window, Consumer<VersionedValue> visitor) {
+  private static void forEachVersion(Window window, BiConsumer<Key, VersionedValue> visitor) {
     for (AtomicReferenceArray<@Nullable Changes> chunk : window.chunks()) {
       for (int i = 0; i < CHUNK; i++) {
         Changes changes = chunk.get(i);
         for (KeyChange change : changes == null ? List.<KeyChange>of() : changes.changes()) {
-          visitor.accept(change.now());
+          visitor.accept(change.key(), change.now());
           if (change.before() != null) {
-            visitor.accept(change.before());
+            visitor.accept(change.key(), change.before());
           }
         }
       }

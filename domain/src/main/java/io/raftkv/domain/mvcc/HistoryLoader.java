@@ -31,6 +31,7 @@ public final class HistoryLoader {
   private final List<HistoryEntry.Change> pending = new ArrayList<>();
   private HistoryEntry.@Nullable Revision begun;
   private long bytes;
+  private long pendingBytes;
   private boolean hasEnded;
 
   public HistoryLoader(KeySpace keySpace, Supplier<Retention> limits, ValueStore values) {
@@ -64,7 +65,13 @@ public final class HistoryLoader {
     if (revision == null || !fits(change, revision.revision())) {
       return false;
     }
-    pending.add(withKeptValue(change));
+    HistoryEntry.Change kept = withKeptValue(change);
+    pending.add(kept);
+    pendingBytes +=
+        KeyChange.approximateBytes(kept.key(), kept.keepsValue() ? null : kept.before());
+    if (pendingBytes > limits.get().bytes()) {
+      return false; // one deletion can be of any size
+    }
     if (pending.size() == revision.changes()) {
       link(revision);
     }
@@ -129,6 +136,7 @@ public final class HistoryLoader {
             revision.author()));
     bytes += loaded.getLast().approximateBytes();
     pending.clear();
+    pendingBytes = 0;
     begun = null;
   }
 

@@ -44,6 +44,13 @@ public record KeyChange(
     return OVERHEAD_BYTES + key.size() + now.bytesReplacedOf(before);
   }
 
+  /** Works as {@link #approximateBytes()}, for a change that replaces this version's value. */
+  static long approximateBytes(Key key, @Nullable VersionedValue replaced) {
+    return OVERHEAD_BYTES
+        + key.size()
+        + (replaced == null ? 0 : MemoryEstimate.inHistory(replaced.value()));
+  }
+
   public enum Kind {
     /** The key was written. */
     PUT,

@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -138,13 +138,13 @@ public final class KeySpace {
 
   /** Passes all versions of all keys to the visitor. Any thread may call this. */
   @DomainOnly
-  public void forEachVersion(Consumer<VersionedValue> visitor) {
+  public void forEachVersion(BiConsumer<Key, VersionedValue> visitor) {
     newest.scan(
         KeyRange.ALL,
         false,
-        (_, head) -> {
+        (key, head) -> {
           for (VersionedValue version = head; version != null; version = version.previous()) {
-            visitor.accept(version);
+            visitor.accept(key, version);
           }
           return true;
         });

@@ -116,6 +116,11 @@ public sealed class VersionedValue {
       super(value, version, createRevision, modRevision, deadlineMillis, lease, previous);
     }
 
+    @Override
+    public StoredValue value() {
+      return (StoredValue) super.value();
+    }
+
     /** Returns whether the digest of the key with this version is known. */
     public boolean hasDigest() {
       return digestHigh != 0 || digestLow != 0;

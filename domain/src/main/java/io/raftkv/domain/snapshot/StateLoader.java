@@ -129,7 +129,7 @@ public final class StateLoader implements StateSink {
 
   @Override
   public void add(HistoryEntry entry) {
-    if (values.keepsHistory()) { // else the values of one large deletion could fill the heap
+    if (values.keepsHistory()) {
       history.add(entry);
     }
   }

@@ -52,7 +52,7 @@ final class KeyApplier {
   private final ValueStore values;
   private final Map<Key, KeyChange> changed = new LinkedHashMap<>(); // by the current command
   private long revision;
-  private long compacted = Command.Compact.NEVER;
+  private volatile long compacted = Command.Compact.NEVER;
 
   /** Creates an applier for an empty key space. */
   KeyApplier(
@@ -138,7 +138,7 @@ final class KeyApplier {
     keySpace.beginHistoryAt(revision);
   }
 
-  /** Returns the revision of the latest compaction by a command, or {@code NEVER}. */
+  /** Returns the revision of the latest compaction by a command, or {@code NEVER}. Thread-safe. */
   long compacted() {
     return compacted;
   }

@@ -21,6 +21,7 @@ import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.LeaseTable;
 import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.DeadlineIndex;
@@ -36,6 +37,7 @@ import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -128,19 +130,33 @@ public final class StateMachine {
    *     installed
    */
   public boolean forEachStored(Consumer<StoredValue> visitor) {
+    return forEachStoredVersion((_, version) -> visitor.accept(version.value()));
+  }
+
+  /** Works as {@link #forEachStored}, and passes the versions that have these values. */
+  public boolean forEachStoredVersion(BiConsumer<Key, VersionedValue.Stored> visitor) {
     if (isLoading) {
       return false;
     }
-    Consumer<VersionedValue> stored =
-        version -> {
-          if (!version.isTombstone() && version.value() instanceof StoredValue value) {
-            visitor.accept(value);
+    BiConsumer<Key, VersionedValue> stored =
+        (key, version) -> {
+          if (version instanceof VersionedValue.Stored inFile) {
+            visitor.accept(key, inFile);
           }
         };
     KeyApplier current = keys;
     current.keySpace().forEachVersion(stored); // first, since values pass from here to the changes
     current.history().forEachVersion(stored);
     return true;
+  }
+
+  /** Returns the value that a revision wrote to the key, or null if this state does not have it. */
+  public @Nullable Value valueOf(Key key, long modRevision) {
+    VersionedValue newest = keySpace().newest(key);
+    VersionedValue version = newest == null ? null : newest.at(modRevision);
+    return version == null || version.isTombstone() || version.modRevision() != modRevision
+        ? null
+        : version.value();
   }
 
   /** Returns the approximate memory of the remembered requests, in bytes. */
@@ -167,6 +183,11 @@ public final class StateMachine {
    */
   public ChangeHistory history() {
     return keys.history();
+  }
+
+  /** Returns the revision of the latest {@link Command.Compact}, or {@code NEVER}. */
+  public long compacted() {
+    return keys.compacted();
   }
 
   /** Returns the keys that have a deadline. */

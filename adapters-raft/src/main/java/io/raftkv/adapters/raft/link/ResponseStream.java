@@ -73,7 +73,7 @@ public final class ResponseStream extends InputStream {
     }
     if (next.kind() != Frame.PART) {
       String why = new String(next.payload(), StandardCharsets.UTF_8);
-      throw new IOException("the node at " + address + " refused: " + why);
+      throw new PeerRefusedException(address, why);
     }
     part = next.payload();
     position = 0;

@@ -17,7 +17,7 @@ import java.util.UUID;
  *
  * <p>Nodes of two versions understand each other during an upgrade. A report has a length u32
  * before it, and a reader skips the fields that a later version has added at its end. A new kind of
- * message gets its own tag, and is sent only to nodes that know it.
+ * message gets its own tag. It is sent only to nodes that know it, or else expects a refusal.
  */
 public sealed interface PeerMessage {
   /** A message about the log. */
@@ -145,6 +145,12 @@ public sealed interface PeerMessage {
       this(clusterId, leastIndex, false);
     }
   }
+
+  /** Asks for the value that a revision wrote to a key. Nodes of earlier versions refuse that. */
+  record FetchValue(UUID clusterId, long modRevision, Bytes key) implements NodeMessage {}
+
+  /** Carries a fetched value. It is empty if the node has no sound copy; no value on disk is. */
+  record FetchedValue(Bytes value) implements NodeMessage {}
 
   /** Carries an encoded request for a shard of which the sender has no replica. */
   record ShardCall(Bytes request) implements NodeMessage {}

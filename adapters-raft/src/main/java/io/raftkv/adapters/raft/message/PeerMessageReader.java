@@ -89,6 +89,9 @@ final class PeerMessageReader {
       case PeerMessageWriter.FETCH_SNAPSHOT, PeerMessageWriter.FETCH_HISTORY ->
           new PeerMessage.FetchSnapshot(
               uuid(), in.getLong(), tag == PeerMessageWriter.FETCH_HISTORY);
+      case PeerMessageWriter.FETCH_VALUE ->
+          new PeerMessage.FetchValue(uuid(), in.getLong(), rest());
+      case PeerMessageWriter.FETCHED_VALUE -> new PeerMessage.FetchedValue(rest());
       case PeerMessageWriter.LEASE_REQUEST ->
           new PeerMessage.LeaseRequest(
               uuid(), new LeaseRenewer.Request(in.getLong(), numbers(), numbers()));

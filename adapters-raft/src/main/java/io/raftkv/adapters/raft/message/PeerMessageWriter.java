@@ -44,6 +44,8 @@ final class PeerMessageWriter {
   static final int SHARD_CALL = 23;
   static final int SHARD_REPLY = 24;
   static final int FETCH_HISTORY = 25;
+  static final int FETCH_VALUE = 26;
+  static final int FETCHED_VALUE = 27;
   static final int CHANGE_DONE = 1;
   static final int CHANGE_NOT_MEMBER = 2;
   static final int CHANGE_REFUSED = 3;
@@ -73,6 +75,7 @@ final class PeerMessageWriter {
               case PeerMessage.ForwardApplied applied -> applied.outcomes().buffer().remaining();
               case PeerMessage.ShardCall call -> call.request().buffer().remaining();
               case PeerMessage.ShardReply reply -> reply.response().buffer().remaining();
+              case PeerMessage.FetchedValue fetched -> fetched.value().buffer().remaining();
               default -> 0;
             };
     PeerMessageWriter writer = new PeerMessageWriter(size);
@@ -196,6 +199,16 @@ final class PeerMessageWriter {
       case PeerMessage.ShardReply(PeerMessage.Bytes response) -> {
         out.writeByte(SHARD_REPLY);
         rest(response);
+      }
+      case PeerMessage.FetchValue(UUID clusterId, long modRevision, PeerMessage.Bytes key) -> {
+        out.writeByte(FETCH_VALUE);
+        uuid(clusterId);
+        out.writeLong(modRevision);
+        rest(key);
+      }
+      case PeerMessage.FetchedValue(PeerMessage.Bytes value) -> {
+        out.writeByte(FETCHED_VALUE);
+        rest(value);
       }
       case PeerMessage.FetchSnapshot(UUID clusterId, long leastIndex, boolean withHistory) -> {
         out.writeByte(withHistory ? FETCH_HISTORY : FETCH_SNAPSHOT);

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.peer;
 
+import io.raftkv.adapters.raft.link.PeerRefusedException;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.application.port.MalformedBytesException;
@@ -10,9 +11,14 @@ import java.io.SequenceInputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.apache.ratis.thirdparty.io.grpc.StatusException;
 
 /** The calls of one group to the same group on other nodes, by address. Thread-safe. */
 public final class PeerCalls {
+  private static final Logger LOG = LogManager.getLogger(PeerCalls.class);
+
   /** The time in which a node must answer a simple request, such as one for its status. */
   public static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
@@ -104,10 +110,12 @@ public final class PeerCalls {
     if (request.withHistory()) {
       try {
         return awaitFirstByte(snapshot(address, request, SILENCE));
-      } catch (IOException refused) {
-        if (Thread.currentThread().isInterrupted()) {
-          throw refused;
+      } catch (IOException e) {
+        // Only nodes of the first release answer over gRPC.
+        if (!(e instanceof PeerRefusedException || e.getCause() instanceof StatusException)) {
+          throw e;
         }
+        LOG.info("asking for a snapshot without history, since {}", e.getMessage());
       }
     }
     return snapshot(

@@ -115,7 +115,9 @@ final class PeerMessageTest {
           new PeerMessage.Leave(ID, "n3"),
           new PeerMessage.Ack(),
           new PeerMessage.FetchSnapshot(ID, 12),
-          new PeerMessage.FetchSnapshot(ID, 12, true));
+          new PeerMessage.FetchSnapshot(ID, 12, true),
+          new PeerMessage.FetchValue(ID, 12, bytes(1, 2)),
+          new PeerMessage.FetchedValue(bytes(3)));
 
   private static PeerMessage.Bytes bytes(int... values) {
     ByteBuffer buffer = ByteBuffer.allocate(values.length);
@@ -137,7 +139,10 @@ final class PeerMessageTest {
     for (PeerMessage message : ALL) {
       byte[] whole = message.toBytes();
       boolean open =
-          message instanceof PeerMessage.Forward || message instanceof PeerMessage.ForwardApplied;
+          message instanceof PeerMessage.Forward
+              || message instanceof PeerMessage.ForwardApplied
+              || message instanceof PeerMessage.FetchValue
+              || message instanceof PeerMessage.FetchedValue;
       if (!open) { // the last field extends to the end of the message
         byte[] cut = Arrays.copyOf(whole, whole.length - 1);
         assertThrows(MalformedBytesException.class, () -> PeerMessage.of(cut), message.toString());

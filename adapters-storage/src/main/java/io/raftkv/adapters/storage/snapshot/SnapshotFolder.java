@@ -37,6 +37,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -373,8 +374,14 @@ public final class SnapshotFolder {
    */
   Written writeOwn(StateImage image, long nowMillis) throws IOException {
     List<Changes> history = values.keepsHistory() ? image.changes() : List.of();
-    return write(
-        image, new SnapshotHeader(image.view(), nowMillis), values.sync(), history, () -> {});
+    Lock listing = values.listing();
+    listing.lock();
+    try {
+      return write(
+          image, new SnapshotHeader(image.view(), nowMillis), values.sync(), history, () -> {});
+    } finally {
+      listing.unlock();
+    }
   }
 
   /**

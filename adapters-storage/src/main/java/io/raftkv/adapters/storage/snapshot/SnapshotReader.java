@@ -107,18 +107,20 @@ public final class SnapshotReader {
    */
   public static SnapshotHeader load(Source source, Opening opening)
       throws IOException, MalformedSnapshotException, NewerFormatException {
-    return load(source, opening, _ -> refuseFiles());
+    return load(source, opening, SnapshotReader::refuse);
   }
 
   /** Works as {@link #load(Source, StateSink)}, for a snapshot that may have history. */
   public static SnapshotHeader loadWithHistory(Source source, StateSink into)
       throws IOException, MalformedSnapshotException, NewerFormatException {
-    return load(source, _ -> into, files -> files.isEmpty() ? NO_VALUES : refuseFiles());
+    return load(source, _ -> into, files -> files.isEmpty() ? NO_VALUES : refuse(files));
   }
 
-  private static Values refuseFiles() throws MalformedBytesException {
+  private static Values refuse(List<FileExtent> files) throws MalformedBytesException {
     throw new MalformedBytesException(
-        "it depends on the value files of its data folder, which only a backup includes");
+        files.isEmpty()
+            ? "it has history, which no backup has; name it by its path instead"
+            : "its large values lie in the value files of its data folder, which only a backup includes");
   }
 
   /** Works as {@link #load(Source, Opening)}, for a snapshot that may refer to value files. */

@@ -142,6 +142,7 @@ final class GroupScrub {
         return false;
       }
       if (files.isInUse(place.file())) { // else the file may have been removed meanwhile
+        place.reportDamage();
         damagedInPass++;
         damagedValues = Math.max(damagedValues, damagedInPass);
         if (lastDamagedFile != place.file()) {

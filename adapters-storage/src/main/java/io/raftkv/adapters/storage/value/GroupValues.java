@@ -5,8 +5,10 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.ValueLog;
+import io.raftkv.application.port.log.ValueReplicas;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.state.StateMachine;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -14,6 +16,8 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +34,8 @@ public final class GroupValues implements ValueLog {
   private final Queue<StoredValue> kept = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Parts parts;
   private volatile @Nullable GroupScrub scrub;
+  private volatile @Nullable Function<ValueFiles, GroupRepair> newRepair;
+  private volatile @Nullable GroupRepair repair;
 
   private long addedAtCollection; // only used by the thread of the snapshots
 
@@ -57,11 +63,22 @@ public final class GroupValues implements ValueLog {
             files, new ValueQueue(files, environment), new ValueCollector(files, environment));
   }
 
-  /** Lets the node's scrubber check the values of the recovered state, until the files close. */
+  @Override
+  public void repairFrom(ValueReplicas replicas, StateMachine state) {
+    newRepair = files -> new GroupRepair(files, state, replicas);
+  }
+
+  /** Lets the node check and repair the values of the recovered state, until the files close. */
   public void scrub(ReplicatedState state) {
     GroupScrub added = new GroupScrub(parts().files(), state);
     scrub = added;
     environment.scrubber().add(added);
+    Function<ValueFiles, GroupRepair> creates = newRepair;
+    if (creates != null) {
+      GroupRepair created = creates.apply(parts().files());
+      repair = created;
+      environment.repairer().add(created);
+    }
   }
 
   private Parts parts() {
@@ -160,6 +177,11 @@ public final class GroupValues implements ValueLog {
     return parts().files().sync();
   }
 
+  /** Returns the lock that keeps repairs from moving values while a snapshot is written. */
+  public Lock listing() {
+    return parts().files().listing;
+  }
+
   /** Returns whether some files wait for their removal. */
   public boolean hasUnused() {
     return parts().files().hasRetired();
@@ -198,6 +220,10 @@ public final class GroupValues implements ValueLog {
     GroupScrub added = scrub;
     if (added != null) {
       environment.scrubber().remove(added);
+    }
+    GroupRepair created = repair;
+    if (created != null) {
+      environment.repairer().remove(created);
     }
     Parts open = parts;
     if (open != null) {

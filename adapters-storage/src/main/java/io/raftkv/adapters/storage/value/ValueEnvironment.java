@@ -28,6 +28,7 @@ public final class ValueEnvironment {
   private final LongAdder failedReads = new LongAdder();
   final LongAdder movedBytes = new LongAdder();
   private final ValueScrubber scrubber = new ValueScrubber();
+  private final ValueRepairer repairer = new ValueRepairer();
 
   /**
    * Creates the environment of a node.
@@ -55,6 +56,11 @@ public final class ValueEnvironment {
   /** Returns the scrubber of all open value files. It reads nothing until it is called. */
   public ValueScrubber scrubber() {
     return scrubber;
+  }
+
+  /** Returns the repairer of all open value files. It does nothing until it is called. */
+  public ValueRepairer repairer() {
+    return repairer;
   }
 
   /** Returns the length of all value files, with history and garbage. */

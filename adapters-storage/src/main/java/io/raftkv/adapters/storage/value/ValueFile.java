@@ -37,6 +37,10 @@ final class ValueFile {
     return environment.cache;
   }
 
+  ValueRepairer repairer() {
+    return environment.repairer();
+  }
+
   byte[] read(int offset, int size) {
     environment.reads.increment();
     try {

@@ -36,6 +36,9 @@ final class ValueFiles {
    */
   final ReentrantLock turn = new ReentrantLock(true);
 
+  /** Held while a snapshot is written, whose values must stay in the extents that it lists. */
+  final ReentrantLock listing = new ReentrantLock();
+
   private final Folder folder;
   private final ValueEnvironment environment;
 
@@ -104,6 +107,17 @@ final class ValueFiles {
     ValuePlace place = file.at(offset, bytes.length);
     value.moveTo(place);
     return place;
+  }
+
+  /** Works as {@link #append}, for a value that has a place. Waits for a snapshot to end. */
+  void replace(StoredValue value, byte[] bytes) throws IOException {
+    listing.lock();
+    try {
+      var _ = append(value, bytes);
+      syncIfDue();
+    } finally {
+      listing.unlock();
+    }
   }
 
   /** Syncs the newest file if much of it is unsynced. */

@@ -14,6 +14,12 @@ public final class ValuePlace implements StoredValue.Location {
   /** The last pass of the {@link ValueCollector} that has counted the value. */
   int countedIn;
 
+  /** Whether a reader has reported damage. Readers may race, and report it twice. */
+  boolean isReported;
+
+  /** Whether the log has named the key of the damaged value. */
+  boolean isNamed;
+
   ValuePlace(ValueFile file, int offset, int size) {
     this.file = file;
     this.offset = offset;
@@ -45,7 +51,19 @@ public final class ValuePlace implements StoredValue.Location {
 
   @Override
   public byte[] read() {
-    return file.read(offset, size);
+    try {
+      return file.read(offset, size);
+    } catch (UnreadableValueException e) {
+      if (!isReported) { // or a key that is beyond repair would cost a walk for each read
+        isReported = true;
+        reportDamage();
+      }
+      throw e;
+    }
+  }
+
+  void reportDamage() {
+    file.repairer().report(this);
   }
 
   @Override

@@ -205,7 +205,7 @@ final class HistorySnapshotTest {
     machine.keySpace().trim(machine.view().revision());
     assertEquals(0, machine.keySpace().historyBytes());
     long[] versions = new long[1];
-    machine.keySpace().forEachVersion(_ -> versions[0]++);
+    machine.keySpace().forEachVersion((_, _) -> versions[0]++);
     assertEquals(machine.view().keys(), versions[0]);
   }
 
@@ -248,6 +248,11 @@ final class HistorySnapshotTest {
     loaded = copy(source, machine(new Retention(1_000, 1_000)));
     assertTrue(loaded.history().bytes() <= 1_000 && loaded.keySpace().historyBytes() <= 1_200);
     assertEquals(past(source, loaded.history().floor()), past(loaded, loaded.history().floor()));
+
+    StateMachine emptied = machine(AMPLE);
+    apply(emptied, put("large", "v".repeat(2_000)));
+    apply(emptied, new Command.Delete(Key.of("large"), Precondition.NONE));
+    assertEquals(0, copy(emptied, machine(new Retention(1_000, 1_000))).history().bytes());
 
     loaded = copy(source, new StateMachine(AMPLE, ChangeListener.NONE));
     assertEquals(50, loaded.keySpace().floor(), "a node without values on disk");

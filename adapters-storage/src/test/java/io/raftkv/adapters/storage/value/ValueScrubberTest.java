@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The scrub of two groups that share a node. */
+/** The scrub of two groups that share a node. {@link ValueRepairerTest} has what follows it. */
 final class ValueScrubberTest {
   private static final int VALUE_BYTES = 10_000;
   private static final int KEYS = 25;

@@ -1,6 +1,7 @@
 package io.raftkv.application.port.log;
 
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Map;
@@ -33,6 +34,15 @@ public interface Replication {
    * @param own responds while this node leads
    */
   LeaseRenewer leaseRenewer(LeaseRenewer own);
+
+  /**
+   * Returns a way to get values from the other replicas.
+   *
+   * @param own the state from which they get values in turn
+   */
+  default ValueReplicas valueReplicas(StateMachine own) {
+    return ValueReplicas.NONE;
+  }
 
   /** Returns the members, as operators see them. */
   Cluster cluster();

@@ -2,6 +2,7 @@ package io.raftkv.application.port.log;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.domain.mvcc.ValueStore;
+import io.raftkv.domain.state.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,4 +18,7 @@ public interface ValueLog extends ValueStore {
    * this; it does not block.
    */
   @Nullable Refusal unavailableReason();
+
+  /** Sets the state that has these values, and where damaged ones are replaced from. */
+  default void repairFrom(ValueReplicas replicas, StateMachine state) {}
 }

@@ -63,6 +63,7 @@ final class MonitoringIT {
           "raftkv_value_moved_bytes_total",
           "raftkv_value_scrub_reads_total",
           "raftkv_value_scrub_damaged",
+          "raftkv_value_repairs_total",
           // These need a full history; CatchUpIT has one.
           "raftkv_history_evicted_revisions_total",
           "raftkv_history_evicted_age_seconds",

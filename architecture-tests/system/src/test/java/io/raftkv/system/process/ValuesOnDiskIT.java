@@ -112,6 +112,10 @@ final class ValuesOnDiskIT {
         () ->
             metric("raftkv_value_scrub_damaged") == 1
                 && metric("raftkv_value_scrub_reads_total") > 0);
+    Await.until(
+        Duration.ofMinutes(1),
+        "the log names the key",
+        () -> server.out().contains("the current value of the key k1 at revision 1 "));
     assertEquals(500, client.get("/keys/k1").status());
     assertEquals(500, client.call("PUT", "/keys/k1/ttl?ttl=1h", "").status());
     assertEquals(2, metric("raftkv_value_read_failures_total"));

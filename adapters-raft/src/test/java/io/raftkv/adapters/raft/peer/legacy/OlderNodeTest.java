@@ -79,7 +79,10 @@ final class OlderNodeTest {
     }
 
     @Override
-    public InputStream snapshot(PeerMessage.FetchSnapshot request) {
+    public InputStream snapshot(PeerMessage.FetchSnapshot request) throws IOException {
+      if (request.withHistory()) {
+        throw new IOException("unknown message 25");
+      }
       return new ByteArrayInputStream(new byte[] {1, 2, 3});
     }
 
@@ -147,7 +150,8 @@ final class OlderNodeTest {
     PeerMessage asked = new PeerMessage.TermRequest(CLUSTER);
     PeerCalls calls = nodes.calls(security);
     assertEquals(asked, calls.call(address, asked, TIMEOUT).join());
-    try (InputStream in = calls.snapshot(address, new PeerMessage.FetchSnapshot(CLUSTER, 1))) {
+    try (InputStream in =
+        calls.snapshot(address, new PeerMessage.FetchSnapshot(CLUSTER, 1, true))) {
       assertArrayEquals(new byte[] {1, 2, 3}, in.readAllBytes());
     }
 

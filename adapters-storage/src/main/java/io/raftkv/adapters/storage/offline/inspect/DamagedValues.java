@@ -2,6 +2,7 @@ package io.raftkv.adapters.storage.offline.inspect;
 
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.value.KeyText;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.key.Key;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Reads all values in the value files of a data folder, and names the keys of damaged ones. */
@@ -60,17 +60,14 @@ final class DamagedValues {
   private void add(Key key, boolean isOld, long index, String why) {
     if (++count <= NAMED_MAX) {
       String which = isOld ? "an old value" : "the value";
-      lines.add(why + "; it is " + which + " of the key " + escaped(key) + " as of entry " + index);
+      lines.add(
+          why
+              + "; it is "
+              + which
+              + " of the key "
+              + KeyText.escaped(key)
+              + " as of entry "
+              + index);
     }
-  }
-
-  /** Returns the key as in the path of a URL, so that no terminal acts on it. */
-  private static String escaped(Key key) {
-    StringBuilder text = new StringBuilder();
-    for (byte b : key.toByteArray()) {
-      boolean isPlain = b > 0 && (Character.isLetterOrDigit(b) || "/-._~".indexOf(b) >= 0);
-      text.append(isPlain ? Character.toString(b) : String.format(Locale.ROOT, "%%%02X", b));
-    }
-    return text.toString();
   }
 }

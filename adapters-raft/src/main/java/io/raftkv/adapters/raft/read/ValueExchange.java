@@ -1,0 +1,128 @@
+package io.raftkv.adapters.raft.read;
+
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.replica.Members;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.log.ValueReplicas;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.UnreadableValueException;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.state.StateMachine;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Fetches single values from the other members of a group, and serves theirs. Thread-safe. */
+public final class ValueExchange implements ValueReplicas {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final LocalIdentity identity;
+  private final ServingState serving;
+  private final CurrentReplica current;
+  private final PeerCalls peers;
+  private volatile @Nullable StateMachine own;
+
+  /** The member that gave the last value. It is asked first, since another may be silent. */
+  private volatile String preferred = "";
+
+  public ValueExchange(
+      LocalIdentity identity, ServingState serving, CurrentReplica current, PeerCalls peers) {
+    this.identity = identity;
+    this.serving = serving;
+    this.current = current;
+    this.peers = peers;
+  }
+
+  /** Sets the state from which the other members are served, and returns this object. */
+  public ValueReplicas over(StateMachine state) {
+    own = state;
+    return this;
+  }
+
+  @Override
+  public @Nullable Value fetch(Key key, long modRevision, Predicate<Value> fits)
+      throws IOException {
+    UUID clusterId = identity.clusterId();
+    Members members = current.members();
+    if (clusterId == null || members.names().isEmpty()) {
+      throw new IOException("the other members are not known yet");
+    }
+    PeerMessage request =
+        new PeerMessage.FetchValue(
+            clusterId, modRevision, new PeerMessage.Bytes(key.asReadOnlyBuffer()));
+    List<String> others = new ArrayList<>(members.names());
+    others.remove(identity.nodeId());
+    String first = preferred;
+    if (others.remove(first)) {
+      others.addFirst(first);
+    }
+    String silent = null;
+    for (String name : others) {
+      if (ask(Objects.requireNonNull(members.address(name)), request)
+          instanceof PeerMessage.FetchedValue(PeerMessage.Bytes bytes)) {
+        Value copy = Value.wrap(arrayOf(bytes));
+        if (fits.test(copy)) {
+          preferred = name;
+          return copy;
+        }
+      } else {
+        silent = name;
+      }
+    }
+    if (silent != null) {
+      throw new IOException(silent + " does not answer");
+    }
+    return null;
+  }
+
+  private @Nullable PeerMessage ask(String address, PeerMessage request) throws IOException {
+    try {
+      return peers.call(address, request, TIMEOUT).get();
+    } catch (ExecutionException silent) {
+      return null;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while a value came from " + address);
+    }
+  }
+
+  /** Answers the request of another member. Waits for the disk. */
+  public PeerMessage handle(PeerMessage.FetchValue request) {
+    StateMachine state = own;
+    Refusal refusal = serving.refusal();
+    if (state == null || refusal != null) {
+      return new PeerMessage.Refused(refusal == null ? Refusal.RECOVERING : refusal);
+    }
+    byte[] key = arrayOf(request.key());
+    Value value =
+        key.length == 0 || key.length > Key.MAX_BYTES
+            ? null
+            : state.valueOf(Key.wrap(key), request.modRevision());
+    ByteBuffer bytes;
+    try {
+      bytes = (value == null ? Value.EMPTY : value).asReadOnlyBuffer();
+    } catch (UnreadableValueException damagedHereToo) {
+      bytes = Value.EMPTY.asReadOnlyBuffer();
+    }
+    return new PeerMessage.FetchedValue(new PeerMessage.Bytes(bytes));
+  }
+
+  private static byte[] arrayOf(PeerMessage.Bytes bytes) {
+    ByteBuffer buffer = bytes.buffer();
+    byte[] array = new byte[buffer.remaining()];
+    buffer.get(array);
+    return array;
+  }
+}

@@ -1,0 +1,68 @@
+package io.raftkv.adapters.storage.value;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Collects the damaged values that readers and the scrub find on a node, and lets their groups
+ * repair them. One thread at a time calls {@link #tick}; any thread may call the other methods.
+ */
+public final class ValueRepairer {
+  /** The most values that wait. The next scrub finds the others again. */
+  private static final int WAITING_MAX = 100_000;
+
+  /** The pause while other replicas do not answer. Each attempt walks through the states. */
+  private static final Duration PAUSE = Duration.ofSeconds(30);
+
+  private final Set<GroupRepair> groups = new CopyOnWriteArraySet<>();
+  private final Set<ValuePlace> waiting = ConcurrentHashMap.newKeySet();
+  private final LongAdder repaired = new LongAdder();
+  private boolean isPaused;
+  private long pausedUntilNanos;
+
+  ValueRepairer() {}
+
+  void add(GroupRepair group) {
+    groups.add(group);
+  }
+
+  void remove(GroupRepair group) {
+    groups.remove(group);
+  }
+
+  /** Notes a value that could not be read. */
+  void report(ValuePlace damaged) {
+    if (waiting.size() < WAITING_MAX) {
+      waiting.add(damaged);
+    }
+  }
+
+  /**
+   * Repairs the reported values, or names their keys in the log. Waits for the disk and for other
+   * nodes.
+   *
+   * @param nowNanos the time of a monotonic clock
+   */
+  public void tick(long nowNanos) {
+    if (waiting.isEmpty() || (isPaused && nowNanos - pausedUntilNanos < 0)) {
+      return;
+    }
+    Set<ValuePlace> due = Set.copyOf(waiting);
+    Set<ValuePlace> later = new HashSet<>();
+    for (GroupRepair group : groups) {
+      repaired.add(group.repair(due, later));
+    }
+    waiting.removeIf(place -> due.contains(place) && !later.contains(place));
+    isPaused = !later.isEmpty();
+    pausedUntilNanos = nowNanos + PAUSE.toNanos();
+  }
+
+  /** Returns the number of values that were replaced by the copy of another replica. */
+  public long repairedValues() {
+    return repaired.sum();
+  }
+}

@@ -1,0 +1,106 @@
+package io.raftkv.system.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.raftkv.system.harness.Await;
+import io.raftkv.system.harness.ClusterNode;
+import io.raftkv.system.harness.ClusterProcesses;
+import io.raftkv.system.harness.Clusters;
+import io.raftkv.system.harness.ShardAdmin;
+import io.raftkv.system.monitoring.Exposition;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests what the nodes of a cluster with values on disk do for each other. */
+final class ClusterValuesIT {
+  /** A value that goes to its file without waiting for others. */
+  private static final String VALUE = "v".repeat(100_000);
+
+  @RegisterExtension final Clusters clusters = Clusters.inProcess();
+
+  @Test
+  void aNodeRepairsItsValuesInAllGroups() throws IOException {
+    ClusterProcesses cluster =
+        clusters.form(3, "--storage.disk-quota-bytes=50000000", "--storage.snapshot-every=2");
+    ClusterNode node = cluster.without(cluster.awaitLeader()).getFirst();
+    var _ = new ShardAdmin(node).split("s");
+    List<String> keys = List.of("first", "shard");
+    for (String key : keys) {
+      assertEquals(201, node.client().put(key, key + VALUE).status());
+    }
+    // Until both snapshots have a value, a start writes it again from the log.
+    for (String key : keys) {
+      assertEquals(key + VALUE, node.client().read(key).body());
+    }
+    for (int round = 0; round < 2; round++) { // one snapshot may have begun before
+      List<Path> earlier = files(node, ".rkv");
+      Await.until(
+          ClusterProcesses.AGREEMENT,
+          "new snapshots of both groups",
+          () -> {
+            for (String key : keys) {
+              assertEquals(201, node.client().put(key + "-other", "x".repeat(500)).status());
+            }
+            return files(node, ".rkv").size() == 4 && earlier.stream().noneMatch(Files::exists);
+          });
+    }
+    node.kill();
+    assertEquals(keys.size(), files(node, ".val").size());
+    for (Path file : files(node, ".val")) {
+      try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        channel.write(ByteBuffer.wrap(new byte[] {'x'}), 1_000);
+      }
+    }
+
+    node.restart();
+    cluster.awaitReady(List.of(node));
+    Await.until(
+        ClusterProcesses.AGREEMENT,
+        "the repairs",
+        () -> metrics(node).sum("raftkv_value_repairs_total") == keys.size());
+    for (String key : keys) {
+      assertEquals(key + VALUE, node.client().readStale(key).body());
+    }
+  }
+
+  private static Exposition metrics(ClusterNode node) throws IOException {
+    return Exposition.of(node.client().get("/metrics").body());
+  }
+
+  private static List<Path> files(ClusterNode node, String suffix) {
+    return Await.value(
+        ClusterProcesses.AGREEMENT,
+        "a listing",
+        () -> {
+          try (Stream<Path> all = Files.walk(node.folder())) {
+            return all.filter(file -> file.toString().endsWith(suffix)).toList();
+          } catch (UncheckedIOException removedMeanwhile) {
+            return null;
+          }
+        });
+  }
+
+  @Test
+  void allNodesRefuseHistoryThatIsOlderThanItsRetention() throws IOException {
+    ClusterProcesses cluster = clusters.form(3, "--storage.history-retention=1s");
+    ClusterNode leader = cluster.awaitLeader();
+    long first = leader.client().put("k", "first").revision();
+    long last = leader.client().put("k", "last").revision();
+    for (ClusterNode node : cluster.nodes()) {
+      Await.until(
+          ClusterProcesses.AGREEMENT,
+          node + " refuses the old revision",
+          () -> node.client().get("/keys/k?revision=" + first).status() == 410);
+      assertEquals("last", node.client().get("/keys/k?revision=" + last).body());
+    }
+  }
+}
