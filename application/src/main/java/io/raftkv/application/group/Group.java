@@ -1,6 +1,9 @@
 package io.raftkv.application.group;
 
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.lease.LeaseExpirer;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.LogSnapshots;
@@ -18,12 +21,15 @@ import io.raftkv.application.store.TtlSweeper;
 import io.raftkv.application.watch.ChangePublisher;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -72,7 +78,6 @@ public final class Group {
         new StateMachine(options.retention(), RequestLimits.STANDARD, options.values(), publisher);
     state = ReplicatedState.of(stateMachine);
     this.replication = replication.apply(stateMachine::view);
-    options.values().repairFrom(this.replication.valueReplicas(stateMachine), stateMachine);
     commit =
         new GroupCommit(this.replication.log(), options.commit(), environment.clock(), nanoTime);
     readGate = new ReadGate(this.replication.barrier());
@@ -97,6 +102,28 @@ public final class Group {
     snapshots = new LogSnapshots(this.replication.log(), this.replication.barrier());
     watches = new WatchHub(stateMachine, readGate, store::isOpen, watching, observer, nanoTime);
     publisher.onPublished(watches::published);
+    options
+        .values()
+        .repairFrom(
+            this.replication.valueReplicas(stateMachine), stateMachine, this::takeNewSnapshot);
+  }
+
+  /** A snapshot of the same entry would be reused, so an entry that changes nothing comes first. */
+  private CompletableFuture<Boolean> takeNewSnapshot() {
+    return commit
+        .submit(new Command.Expire(List.of()))
+        .thenCompose(
+            written ->
+                written instanceof WriteReply.Applied
+                    ? readGate
+                        .whenReadable(ReadConsistency.LINEARIZABLE)
+                        .thenApply(reached -> reached.refusal() == null)
+                    : CompletableFuture.completedFuture(false))
+        .thenCompose(
+            isAppliedHere ->
+                isAppliedHere
+                    ? snapshots.take().thenApply(SnapshotReply.Taken.class::isInstance)
+                    : CompletableFuture.completedFuture(false));
   }
 
   /** Sets the observer of the state's growth. Call this before {@link #start}. */

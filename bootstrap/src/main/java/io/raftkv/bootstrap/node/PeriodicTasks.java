@@ -262,7 +262,7 @@ final class PeriodicTasks {
     dataDisk.shutdownNow();
     backups.shutdownNow();
     keys.shutdownNow();
-    scrubbing.shutdownNow();
+    scrubbing.shutdown(); // an interrupt would close the file to which a repair writes
     opening.shutdownNow();
     moving.shutdownNow();
     transfers.shutdownNow();

@@ -166,6 +166,22 @@ public final class ChangeHistory {
     return found;
   }
 
+  /**
+   * Returns the version that a revision wrote to the key, if its change is kept, or the oldest
+   * change has replaced it. Otherwise returns null.
+   */
+  public @Nullable VersionedValue versionOf(Key key, long modRevision) {
+    Changes changes = at(Math.max(modRevision, floor + 1));
+    for (KeyChange change : changes == null ? List.<KeyChange>of() : changes.changes()) {
+      VersionedValue version =
+          change.now().modRevision() == modRevision ? change.now() : change.before();
+      if (version != null && version.modRevision() == modRevision && change.key().equals(key)) {
+        return version;
+      }
+    }
+    return null;
+  }
+
   /** Returns the number of revisions that were dropped because they exceeded the limits. */
   public long evicted() {
     return evicted.get();

@@ -51,6 +51,7 @@ final class KeyApplier {
   private final KeyCounter counter;
   private final ValueStore values;
   private final Map<Key, KeyChange> changed = new LinkedHashMap<>(); // by the current command
+  private @Nullable UUID author; // of the current command
   private long revision;
   private volatile long compacted = Command.Compact.NEVER;
 
@@ -112,13 +113,15 @@ final class KeyApplier {
     return counter;
   }
 
+  /** Notes who has sent the command that is applied next. */
+  void beginCommand(Command command) {
+    author =
+        command instanceof Command.Authenticated sent ? sent.authContext().actor().userId() : null;
+  }
+
   /** Ends a command by adding its changes to the history. */
-  void endCommand(LogEntry entry, Command command, long atMillis) {
+  void endCommand(LogEntry entry, long atMillis) {
     if (!changed.isEmpty()) {
-      UUID author =
-          command instanceof Command.Authenticated sent
-              ? sent.authContext().actor().userId()
-              : null;
       history.add(
           new Changes(
               revision,

@@ -154,9 +154,10 @@ public final class StateMachine {
   public @Nullable Value valueOf(Key key, long modRevision) {
     VersionedValue newest = keySpace().newest(key);
     VersionedValue version = newest == null ? null : newest.at(modRevision);
-    return version == null || version.isTombstone() || version.modRevision() != modRevision
-        ? null
-        : version.value();
+    if (version == null || version.modRevision() != modRevision) {
+      version = history().versionOf(key, modRevision);
+    }
+    return version == null || version.isTombstone() ? null : version.value();
   }
 
   /** Returns the approximate memory of the remembered requests, in bytes. */
@@ -241,8 +242,9 @@ public final class StateMachine {
     List<Command> commands = entry.batch().commands();
     List<Outcome> outcomes = new ArrayList<>(commands.size());
     for (Command command : commands) {
+      keys.beginCommand(command);
       outcomes.add(isAnonymous(command) ? DENIED_ANONYMOUS : apply(command));
-      keys.endCommand(entry, command, clientTable.nowMillis());
+      keys.endCommand(entry, clientTable.nowMillis());
     }
     publishSizes();
     keys.keySpace().publishCounts(keys.revision());

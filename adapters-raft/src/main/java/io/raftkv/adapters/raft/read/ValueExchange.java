@@ -18,8 +18,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +30,17 @@ import org.jspecify.annotations.Nullable;
 public final class ValueExchange implements ValueReplicas {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /** The time in which a silent member is not asked again, so that it delays no further value. */
+  private static final Duration LEFT_ALONE = Duration.ofSeconds(20);
+
   private final LocalIdentity identity;
   private final ServingState serving;
   private final CurrentReplica current;
   private final PeerCalls peers;
   private volatile @Nullable StateMachine own;
 
-  /** The member that gave the last value. It is asked first, since another may be silent. */
-  private volatile String preferred = "";
+  /** When members were last found silent, by their addresses. */
+  private final Map<String, Long> silentNanos = new ConcurrentHashMap<>();
 
   public ValueExchange(
       LocalIdentity identity, ServingState serving, CurrentReplica current, PeerCalls peers) {
@@ -64,17 +69,12 @@ public final class ValueExchange implements ValueReplicas {
             clusterId, modRevision, new PeerMessage.Bytes(key.asReadOnlyBuffer()));
     List<String> others = new ArrayList<>(members.names());
     others.remove(identity.nodeId());
-    String first = preferred;
-    if (others.remove(first)) {
-      others.addFirst(first);
-    }
     String silent = null;
     for (String name : others) {
       if (ask(Objects.requireNonNull(members.address(name)), request)
           instanceof PeerMessage.FetchedValue(PeerMessage.Bytes bytes)) {
         Value copy = Value.wrap(arrayOf(bytes));
         if (fits.test(copy)) {
-          preferred = name;
           return copy;
         }
       } else {
@@ -82,15 +82,20 @@ public final class ValueExchange implements ValueReplicas {
       }
     }
     if (silent != null) {
-      throw new IOException(silent + " does not answer");
+      throw new IOException(silent + " cannot answer");
     }
     return null;
   }
 
   private @Nullable PeerMessage ask(String address, PeerMessage request) throws IOException {
+    silentNanos.values().removeIf(since -> System.nanoTime() - since > LEFT_ALONE.toNanos());
+    if (silentNanos.containsKey(address)) {
+      return null;
+    }
     try {
       return peers.call(address, request, TIMEOUT).get();
     } catch (ExecutionException silent) {
+      silentNanos.put(address, System.nanoTime());
       return null;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -102,7 +107,7 @@ public final class ValueExchange implements ValueReplicas {
   public PeerMessage handle(PeerMessage.FetchValue request) {
     StateMachine state = own;
     Refusal refusal = serving.refusal();
-    if (state == null || refusal != null) {
+    if (state == null || refusal != null || state.view().revision() < request.modRevision()) {
       return new PeerMessage.Refused(refusal == null ? Refusal.RECOVERING : refusal);
     }
     byte[] key = arrayOf(request.key());
@@ -113,7 +118,10 @@ public final class ValueExchange implements ValueReplicas {
     ByteBuffer bytes;
     try {
       bytes = (value == null ? Value.EMPTY : value).asReadOnlyBuffer();
-    } catch (UnreadableValueException damagedHereToo) {
+    } catch (UnreadableValueException e) {
+      if (e.isPassing()) {
+        return new PeerMessage.Refused(Refusal.OVERLOADED);
+      }
       bytes = Value.EMPTY.asReadOnlyBuffer();
     }
     return new PeerMessage.FetchedValue(new PeerMessage.Bytes(bytes));

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
@@ -24,14 +26,27 @@ final class GroupRepair {
   /** The most keys that one call names. A lost file has thousands. */
   private static final int NAMED_MAX = 100;
 
+  /** The most characters of a key in the log. */
+  private static final int KEY_CHARS_MAX = 500;
+
+  /** The number of snapshots that a node keeps. */
+  private static final int SNAPSHOTS = 2;
+
   private final ValueFiles files;
   private final StateMachine state;
   private final ValueReplicas replicas;
+  private final Supplier<CompletableFuture<Boolean>> newSnapshot;
+  private int snapshotsDue;
 
   /** A version that has a damaged value. */
   private record Owner(Key key, VersionedValue.Stored version) {}
 
-  GroupRepair(ValueFiles files, StateMachine state, ValueReplicas replicas) {
+  GroupRepair(
+      ValueFiles files,
+      StateMachine state,
+      ValueReplicas replicas,
+      Supplier<CompletableFuture<Boolean>> newSnapshot) {
+    this.newSnapshot = newSnapshot;
     this.files = files;
     this.state = state;
     this.replicas = replicas;
@@ -42,13 +57,13 @@ final class GroupRepair {
    *
    * @param later takes the places that are worth another attempt
    */
-  int repair(Set<ValuePlace> damaged, Set<ValuePlace> later) {
+  int repair(Set<ValueFile.Address> damaged, Set<ValueFile.Address> later) {
     Map<ValuePlace, Owner> owners = new LinkedHashMap<>();
     boolean isWalked =
         state.forEachStoredVersion(
             (key, version) -> {
               if (version.value().location() instanceof ValuePlace place
-                  && damaged.contains(place)) {
+                  && damaged.contains(place.address())) {
                 owners.putIfAbsent(place, new Owner(key, version));
               }
             });
@@ -58,41 +73,58 @@ final class GroupRepair {
     }
     int repaired = 0;
     int lost = 0;
-    try {
-      for (var rest = owners.entrySet().iterator(); rest.hasNext(); rest.remove()) {
-        Map.Entry<ValuePlace, Owner> next = rest.next();
-        ValuePlace place = next.getKey();
+    String failure = null;
+    for (Map.Entry<ValuePlace, Owner> next : owners.entrySet()) {
+      ValuePlace place = next.getKey();
+      try {
         if (isSound(place)) {
           place.isReported = false;
-        } else if (replace(next.getValue())) {
+        } else if (replace(next.getValue(), place)) {
           repaired++;
         } else if (!place.isNamed && ++lost <= NAMED_MAX) {
           place.isNamed = true;
           name(next.getValue());
         }
+      } catch (IOException e) {
+        failure = e.getMessage();
+        later.add(place.address());
       }
-    } catch (IOException e) {
-      LOG.warn("damaged values cannot be repaired now: {}; trying again", e.getMessage());
-      later.addAll(owners.keySet());
+    }
+    if (failure != null) {
+      LOG.warn("some damaged values cannot be repaired now: {}; trying again", failure);
     }
     if (repaired > 0) {
       LOG.warn(
           "{} damaged values were replaced by copies from other nodes; check the disk", repaired);
+      snapshotsDue = SNAPSHOTS;
     }
     return repaired;
   }
 
-  /** Returns whether the failure has passed, as a lack of file descriptors does. */
-  private static boolean isSound(ValuePlace place) {
+  /**
+   * Takes the snapshots that a repair needs, and returns whether all are done. Until then, a start,
+   * a backup and another node would get the damaged record.
+   */
+  boolean save() {
+    while (snapshotsDue > 0 && newSnapshot.get().join()) {
+      snapshotsDue--;
+    }
+    return snapshotsDue == 0;
+  }
+
+  private static boolean isSound(ValuePlace place) throws IOException {
     try {
       place.check();
       return true;
     } catch (UnreadableValueException e) {
+      if (e.isPassing()) {
+        throw new IOException(e.getMessage(), e);
+      }
       return false;
     }
   }
 
-  private boolean replace(Owner owner) throws IOException {
+  private boolean replace(Owner owner, ValuePlace place) throws IOException {
     VersionedValue.Stored version = owner.version();
     Value copy =
         replicas.fetch(
@@ -100,17 +132,18 @@ final class GroupRepair {
             version.modRevision(),
             found -> ValueCheck.fits(owner.key(), version, found));
     if (copy != null) {
-      files.replace(version.value(), copy.unsafeArray());
+      files.replace(version.value(), place, copy.unsafeArray());
     }
     return copy != null;
   }
 
   private void name(Owner owner) {
+    String key = KeyText.escaped(owner.key());
     LOG.error(
         "the {} value of the key {} at revision {} cannot be read, and no other node has it; see"
             + " docs/values-on-disk.md",
         owner.version().equals(state.keySpace().newest(owner.key())) ? "current" : "old",
-        KeyText.escaped(owner.key()),
+        key.length() > KEY_CHARS_MAX ? key.substring(0, KEY_CHARS_MAX) + "..." : key,
         owner.version().modRevision());
   }
 }

@@ -138,7 +138,7 @@ final class GroupScrub {
     try {
       place.check();
     } catch (UnreadableValueException e) {
-      if (String.valueOf(e.getMessage()).contains("Too many open files")) {
+      if (e.isPassing()) {
         return false;
       }
       if (files.isInUse(place.file())) { // else the file may have been removed meanwhile

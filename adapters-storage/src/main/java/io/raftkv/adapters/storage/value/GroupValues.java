@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -64,8 +66,11 @@ public final class GroupValues implements ValueLog {
   }
 
   @Override
-  public void repairFrom(ValueReplicas replicas, StateMachine state) {
-    newRepair = files -> new GroupRepair(files, state, replicas);
+  public void repairFrom(
+      ValueReplicas replicas,
+      StateMachine state,
+      Supplier<CompletableFuture<Boolean>> newSnapshot) {
+    newRepair = files -> new GroupRepair(files, state, replicas, newSnapshot);
   }
 
   /** Lets the node check and repair the values of the recovered state, until the files close. */
@@ -162,12 +167,15 @@ public final class GroupValues implements ValueLog {
     Parts open = parts();
     long added = addedBytes.get();
     long budget = Math.max(environment.options.fileBytes(), added - addedAtCollection);
+    open.files().listing.lock();
     try {
       // A value is written only once it is a part of a state, so no walk from now on misses it.
       open.collector().collect(state, open.files().sealed(), budget);
       addedAtCollection = added;
     } catch (IOException e) {
       LOG.warn("values could not be moved out of old files; the next snapshot tries again", e);
+    } finally {
+      open.files().listing.unlock();
     }
   }
 

@@ -84,7 +84,8 @@ final class ValueCollector {
     for (FileExtent file : byLiveBytes) {
       long bytes = live.getOrDefault(file.number(), 0L);
       // Measured against a full file, so that the short file of each restart is merged, too.
-      if (bytes <= left && 2 * bytes <= Math.max(file.bytes(), environment.options.fileBytes())) {
+      boolean isSparse = 2 * bytes <= Math.max(file.bytes(), environment.options.fileBytes());
+      if ((bytes <= left && isSparse) || files.isDamaged(file.number())) {
         chosen.put(file.number(), new ArrayList<>());
         left -= bytes;
       }

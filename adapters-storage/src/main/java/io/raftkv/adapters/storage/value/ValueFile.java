@@ -37,8 +37,18 @@ final class ValueFile {
     return environment.cache;
   }
 
-  ValueRepairer repairer() {
-    return environment.repairer();
+  /**
+   * A record in a file. The state and each reader of a snapshot have places of their own for it.
+   */
+  record Address(Folder folder, long file, int offset) {}
+
+  Address addressOf(int offset) {
+    return new Address(folder, number, offset);
+  }
+
+  /** Reports the damage of a record, and returns whether a repair will be tried. */
+  boolean reportDamage(int offset) {
+    return environment.repairer().report(addressOf(offset));
   }
 
   byte[] read(int offset, int size) {
@@ -68,7 +78,7 @@ final class ValueFile {
     } catch (IOException | MalformedBytesException e) {
       String why = e instanceof NoSuchFileException ? "the file is gone" : e.getMessage();
       String message = folder.describe(name) + " cannot be read at offset " + offset + ": " + why;
-      throw new UnreadableValueException(message, e);
+      throw new UnreadableValueException(message, e, message.contains("Too many open files"));
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();

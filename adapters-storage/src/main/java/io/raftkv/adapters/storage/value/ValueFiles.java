@@ -36,7 +36,9 @@ final class ValueFiles {
    */
   final ReentrantLock turn = new ReentrantLock(true);
 
-  /** Held while a snapshot is written, whose values must stay in the extents that it lists. */
+  /**
+   * Held by the collector, and while a snapshot is written. No repair may move a value meanwhile.
+   */
   final ReentrantLock listing = new ReentrantLock();
 
   private final Folder folder;
@@ -46,6 +48,7 @@ final class ValueFiles {
   private final NavigableMap<Long, Integer> inUse = new TreeMap<>(); // with their lengths
   private final NavigableMap<Long, Integer> retired = new TreeMap<>();
   private final Set<Long> created = new HashSet<>(); // by this process, and listed by no snapshot
+  private final Set<Long> damaged = new HashSet<>();
   private long nextNumber = 1;
   private @Nullable ValueFile newest;
   private @Nullable DiskFile open; // the newest file
@@ -109,15 +112,33 @@ final class ValueFiles {
     return place;
   }
 
-  /** Works as {@link #append}, for a value that has a place. Waits for a snapshot to end. */
-  void replace(StoredValue value, byte[] bytes) throws IOException {
+  /**
+   * Works as {@link #append}, for a value whose place is damaged. That file gets no further values,
+   * and the collector empties it: it may be too short for a start. Waits for a snapshot to end.
+   */
+  void replace(StoredValue value, ValuePlace place, byte[] bytes) throws IOException {
     listing.lock();
     try {
+      markDamaged(place.file());
       var _ = append(value, bytes);
       syncIfDue();
     } finally {
       listing.unlock();
     }
+  }
+
+  private synchronized void markDamaged(long number) throws IOException {
+    if (inUse.containsKey(number)) {
+      damaged.add(number);
+    }
+    if (newest != null && newest.number == number) {
+      seal();
+    }
+  }
+
+  /** Returns whether a value in the file had to be replaced. */
+  synchronized boolean isDamaged(long number) {
+    return damaged.contains(number);
   }
 
   /** Syncs the newest file if much of it is unsynced. */
@@ -221,6 +242,7 @@ final class ValueFiles {
 
   /** Notes that the state has no value in the file any more. */
   synchronized void retire(long number) {
+    damaged.remove(number);
     Integer bytes = inUse.remove(number);
     if (bytes != null) {
       retired.put(number, bytes);

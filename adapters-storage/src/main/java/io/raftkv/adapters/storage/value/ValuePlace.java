@@ -14,7 +14,7 @@ public final class ValuePlace implements StoredValue.Location {
   /** The last pass of the {@link ValueCollector} that has counted the value. */
   int countedIn;
 
-  /** Whether a reader has reported damage. Readers may race, and report it twice. */
+  /** Whether damage was reported. Readers may race, and report it twice. */
   boolean isReported;
 
   /** Whether the log has named the key of the damaged value. */
@@ -54,8 +54,8 @@ public final class ValuePlace implements StoredValue.Location {
     try {
       return file.read(offset, size);
     } catch (UnreadableValueException e) {
-      if (!isReported) { // or a key that is beyond repair would cost a walk for each read
-        isReported = true;
+      // Once only, or a key that is beyond repair would cost a walk for each read.
+      if (!isReported && !e.isPassing()) {
         reportDamage();
       }
       throw e;
@@ -63,7 +63,11 @@ public final class ValuePlace implements StoredValue.Location {
   }
 
   void reportDamage() {
-    file.repairer().report(this);
+    isReported = file.reportDamage(offset);
+  }
+
+  ValueFile.Address address() {
+    return file.addressOf(offset);
   }
 
   @Override

@@ -19,7 +19,7 @@ public final class ValueRepairer {
   private static final Duration PAUSE = Duration.ofSeconds(30);
 
   private final Set<GroupRepair> groups = new CopyOnWriteArraySet<>();
-  private final Set<ValuePlace> waiting = ConcurrentHashMap.newKeySet();
+  private final Set<ValueFile.Address> waiting = ConcurrentHashMap.newKeySet();
   private final LongAdder repaired = new LongAdder();
   private boolean isPaused;
   private long pausedUntilNanos;
@@ -34,11 +34,13 @@ public final class ValueRepairer {
     groups.remove(group);
   }
 
-  /** Notes a value that could not be read. */
-  void report(ValuePlace damaged) {
-    if (waiting.size() < WAITING_MAX) {
+  /** Notes a value that could not be read. Returns false if too many wait. */
+  boolean report(ValueFile.Address damaged) {
+    boolean hasRoom = waiting.size() < WAITING_MAX;
+    if (hasRoom) {
       waiting.add(damaged);
     }
+    return hasRoom;
   }
 
   /**
@@ -48,16 +50,18 @@ public final class ValueRepairer {
    * @param nowNanos the time of a monotonic clock
    */
   public void tick(long nowNanos) {
-    if (waiting.isEmpty() || (isPaused && nowNanos - pausedUntilNanos < 0)) {
+    if (isPaused ? nowNanos - pausedUntilNanos < 0 : waiting.isEmpty()) {
       return;
     }
-    Set<ValuePlace> due = Set.copyOf(waiting);
-    Set<ValuePlace> later = new HashSet<>();
+    Set<ValueFile.Address> due = Set.copyOf(waiting);
+    Set<ValueFile.Address> later = new HashSet<>();
+    boolean areSaved = true;
     for (GroupRepair group : groups) {
-      repaired.add(group.repair(due, later));
+      repaired.add(due.isEmpty() ? 0 : group.repair(due, later));
+      areSaved &= group.save();
     }
     waiting.removeIf(place -> due.contains(place) && !later.contains(place));
-    isPaused = !later.isEmpty();
+    isPaused = !later.isEmpty() || !areSaved;
     pausedUntilNanos = nowNanos + PAUSE.toNanos();
   }
 

@@ -2,9 +2,11 @@ package io.raftkv.adapters.storage.value;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.raftkv.adapters.storage.disk.DiskFile;
+import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.Command;
@@ -26,6 +28,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,7 @@ final class ValueRepairerTest {
   private static final Key KEY = Key.of("k");
 
   private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
+  private final Folder folder = disk.folder("values");
   private final ValueEnvironment environment =
       new ValueEnvironment(new ValueOptions(1_000, 4 * VALUE_BYTES, 1, 1 << 20, 0), Runnable::run);
   private final ValueRepairer repairer = environment.repairer();
@@ -47,14 +51,17 @@ final class ValueRepairerTest {
       new StateMachine(RETENTION, RequestLimits.STANDARD, values, ChangeListener.NONE);
   private final StateMachine other = new StateMachine(RETENTION, ChangeListener.NONE);
   private UnaryOperator<Value> onTheWay = value -> value;
-  private boolean isSilent;
+  private LongPredicate isSilent = _ -> false;
+  private boolean snapshotsFail;
+  private int snapshots;
   private int fetches;
   private long nowNanos;
 
   @BeforeEach
   void writeSixVersions() throws IOException {
-    values.repairFrom(this::fetch, machine);
-    values.open(disk.folder("values"), List.of());
+    values.repairFrom(
+        this::fetch, machine, () -> CompletableFuture.completedFuture(takeSnapshot()));
+    values.open(folder, List.of());
     values.scrub(ReplicatedState.of(machine));
     for (int i = 1; i <= 6; i++) {
       Command put = new Command.Put(KEY, value(i), 0, Precondition.NONE);
@@ -64,9 +71,14 @@ final class ValueRepairerTest {
     var _ = values.sync();
   }
 
+  private boolean takeSnapshot() {
+    snapshots += snapshotsFail ? 0 : 1;
+    return !snapshotsFail;
+  }
+
   private @Nullable Value fetch(Key key, long revision, Predicate<Value> fits) throws IOException {
     fetches++;
-    if (isSilent) {
+    if (isSilent.test(revision)) {
       throw new IOException("n2 does not answer");
     }
     Value copy = onTheWay.apply(Objects.requireNonNull(other.valueOf(key, revision)));
@@ -82,7 +94,7 @@ final class ValueRepairerTest {
   }
 
   private void flipAByteOfTheFirstValue() throws IOException {
-    try (DiskFile file = disk.folder("values").open(ValueFormat.name(1))) {
+    try (DiskFile file = folder.open(ValueFormat.name(1))) {
       ByteBuffer one = ByteBuffer.allocate(1);
       var _ = file.read(one, 100);
       file.write(ByteBuffer.wrap(new byte[] {(byte) ~one.get(0)}), 100);
@@ -111,7 +123,7 @@ final class ValueRepairerTest {
 
   @Test
   void theScrubGetsALostFileBack() throws IOException {
-    disk.folder("values").delete(ValueFormat.name(1));
+    folder.delete(ValueFormat.name(1));
     environment.scrubber().tick(1 << 20, 0);
     tick(Duration.ZERO);
     assertEquals(4, repairer.repairedValues());
@@ -120,6 +132,60 @@ final class ValueRepairerTest {
     for (int i = 1; i <= 6; i++) {
       assertEquals(value(i), read(i));
     }
+  }
+
+  @Test
+  void bothSnapshotsAreReplacedAsSoonAsThatWorks() throws IOException {
+    snapshotsFail = true;
+    meetDamage();
+    tick(Duration.ZERO);
+    snapshotsFail = false;
+    tick(Duration.ofMinutes(1));
+    tick(Duration.ofMinutes(1));
+    assertEquals(2, snapshots);
+  }
+
+  @Test
+  void aFileWithOneDamagedValueIsEmptied() throws IOException {
+    meetDamage();
+    tick(Duration.ZERO);
+    values.collect(ReplicatedState.of(machine));
+    assertFalse(values.sync().stream().anyMatch(extent -> extent.number() == 1));
+  }
+
+  @Test
+  void theCopiesOfALostNewestFileGoToAnother() throws IOException {
+    folder.delete(ValueFormat.name(2));
+    environment.scrubber().tick(1 << 20, 0);
+    tick(Duration.ZERO);
+    assertEquals(value(5), read(5));
+    assertEquals(value(6), read(6));
+  }
+
+  @Test
+  void aValueThatMustWaitHoldsUpNoOther() throws IOException {
+    isSilent = revision -> revision == 4;
+    folder.delete(ValueFormat.name(1));
+    environment.scrubber().tick(1 << 20, 0);
+    tick(Duration.ZERO);
+    assertEquals(3, repairer.repairedValues());
+  }
+
+  @Test
+  void damageThatABackupFindsIsRepaired() throws Exception {
+    flipAByteOfTheFirstValue();
+    Value listed =
+        values.listed(folder, values.sync()).at(1, ValueFormat.HEADER_BYTES, VALUE_BYTES);
+    assertThrows(UnreadableValueException.class, listed::inMemory);
+    tick(Duration.ZERO);
+    assertEquals(value(1), read(1));
+  }
+
+  @Test
+  void aReplicaServesThePreviousValueOfItsOldestChange() {
+    var _ = other.apply(new LogEntry(7, new CommandBatch(1, List.of(new Command.Compact(3)))));
+    assertNull(other.valueOf(KEY, 1));
+    assertEquals(value(2), other.valueOf(KEY, 2));
   }
 
   @Test
@@ -140,10 +206,10 @@ final class ValueRepairerTest {
 
   @Test
   void aSilentReplicaIsAskedAgainAfterAPause() throws IOException {
-    isSilent = true;
+    isSilent = _ -> true;
     meetDamage();
     tick(Duration.ZERO);
-    isSilent = false;
+    isSilent = _ -> false;
     tick(Duration.ofSeconds(29));
     assertEquals(1, fetches);
     tick(Duration.ofSeconds(1));

@@ -3,6 +3,8 @@ package io.raftkv.application.port.log;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.state.StateMachine;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,13 @@ public interface ValueLog extends ValueStore {
    */
   @Nullable Refusal unavailableReason();
 
-  /** Sets the state that has these values, and where damaged ones are replaced from. */
-  default void repairFrom(ValueReplicas replicas, StateMachine state) {}
+  /**
+   * Sets the state that has these values, and where damaged ones are replaced from.
+   *
+   * @param newSnapshot takes a snapshot even if nothing was written, and says whether that worked
+   */
+  default void repairFrom(
+      ValueReplicas replicas,
+      StateMachine state,
+      Supplier<CompletableFuture<Boolean>> newSnapshot) {}
 }

@@ -54,8 +54,9 @@ final class ClusterValuesIT {
           });
     }
     node.kill();
-    assertEquals(keys.size(), files(node, ".val").size());
-    for (Path file : files(node, ".val")) {
+    List<Path> damaged = files(node, ".val");
+    assertEquals(keys.size(), damaged.size());
+    for (Path file : damaged) {
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
         channel.write(ByteBuffer.wrap(new byte[] {'x'}), 1_000);
       }
@@ -64,9 +65,11 @@ final class ClusterValuesIT {
     node.restart();
     cluster.awaitReady(List.of(node));
     Await.until(
-        ClusterProcesses.AGREEMENT,
-        "the repairs",
-        () -> metrics(node).sum("raftkv_value_repairs_total") == keys.size());
+        ClusterProcesses.START,
+        "no snapshot needs the damaged files, although no client writes",
+        () -> damaged.stream().noneMatch(Files::exists));
+    assertEquals(keys.size(), metrics(node).sum("raftkv_value_repairs_total"));
+    assertEquals(200, node.client().get("/admin/backup").status());
     for (String key : keys) {
       assertEquals(key + VALUE, node.client().readStale(key).body());
     }
