@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.api.kv.LeaseReply;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.PageQuery;
@@ -19,7 +18,6 @@ import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.HeldLog;
 import io.raftkv.application.log.ReadGate;
-import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.RealTime;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.port.log.ReadBarrier;
@@ -32,7 +30,6 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
-import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +37,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -76,21 +72,6 @@ final class ReplicatedStoreTest {
             RealTime.environment(clock));
     opened.open();
     return opened;
-  }
-
-  private static final class NoCache implements PointReadCache {
-    @Override
-    public @Nullable VersionedValue get(Key key, Function<Key, @Nullable VersionedValue> load) {
-      return load.apply(key);
-    }
-
-    @Override
-    public void changed(Key key, VersionedValue newest) {}
-
-    @Override
-    public StoreStatistics.Cache statistics() {
-      return new StoreStatistics.Cache(0, 0, 0, 0);
-    }
   }
 
   private WriteReply put(String key, @Nullable Duration timeToLive) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 class ClusterSimulationTest {
   /** Seeds that together reach all rare events. */
-  private static final List<Long> SEEDS = List.of(1L, 2L, 4L, 5L, 6L, 9L, 12L, 16L);
+  private static final List<Long> SEEDS = List.of(2L, 4L, 5L, 30L, 38L, 55L, 60L);
 
   /** Any change of the product changes what a seed reaches, so further seeds may have to help. */
   private static final int FURTHER_SEEDS_MAX = 100;

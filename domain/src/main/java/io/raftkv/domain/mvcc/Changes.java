@@ -40,7 +40,7 @@ public record Changes(
    * replaced or removed it. Until then, the value is a part of the store's current keys.
    */
   long approximateBytes() {
-    long bytes = OVERHEAD_BYTES + (author == null ? 0 : AUTHOR_BYTES);
+    long bytes = author == null ? OVERHEAD_BYTES : OVERHEAD_BYTES + AUTHOR_BYTES;
     for (KeyChange change : changes) {
       bytes += change.approximateBytes();
     }

@@ -23,8 +23,11 @@ public sealed interface PeerMessage {
   /** A message about the log. */
   sealed interface LogMessage extends PeerMessage {}
 
-  /** A message about nodes and their data. */
+  /** A message about nodes and their shards. */
   sealed interface NodeMessage extends PeerMessage {}
+
+  /** A message with which a node gets data that it lacks. */
+  sealed interface FetchMessage extends PeerMessage {}
 
   /**
    * Asks the leader to append an encoded batch.
@@ -139,7 +142,7 @@ public sealed interface PeerMessage {
    * @param withHistory whether the history is wanted, too. Nodes of earlier versions refuse that
    */
   record FetchSnapshot(UUID clusterId, long leastIndex, boolean withHistory)
-      implements NodeMessage {
+      implements FetchMessage {
     /** Asks for the snapshot without its history. */
     public FetchSnapshot(UUID clusterId, long leastIndex) {
       this(clusterId, leastIndex, false);
@@ -147,10 +150,10 @@ public sealed interface PeerMessage {
   }
 
   /** Asks for the value that a revision wrote to a key. Nodes of earlier versions refuse that. */
-  record FetchValue(UUID clusterId, long modRevision, Bytes key) implements NodeMessage {}
+  record FetchValue(UUID clusterId, long modRevision, Bytes key) implements FetchMessage {}
 
   /** Carries a fetched value. It is empty if the node has no sound copy; no value on disk is. */
-  record FetchedValue(Bytes value) implements NodeMessage {}
+  record FetchedValue(Bytes value) implements FetchMessage {}
 
   /** Carries an encoded request for a shard of which the sender has no replica. */
   record ShardCall(Bytes request) implements NodeMessage {}

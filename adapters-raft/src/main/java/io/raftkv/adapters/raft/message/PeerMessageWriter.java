@@ -92,6 +92,7 @@ final class PeerMessageWriter {
     switch (message) {
       case PeerMessage.LogMessage log -> write(log);
       case PeerMessage.NodeMessage nodes -> write(nodes);
+      case PeerMessage.FetchMessage fetch -> write(fetch);
     }
   }
 
@@ -200,6 +201,11 @@ final class PeerMessageWriter {
         out.writeByte(SHARD_REPLY);
         rest(response);
       }
+    }
+  }
+
+  private void write(PeerMessage.FetchMessage message) throws IOException {
+    switch (message) {
       case PeerMessage.FetchValue(UUID clusterId, long modRevision, PeerMessage.Bytes key) -> {
         out.writeByte(FETCH_VALUE);
         uuid(clusterId);

@@ -39,7 +39,7 @@ public final class ValueExchange implements ValueReplicas {
   private final PeerCalls peers;
   private volatile @Nullable StateMachine own;
 
-  /** When members were last found silent, by their addresses. */
+  /** The times at which members were found silent, by their addresses. */
   private final Map<String, Long> silentNanos = new ConcurrentHashMap<>();
 
   public ValueExchange(
