@@ -21,8 +21,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseEncoder;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
@@ -67,6 +67,7 @@ public final class JsonConnection extends ChannelDuplexHandler {
   private @Nullable Exchange<?, ?> current;
   private boolean responding; // from a request until its response has left
   private boolean closing;
+  private boolean isHead; // whether the response must have no body
 
   private JsonConnection(JsonServer server) {
     this.server = server;
@@ -77,7 +78,8 @@ public final class JsonConnection extends ChannelDuplexHandler {
   public static void addTo(ChannelPipeline pipeline, JsonServer server) {
     JsonConnection connection = new JsonConnection(server);
     pipeline.addLast(
-        new HttpServerCodec(),
+        new UnfoldedRequestDecoder(),
+        new HttpResponseEncoder(),
         connection.requests,
         new IdleStateHandler(0, 0, IDLE_SECONDS),
         connection);
@@ -99,6 +101,7 @@ public final class JsonConnection extends ChannelDuplexHandler {
 
   private void handle(ChannelHandlerContext context, FullHttpRequest request) {
     responding = true;
+    isHead = request.method().equals(HttpMethod.HEAD);
     try {
       route(context, request);
     } finally {
@@ -160,6 +163,9 @@ public final class JsonConnection extends ChannelDuplexHandler {
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(page.status()), bytes(page.content()));
     HttpUtil.setContentLength(response, response.content().readableBytes());
+    if (isHead) {
+      response.content().clear();
+    }
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, page.type());
     HttpUtil.setKeepAlive(response, keepsAlive);
     var _ =

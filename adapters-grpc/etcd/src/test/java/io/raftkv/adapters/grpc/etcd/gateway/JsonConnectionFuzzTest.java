@@ -70,6 +70,48 @@ final class JsonConnectionFuzzTest implements FuzzTarget<List<String>> {
     Fuzzer.run(this, 1_000);
   }
 
+  @Test
+  void aFoldedHeaderIsRefusedAndAnIndentedBodyIsNot() {
+    String folded =
+        "GET /version HTTP/1.1\r\nHost: "
+            + "a".repeat(3_000)
+            + "\r\n b: c".repeat(800)
+            + "\r\n\r\n";
+    String indented = "POST /v3/kv/put HTTP/1.1\r\nContent-Length: 5\r\n\r\n{\n \n}";
+    for (int part : new int[] {1, 7, 10_000}) {
+      assertTrue(responseTo(folded, part).startsWith("HTTP/1.1 400 "));
+      assertEquals(2, responseTo(indented + indented, part).split("HTTP/1.1 200 ", -1).length - 1);
+    }
+  }
+
+  @Test
+  void theResponseToHeadHasNoBody() {
+    String response = responseTo("HEAD /version HTTP/1.1\r\n\r\n", 100);
+    assertTrue(response.startsWith("HTTP/1.1 404 ") && response.endsWith("\r\n\r\n"), response);
+  }
+
+  private String responseTo(String request, int partBytes) {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    JsonConnection.addTo(channel.pipeline(), server);
+    byte[] bytes = request.getBytes(StandardCharsets.UTF_8);
+    for (int at = 0; at < bytes.length && channel.isOpen(); at += partBytes) {
+      var _ =
+          channel.writeInbound(
+              Unpooled.copiedBuffer(bytes, at, Math.min(partBytes, bytes.length - at)));
+    }
+    return finish(channel);
+  }
+
+  /** Closes the channel, and returns all that it has sent. */
+  private static String finish(EmbeddedChannel channel) {
+    StringBuilder sent = new StringBuilder();
+    channel
+        .outboundMessages()
+        .forEach(part -> sent.append(((ByteBuf) part).toString(StandardCharsets.UTF_8)));
+    var _ = channel.finishAndReleaseAll();
+    return sent.toString();
+  }
+
   @Override
   public List<byte[]> samples() {
     String body = "Content-Length: 14\r\n\r\n{\"key\":\"YQ==\"}";
@@ -89,6 +131,7 @@ final class JsonConnectionFuzzTest implements FuzzTarget<List<String>> {
         "%00",
         "\r\n",
         " ",
+        "\r\n a",
         "9999999",
         "HEAD ",
         "Connection: close\r\n",
@@ -107,20 +150,16 @@ final class JsonConnectionFuzzTest implements FuzzTarget<List<String>> {
     // Each line is sent alone, because too many requests at once end a connection.
     for (int from = 0, at = 0; at < input.length && channel.isOpen(); at++) {
       if (input[at] == '\n' || at == input.length - 1) {
-        var _ = channel.writeInbound(Unpooled.wrappedBuffer(input, from, at + 1 - from));
+        var _ = channel.writeInbound(Unpooled.copiedBuffer(input, from, at + 1 - from));
         from = at + 1;
       }
     }
     int count = requests.count;
-    StringBuilder sent = new StringBuilder();
-    channel
-        .outboundMessages()
-        .forEach(part -> sent.append(((ByteBuf) part).toString(StandardCharsets.UTF_8)));
-    var _ = channel.finishAndReleaseAll();
+    String sent = finish(channel);
 
     List<String> statuses = STATUS.matcher(sent).results().map(status -> status.group(1)).toList();
     assertTrue(statuses.size() >= count, () -> count + " requests got " + statuses);
-    assertTrue(statuses.stream().allMatch(status -> status.charAt(0) < '5'), sent::toString);
+    assertTrue(statuses.stream().allMatch(status -> status.charAt(0) < '5'), sent);
     assertEquals(0, served.useCases.requestBudget().taken());
     return Set.copyOf(statuses).equals(Set.of("200")) ? statuses : null;
   }
