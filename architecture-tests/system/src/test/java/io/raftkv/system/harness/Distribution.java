@@ -29,7 +29,6 @@ public final class Distribution {
           "-XX:+UseSerialGC",
           "-XX:+UseCompactObjectHeaders",
           "-XX:TieredStopAtLevel=1", // the optimising compiler does not pay off within seconds
-          "-XX:CompileThresholdScaling=0.25", // the first requests would be interpreted for long
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-AOTReplayTraining", // would compile the methods of the training run at once
           "-Xlog:disable", // the JVM's own log goes to standard error, as in the scripts
