@@ -49,7 +49,7 @@ final class NewerFormatTest {
   void newerSnapshotIsRefused() throws IOException {
     folder.segment(1, CraftedFolder.entries(1, 4).bytes()).snapshot(2).snapshot(3);
     String name = CraftedFolder.snapshotName(3);
-    folder.file("snapshots", name, with(folder.bytes("snapshots", name), 7, (char) 12, 72));
-    folder.assertNewer("snapshots/" + name, 12, 11);
+    folder.file("snapshots", name, with(folder.bytes("snapshots", name), 7, (char) 13, 72));
+    folder.assertNewer("snapshots/" + name, 13, 12);
   }
 }
