@@ -16,7 +16,7 @@ CHAOS = ChaosIT
 SEEDED = $(MVN) -q test -am -Dsurefire.failIfNoSpecifiedTests=false -Djunit.jupiter.execution.timeout.default=24h
 
 .PHONY: build run test test-rest test-integration test-chaos simulate soak bench bench-quick bench-cluster bench-cluster-quick \
-	test-chaos-shards test-operator test-recipes test-upgrade bench-shards bench-shards-quick bench-encryption \
+	test-chaos-shards test-long test-operator test-recipes test-upgrade bench-shards bench-shards-quick bench-encryption \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick test-coverage \
 	certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean
 
@@ -30,7 +30,7 @@ lint:               ## run only Error Prone and NullAway
 	$(MVN) -q test -pl architecture-tests -am -Dtest=LintTest -Dsurefire.failIfNoSpecifiedTests=false
 verify:             ## the same, and a core of the tests on real processes; needs only a JDK
 	$(MVN) verify
-test-rest:          ## run all other tests; as root, installs what they need
+test-rest:          ## run the other tests of CI; as root, installs what they need
 	@MVN="$(MVN)" .ci/rest
 test-integration: verify test-rest  ## both
 simulate:           ## draw new seeds for both simulations and the fuzzers: MINUTES=60; see docs/simulation.md
@@ -47,6 +47,10 @@ test-chaos-shards:  ## the same on five nodes, while shards split, merge and mov
 	$(MAKE) test-chaos CHAOS=ShardsIT
 test-operator:      ## run all scenarios of the Kubernetes operator against a real API server; see docs/hacking.md
 	$(MVN) -q verify -pl deploy/operator/tests -am -Dtest=none -Dit.test='io/raftkv/operator/**/*IT' -Draftkv.operator.whole=true \
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+test-long:          ## run the tests on real processes that do not fit into CI, for five minutes; needs haproxy
+	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none \
+	  -Dit.test=ClusterRecipesIT,DataRecipesIT,RollingRestartIT,RollingSecurityIT,ShardMembersIT \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
 test-recipes:       ## run the recipes of the manual that need no Kubernetes, also the long ones; see docs/hacking.md
 	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test='*RecipesIT' \

@@ -55,8 +55,12 @@
             <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
             <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
           </systemPropertyVariables>
-          <!-- These take some minutes. make test-recipes and make test-upgrade run them. -->
-          <excludes><exclude>**/LongRecipesIT.java</exclude><exclude>**/PatroniRecipesIT.java</exclude><exclude>**/UpgradeIT.java</exclude></excludes>
+          <!-- These take some minutes. make test-long, make test-recipes and make test-upgrade run them. -->
+          <excludes>
+            <exclude>**/ClusterRecipesIT.java</exclude><exclude>**/DataRecipesIT.java</exclude>
+            <exclude>**/RollingRestartIT.java</exclude><exclude>**/RollingSecurityIT.java</exclude><exclude>**/ShardMembersIT.java</exclude>
+            <exclude>**/LongRecipesIT.java</exclude><exclude>**/PatroniRecipesIT.java</exclude><exclude>**/UpgradeIT.java</exclude>
+          </excludes>
         </configuration>
       </plugin>
     </plugins>

@@ -34,6 +34,13 @@ final class RunReport {
   private static final Set<String> SCENARIOS =
       Set.of("KubernetesRecipesIT", "OperatorRecoveryIT", "OperatorScenariosIT");
   private static final Set<String> RECIPES = Set.of("LongRecipesIT", "PatroniRecipesIT");
+  private static final Set<String> LONG =
+      Set.of(
+          "ClusterRecipesIT",
+          "DataRecipesIT",
+          "RollingRestartIT",
+          "RollingSecurityIT",
+          "ShardMembersIT");
   private static final String UPGRADE = "UpgradeIT";
   private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");
   private static final int SLOWEST = 20;
@@ -84,7 +91,7 @@ final class RunReport {
     }
     if (complete && !report.isComplete()) {
       System.out.println(
-          "This run may leave out only the operator's scenarios, the long recipes and the upgrade.");
+          "This run may leave out only the operator's scenarios, the long tests and recipes, and the upgrade.");
       System.exit(1);
     }
   }
@@ -97,7 +104,12 @@ final class RunReport {
         && expected.stream()
             .filter(c -> !ran.contains(c))
             .map(RunReport::simple)
-            .allMatch(c -> SCENARIOS.contains(c) || RECIPES.contains(c) || c.equals(UPGRADE));
+            .allMatch(
+                c ->
+                    SCENARIOS.contains(c)
+                        || RECIPES.contains(c)
+                        || LONG.contains(c)
+                        || c.equals(UPGRADE));
   }
 
   /** Returns the lines that name each reason, and the tests that it kept from running. */
@@ -136,6 +148,9 @@ final class RunReport {
     }
     if (RECIPES.contains(name)) {
       return "The manual's long recipes take some minutes; `make test-recipes` runs them.";
+    }
+    if (LONG.contains(name)) {
+      return "These take over a minute each; `make test-long` runs them.";
     }
     if (name.equals(UPGRADE)) {
       return "The upgrade builds an earlier commit from git; `make test-upgrade` runs it.";
