@@ -11,6 +11,7 @@ import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.membership.MembershipChanger;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.network.PeerShardTransport;
+import io.raftkv.adapters.raft.peer.SnapshotTransfers;
 import io.raftkv.adapters.raft.read.LeaderConfirmation;
 import io.raftkv.adapters.raft.read.LeaseRenewalForwarder;
 import io.raftkv.adapters.raft.read.ValueExchange;
@@ -41,6 +42,7 @@ final class PeerRequestHandler implements PeerHandler {
   private final MembershipChanger membership;
   private final JoinHandler joinHandler;
   private final SnapshotStore snapshots;
+  private final SnapshotTransfers transfers;
   private final VoteLimit limit;
   private final PeerShardTransport shardTransport;
   private final RaftThreads threads;
@@ -57,6 +59,7 @@ final class PeerRequestHandler implements PeerHandler {
       MembershipChanger membership,
       JoinHandler joinHandler,
       SnapshotStore snapshots,
+      SnapshotTransfers transfers,
       VoteLimit limit,
       PeerShardTransport shardTransport,
       RaftThreads threads) {
@@ -71,6 +74,7 @@ final class PeerRequestHandler implements PeerHandler {
     this.membership = membership;
     this.joinHandler = joinHandler;
     this.snapshots = snapshots;
+    this.transfers = transfers;
     this.limit = limit;
     this.shardTransport = shardTransport;
     this.threads = threads;
@@ -170,6 +174,14 @@ final class PeerRequestHandler implements PeerHandler {
   @Override
   public @Nullable String objectionToVote(LogPosition end) {
     return limit.rejectionReason(end);
+  }
+
+  @Override
+  public InputStream transfer(PeerMessage.TransferSnapshot request) throws IOException {
+    if (!isOurCluster(request.fetch().clusterId())) {
+      throw new IOException("this node belongs to another cluster");
+    }
+    return transfers.open(request);
   }
 
   @Override

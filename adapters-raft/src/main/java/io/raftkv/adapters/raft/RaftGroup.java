@@ -28,6 +28,7 @@ import io.raftkv.adapters.raft.options.NetworkOptions;
 import io.raftkv.adapters.raft.options.RaftObserver;
 import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.peer.SnapshotTransfers;
 import io.raftkv.adapters.raft.read.LeaderConfirmation;
 import io.raftkv.adapters.raft.read.LeaseRenewalForwarder;
 import io.raftkv.adapters.raft.read.ReadIndexBarrier;
@@ -80,6 +81,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final RaftOptions options;
   private final PeerNetwork network;
   private final SnapshotStore snapshots;
+  private final SnapshotTransfers transfers;
   private final BatchCodec codec;
   private final AppliedIndex applied = new AppliedIndex();
   private final RaftThreads threads;
@@ -124,6 +126,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     this.network = network;
     this.snapshots = snapshots;
     this.codec = codec;
+    transfers = new SnapshotTransfers(snapshots, network.transferMemory(), System::nanoTime);
     NetworkOptions node = network.options();
     threads = network.threadsOf(options);
     serving = new ServingState(options.group());
@@ -254,6 +257,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
                 membership,
                 new JoinHandler(identity, joinState, current, supervisor),
                 snapshots,
+                transfers,
                 limit,
                 network.shardTransport(),
                 threads));
@@ -335,7 +339,10 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     router.neverHoldBack(state::formatInUse);
     ReplicaPorts ports =
         new ReplicaPorts(state, snapshots, codec, options.cipher(), applied, limit, events);
-    LogStart start = startup.open(ports, events::snapshotTaken);
+    LogStart start =
+        startup.open(
+            ports,
+            oldest -> events.snapshotTaken(transfers.purgeLimit(oldest, metricsPoller::logBytes)));
     if (start instanceof LogStart.Ready) {
       scheduleTasks();
     }
@@ -358,6 +365,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private void runDiskTasks() {
     supervisor.tick();
     voteRecovery.tick();
+    transfers.tick();
   }
 
   private void runTasks() {
@@ -438,6 +446,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
       supervisor.closeReplica();
     } finally {
       network.groups().remove(options.group());
+      transfers.close();
       snapshots.close();
     }
   }

@@ -25,6 +25,7 @@ final class RaftMetricsPoller {
   private final RaftOptions options;
   private final PeerStatusTable reports;
   private final RaftObserver observer;
+  private volatile long logBytes;
 
   RaftMetricsPoller(
       LocalIdentity identity,
@@ -63,6 +64,11 @@ final class RaftMetricsPoller {
     return lagByFollower;
   }
 
+  /** Returns the size of the log at the last poll. */
+  long logBytes() {
+    return logBytes;
+  }
+
   /** Reports the size of the log. Called every second; blocks while the disk does. */
   void readLogSize() {
     UUID clusterId = identity.clusterId();
@@ -71,6 +77,7 @@ final class RaftMetricsPoller {
     }
     try {
       LogSize size = LogSize.of(options.logFolder(clusterId));
+      logBytes = size.bytes();
       observer.logSize(size.segments(), size.bytes());
     } catch (IOException e) {
       LOG.debug("the size of the log cannot be read now", e);

@@ -259,7 +259,7 @@ public final class ReplicaEventHandler implements ReplicaEvents {
     long began = System.nanoTime();
     LOG.info("fetching a snapshot from {}: its log begins at entry {}", leader, firstIndex);
     try (InputStream in =
-        peers.snapshot(
+        peers.resumableSnapshot(
             leader,
             new PeerMessage.FetchSnapshot(clusterId, firstIndex - 1, snapshots.keepsHistory()))) {
       AppliedState view = snapshots.adopt(in);

@@ -149,6 +149,15 @@ public sealed interface PeerMessage {
     }
   }
 
+  /**
+   * Asks for a snapshot as a stream that can be resumed. Nodes of earlier versions refuse that.
+   *
+   * @param transfer a random id, the same in all requests of one transfer
+   * @param offset the number of bytes that have arrived; 0 begins the transfer
+   */
+  record TransferSnapshot(FetchSnapshot fetch, UUID transfer, long offset)
+      implements FetchMessage {}
+
   /** Asks for the value that a revision wrote to a key. Nodes of earlier versions refuse that. */
   record FetchValue(UUID clusterId, long modRevision, Bytes key) implements FetchMessage {}
 

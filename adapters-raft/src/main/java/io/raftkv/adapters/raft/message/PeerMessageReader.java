@@ -89,6 +89,11 @@ final class PeerMessageReader {
       case PeerMessageWriter.FETCH_SNAPSHOT, PeerMessageWriter.FETCH_HISTORY ->
           new PeerMessage.FetchSnapshot(
               uuid(), in.getLong(), tag == PeerMessageWriter.FETCH_HISTORY);
+      case PeerMessageWriter.TRANSFER_SNAPSHOT ->
+          new PeerMessage.TransferSnapshot(
+              new PeerMessage.FetchSnapshot(uuid(), in.getLong(), in.get() != 0),
+              uuid(),
+              in.getLong());
       case PeerMessageWriter.FETCH_VALUE ->
           new PeerMessage.FetchValue(uuid(), in.getLong(), rest());
       case PeerMessageWriter.FETCHED_VALUE -> new PeerMessage.FetchedValue(rest());

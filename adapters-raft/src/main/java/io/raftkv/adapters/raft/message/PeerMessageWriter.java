@@ -46,6 +46,7 @@ final class PeerMessageWriter {
   static final int FETCH_HISTORY = 25;
   static final int FETCH_VALUE = 26;
   static final int FETCHED_VALUE = 27;
+  static final int TRANSFER_SNAPSHOT = 28;
   static final int CHANGE_DONE = 1;
   static final int CHANGE_NOT_MEMBER = 2;
   static final int CHANGE_REFUSED = 3;
@@ -215,6 +216,14 @@ final class PeerMessageWriter {
       case PeerMessage.FetchedValue(PeerMessage.Bytes value) -> {
         out.writeByte(FETCHED_VALUE);
         rest(value);
+      }
+      case PeerMessage.TransferSnapshot(var fetch, UUID transfer, long offset) -> {
+        out.writeByte(TRANSFER_SNAPSHOT);
+        uuid(fetch.clusterId());
+        out.writeLong(fetch.leastIndex());
+        out.writeBoolean(fetch.withHistory());
+        uuid(transfer);
+        out.writeLong(offset);
       }
       case PeerMessage.FetchSnapshot(UUID clusterId, long leastIndex, boolean withHistory) -> {
         out.writeByte(withHistory ? FETCH_HISTORY : FETCH_SNAPSHOT);

@@ -11,6 +11,7 @@ import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.peer.PeerChannels;
 import io.raftkv.adapters.raft.peer.PeerEndpoint;
+import io.raftkv.adapters.raft.peer.SnapshotTransfers;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import io.raftkv.application.admission.ConnectionLimit;
@@ -29,6 +30,7 @@ public final class PeerNetwork implements AutoCloseable {
   /** The largest number of connections to the port. */
   public static final int CONNECTIONS_MAX = PeerEndpoint.CONNECTIONS_MAX;
 
+  private final SnapshotTransfers.Memory transferMemory = new SnapshotTransfers.Memory();
   private final NetworkOptions options;
   private final PeerThreads threads = new PeerThreads();
   private final RaftThreads shardThreads = new RaftThreads();
@@ -146,5 +148,10 @@ public final class PeerNetwork implements AutoCloseable {
     connections.close();
     threads.close();
     shardThreads.close();
+  }
+
+  /** Returns the memory for the snapshots that this node sends. */
+  public SnapshotTransfers.Memory transferMemory() {
+    return transferMemory;
   }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.logging.log4j.LogManager;
@@ -27,6 +28,11 @@ public final class PeerCalls {
    * the connection itself never times out.
    */
   private static final Duration SILENCE = Duration.ofSeconds(30);
+
+  /** The time after a break in which a transfer is resumed. Then another node may lead. */
+  private static final Duration RESUME_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final Duration RESUME_PAUSE = Duration.ofMillis(200);
 
   /** The pause between two attempts to reach a node that is still starting. */
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -101,6 +107,32 @@ public final class PeerCalls {
   }
 
   /**
+   * Works as {@link #snapshot(String, PeerMessage.FetchSnapshot)}, but the stream continues after a
+   * broken connection, unless the peer has an earlier version.
+   */
+  public InputStream resumableSnapshot(String address, PeerMessage.FetchSnapshot request)
+      throws IOException {
+    UUID transfer = UUID.randomUUID();
+    ResumingStream.Opener opener =
+        offset ->
+            stream(address, new PeerMessage.TransferSnapshot(request, transfer, offset), SILENCE);
+    try {
+      return awaitFirstByte(new ResumingStream(opener, RESUME_TIMEOUT, RESUME_PAUSE));
+    } catch (IOException e) {
+      if (!isRefusal(e)) {
+        throw e;
+      }
+      LOG.info("asking for a snapshot that cannot be resumed, since {}", e.getMessage());
+      return snapshot(address, request);
+    }
+  }
+
+  private static boolean isRefusal(IOException e) {
+    // Only nodes of the first release answer over gRPC.
+    return e instanceof PeerRefusedException || e.getCause() instanceof StatusException;
+  }
+
+  /**
    * Opens the snapshot of the node at the address. The caller reads and closes the stream. Reading
    * blocks. It fails if the peer fails or sends nothing for half a minute. If the peer refuses the
    * history, as earlier versions do, the snapshot comes without it.
@@ -111,8 +143,7 @@ public final class PeerCalls {
       try {
         return awaitFirstByte(snapshot(address, request, SILENCE));
       } catch (IOException e) {
-        // Only nodes of the first release answer over gRPC.
-        if (!(e instanceof PeerRefusedException || e.getCause() instanceof StatusException)) {
+        if (!isRefusal(e)) {
           throw e;
         }
         LOG.info("asking for a snapshot without history, since {}", e.getMessage());
@@ -132,6 +163,11 @@ public final class PeerCalls {
   }
 
   InputStream snapshot(String address, PeerMessage.FetchSnapshot request, Duration silence)
+      throws IOException {
+    return stream(address, request, silence);
+  }
+
+  private InputStream stream(String address, PeerMessage request, Duration silence)
       throws IOException {
     try {
       return connections.to(address).snapshot(group, request.toBytes(), silence);

@@ -117,7 +117,10 @@ public final class PeerEndpoint implements AutoCloseable {
         handle(handler, message, sink);
       } else if (request.kind() == MessageKinds.SNAPSHOT
           && message instanceof PeerMessage.FetchSnapshot fetch) {
-        snapshot(handler, fetch, sink);
+        snapshot(() -> handler.snapshot(fetch), sink);
+      } else if (request.kind() == MessageKinds.SNAPSHOT
+          && message instanceof PeerMessage.TransferSnapshot transfer) {
+        snapshot(() -> handler.transfer(transfer), sink);
       } else {
         sink.refuse("this node does not know questions of the kind " + request.kind());
       }
@@ -141,9 +144,12 @@ public final class PeerEndpoint implements AutoCloseable {
                 });
   }
 
-  private static void snapshot(
-      PeerHandler handler, PeerMessage.FetchSnapshot request, ResponseSink sink) {
-    try (InputStream in = handler.snapshot(request)) {
+  private interface SnapshotSource {
+    InputStream open() throws IOException;
+  }
+
+  private static void snapshot(SnapshotSource source, ResponseSink sink) {
+    try (InputStream in = source.open()) {
       sink.respond(in);
     } catch (IOException e) {
       LOG.debug("a snapshot was not sent to its end", e);

@@ -19,6 +19,15 @@ public interface PeerHandler {
    */
   InputStream snapshot(PeerMessage.FetchSnapshot request) throws IOException;
 
+  /**
+   * Begins or continues a resumable transfer. The caller closes the stream. May block.
+   *
+   * @throws IOException if no snapshot is new enough, or the transfer cannot continue
+   */
+  default InputStream transfer(PeerMessage.TransferSnapshot request) throws IOException {
+    throw new IOException("this node resumes no transfers");
+  }
+
   /** Returns why a candidate whose log ends there gets no vote of this node; null if it may. */
   @Nullable String objectionToVote(LogPosition end);
 }

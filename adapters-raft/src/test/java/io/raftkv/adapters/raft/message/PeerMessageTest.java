@@ -116,6 +116,7 @@ final class PeerMessageTest {
           new PeerMessage.Ack(),
           new PeerMessage.FetchSnapshot(ID, 12),
           new PeerMessage.FetchSnapshot(ID, 12, true),
+          new PeerMessage.TransferSnapshot(new PeerMessage.FetchSnapshot(ID, 12, true), ID, 7),
           new PeerMessage.FetchValue(ID, 12, bytes(1, 2)),
           new PeerMessage.FetchedValue(bytes(3)));
 

@@ -150,6 +150,14 @@ final class PeerEndpointTest {
   }
 
   @Test
+  void snapshotComesAsBeforeIfAResumableTransferIsRefused() throws Exception {
+    var request = new PeerMessage.FetchSnapshot(CLUSTER, HAS_HISTORY, true);
+    try (InputStream in = nodes.calls(null).resumableSnapshot(nodes.address(), request)) {
+      assertArrayEquals(new byte[] {1, 2, 3}, in.readNBytes(4));
+    }
+  }
+
+  @Test
   void silentSenderOfASnapshotTimesOut() throws Exception {
     PeerCalls calls = nodes.calls(null);
     PeerMessage.FetchSnapshot request = new PeerMessage.FetchSnapshot(new UUID(1, 2), HANGS);
