@@ -81,11 +81,21 @@ public final class ResponseValues {
 
   /** Returns the values of the events in a signal. */
   public static List<StoredValue> of(WatchSignal signal, boolean withPrevious) {
+    return of(signal, withPrevious ? Long.MAX_VALUE : 0);
+  }
+
+  /** Returns the values of events that show each previous value that fits into so many bytes. */
+  static List<StoredValue> of(WatchSignal signal, long previousBytes) {
+    long room = previousBytes;
     if (signal instanceof WatchSignal.Changed changed) {
       List<StoredValue> values = new ArrayList<>();
       for (KeyChange change : changed.shown()) {
         add(change.now(), values);
-        add(withPrevious ? change.before() : null, values);
+        VersionedValue before = change.before();
+        if (before != null && !before.isTombstone() && before.value().size() <= room) {
+          room -= before.value().size();
+          add(before, values);
+        }
       }
       return values;
     }

@@ -58,7 +58,16 @@ public final class WatchBuffer {
    * @param withPrevious whether the events also show the values that were replaced
    */
   public Watch open(Watches watches, WatchQuery query, boolean withPrevious, Watcher watcher) {
-    CountedWatcher counted = new CountedWatcher(watcher, withPrevious);
+    return open(watches, query, withPrevious ? Long.MAX_VALUE : 0, watcher);
+  }
+
+  /**
+   * Opens a watch that may leave out previous values.
+   *
+   * @param previousBytes the room for those of one revision. Each one that still fits is shown
+   */
+  public Watch open(Watches watches, WatchQuery query, long previousBytes, Watcher watcher) {
+    CountedWatcher counted = new CountedWatcher(watcher, previousBytes);
     Watch watch = watches.open(query, counted);
     counted.watch.complete(watch);
     return watch;
@@ -76,19 +85,20 @@ public final class WatchBuffer {
     budget.close(this);
   }
 
-  private static long bytes(WatchSignal signal, boolean withPrevious) {
+  private static long bytes(WatchSignal signal, long previousBytes) {
+    long previous = 0;
     long sum = 0;
     if (signal instanceof WatchSignal.Changed changed) {
       for (KeyChange change : changed.shown()) {
         sum += EVENT_BYTES + change.key().size() + bytes(change.now());
-        sum += withPrevious ? bytes(change.before()) : 0;
+        previous += bytes(change.before());
       }
     } else if (signal instanceof WatchSignal.Initial part) {
       for (KeyEntry entry : part.entries()) {
         sum += EVENT_BYTES + entry.key().size() + bytes(entry.versioned());
       }
     }
-    return sum;
+    return sum + Math.min(previous, previousBytes);
   }
 
   private static long bytes(@Nullable VersionedValue version) {
@@ -100,7 +110,7 @@ public final class WatchBuffer {
   /** A watcher that holds signals back. They share their values with the store's history. */
   private final class CountedWatcher implements Watcher, WatchBudget.Waiter {
     private final Watcher watcher;
-    private final boolean withPrevious;
+    private final long previousBytes;
     private final CompletableFuture<Watch> watch = new CompletableFuture<>();
     private volatile boolean hasTurn;
     // Only used by the thread of the signals.
@@ -111,8 +121,8 @@ public final class WatchBuffer {
     /** The values of the next signal, once that signal has its memory; null if none are on disk. */
     private @Nullable CompletableFuture<LoadedValues> loading;
 
-    CountedWatcher(Watcher watcher, boolean withPrevious) {
-      this.withPrevious = withPrevious;
+    CountedWatcher(Watcher watcher, long previousBytes) {
+      this.previousBytes = previousBytes;
       this.watcher = watcher;
     }
 
@@ -183,14 +193,14 @@ public final class WatchBuffer {
     private boolean take(WatchSignal signal) {
       if (loading != null) {
         boolean isLoaded = loading.isDone();
-        long needed = bytes(signal, withPrevious);
+        long needed = bytes(signal, previousBytes);
         if (isLoaded && needed > SMALL_BYTES) {
           budget.force(WatchBuffer.this, needed);
           hasTaken = true;
         }
         return isLoaded;
       }
-      List<StoredValue> stored = ResponseValues.of(signal, withPrevious);
+      List<StoredValue> stored = ResponseValues.of(signal, previousBytes);
       if (stored.isEmpty()) {
         return reserve(signal);
       }
@@ -217,7 +227,7 @@ public final class WatchBuffer {
     }
 
     private boolean reserve(WatchSignal signal) {
-      long needed = bytes(signal, withPrevious);
+      long needed = bytes(signal, previousBytes);
       if (needed <= SMALL_BYTES) {
         return true;
       }

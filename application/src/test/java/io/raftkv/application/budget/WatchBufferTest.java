@@ -44,6 +44,10 @@ final class WatchBufferTest {
     Watcher source = this; // the watcher to which the store reports
 
     Client() {
+      this(0);
+    }
+
+    Client(long previousBytes) {
       var _ =
           new WatchBuffer(budget, reads::add, () -> hasRead, () -> isDisconnected = true)
               .open(
@@ -52,7 +56,7 @@ final class WatchBufferTest {
                     return this;
                   },
                   new WatchQuery(KeyRange.ALL, Set.of(), 0, 0, false, Duration.ZERO),
-                  false,
+                  previousBytes,
                   this);
     }
 
@@ -70,7 +74,7 @@ final class WatchBufferTest {
     @Override
     public void next(WatchSignal signal) {
       delivered.add(signal);
-      ResponseValues.of(signal, true).forEach(value -> assertNotNull(value.peek()));
+      ResponseValues.of(signal, 3L << 20).forEach(value -> assertNotNull(value.peek()));
       hasRead = signal instanceof WatchSignal.Changed ? false : hasRead;
     }
 
@@ -162,6 +166,27 @@ final class WatchBufferTest {
       assertEquals(List.of(new WatchSignal.Compacted(7, 8)), client.delivered);
       assertTrue(client.isCancelled);
     }
+  }
+
+  @Test
+  void previousValuesThatAreLeftOutAreNotReadAndEndNoWatch() {
+    List<KeyChange> all = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      Value value = i < 3 ? ColdValues.of(1 << 20) : ColdValues.of(1 << 20, () -> fail("was read"));
+      all.add(
+          new KeyChange(
+              KeyChange.Kind.DELETE,
+              Key.of("k" + i),
+              VersionedValue.copy(null, 0, 0, 2, 0, 0),
+              false,
+              VersionedValue.copy(value, 1, 1, 1, 0, 0)));
+    }
+    Client client =
+        new Client(3 << 20).deliver(new WatchSignal.Changed(new Changes(2, 1, 1, 0, all), all));
+    reads.removeFirst().run();
+    run();
+    assertEquals(1, client.delivered.size());
+    assertFalse(client.isCancelled);
   }
 
   @Test

@@ -37,9 +37,9 @@ public final class WatchStream<R> implements Watcher {
      */
     void send(WatchSignal signal, @Nullable ResumeToken after, Consumer<R> client);
 
-    /** Returns whether the messages also have the values that were replaced. */
-    default boolean showsPrevious() {
-      return false;
+    /** Returns the room for the values that one revision has replaced, in bytes. */
+    default long previousBytes() {
+      return 0;
     }
   }
 
@@ -66,7 +66,7 @@ public final class WatchStream<R> implements Watcher {
         CallMemory.RESERVATION
             .get()
             .forWatches(client::isReady)
-            .open(watches, query, messages.showsPrevious(), stream));
+            .open(watches, query, messages.previousBytes(), stream));
   }
 
   private static void then(CompletableFuture<Watch> watch, Consumer<Watch> step) {

@@ -26,7 +26,7 @@ final class WatchMessages {
   private static final long PROGRESS_MILLIS_LEAST = 500;
 
   /** The most bytes of the values before the changes, in one message. */
-  private static final long PREVIOUS_BYTES_MAX = 3L << 20;
+  static final long PREVIOUS_BYTES_MAX = 3L << 20;
 
   private final KvMessages messages;
 

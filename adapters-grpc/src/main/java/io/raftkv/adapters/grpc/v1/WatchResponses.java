@@ -31,8 +31,8 @@ final class WatchResponses implements WatchStream.Translation<WatchResponse> {
   }
 
   @Override
-  public boolean showsPrevious() {
-    return previous;
+  public long previousBytes() {
+    return previous ? WatchMessages.PREVIOUS_BYTES_MAX : 0;
   }
 
   @Override
