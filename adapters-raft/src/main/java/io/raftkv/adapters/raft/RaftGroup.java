@@ -34,6 +34,7 @@ import io.raftkv.adapters.raft.read.LeaseRenewalForwarder;
 import io.raftkv.adapters.raft.read.ReadIndexBarrier;
 import io.raftkv.adapters.raft.read.ValueExchange;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
+import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.replica.ReplicaPorts;
 import io.raftkv.application.api.Refusal;
@@ -339,10 +340,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     router.neverHoldBack(state::formatInUse);
     ReplicaPorts ports =
         new ReplicaPorts(state, snapshots, codec, options.cipher(), applied, limit, events);
-    LogStart start =
-        startup.open(
-            ports,
-            oldest -> events.snapshotTaken(transfers.purgeLimit(oldest, metricsPoller::logBytes)));
+    LogStart start = startup.open(ports, oldest -> events.snapshotTaken(purgeLimit(oldest)));
     if (start instanceof LogStart.Ready) {
       scheduleTasks();
     }
@@ -360,6 +358,16 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     for (int i = 0; options.isFirst() && i < EARLY_EXCHANGES; i++) {
       threads.after(EARLY_PERIOD.multipliedBy(i), gossip::pollAll);
     }
+  }
+
+  /** Returns the last entry that neither a snapshot nor the receiver of one needs. */
+  private long purgeLimit(long oldest) {
+    Replica replica = current.get();
+    long replicated =
+        replica == null
+            ? oldest
+            : replica.followerIndexes().values().stream().reduce(oldest, Math::min);
+    return transfers.purgeLimit(oldest, replicated, metricsPoller.logBytes());
   }
 
   private void runDiskTasks() {

@@ -258,10 +258,12 @@ public final class ReplicaEventHandler implements ReplicaEvents {
     }
     long began = System.nanoTime();
     LOG.info("fetching a snapshot from {}: its log begins at entry {}", leader, firstIndex);
+    long term = current.term();
     try (InputStream in =
         peers.resumableSnapshot(
             leader,
-            new PeerMessage.FetchSnapshot(clusterId, firstIndex - 1, snapshots.keepsHistory()))) {
+            new PeerMessage.FetchSnapshot(clusterId, firstIndex - 1, snapshots.keepsHistory()),
+            () -> current.term() == term)) {
       AppliedState view = snapshots.adopt(in);
       observer.installed(System.nanoTime() - began);
       LOG.info("fetched a snapshot of {} keys, up to entry {}", view.keys(), view.appliedIndex());

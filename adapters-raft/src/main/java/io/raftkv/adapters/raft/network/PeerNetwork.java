@@ -18,6 +18,7 @@ import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.net.BindException;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,8 @@ public final class PeerNetwork implements AutoCloseable {
   /** The largest number of connections to the port. */
   public static final int CONNECTIONS_MAX = PeerEndpoint.CONNECTIONS_MAX;
 
-  private final SnapshotTransfers.Memory transferMemory = new SnapshotTransfers.Memory();
+  private final Semaphore transferMemory =
+      SnapshotTransfers.memoryFor(Runtime.getRuntime().maxMemory());
   private final NetworkOptions options;
   private final PeerThreads threads = new PeerThreads();
   private final RaftThreads shardThreads = new RaftThreads();
@@ -151,7 +153,7 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /** Returns the memory for the snapshots that this node sends. */
-  public SnapshotTransfers.Memory transferMemory() {
+  public Semaphore transferMemory() {
     return transferMemory;
   }
 }

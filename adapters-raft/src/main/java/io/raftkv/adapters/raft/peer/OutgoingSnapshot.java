@@ -2,6 +2,8 @@ package io.raftkv.adapters.raft.peer;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
@@ -10,19 +12,26 @@ import java.util.function.LongSupplier;
  * a broken connection loses those in its buffers. Thread-safe.
  */
 final class OutgoingSnapshot {
+  /** More than the buffers of two sockets hold with Linux's defaults, which is 10 MiB. */
+  static final int RECENT_BYTES_MAX = 12 << 20;
+
+  /** The bytes that each transfer may remember without the node's memory. */
+  private static final int RECENT_BYTES_MIN = 64 << 10;
+
   private final InputStream source;
+  private final Semaphore memory;
   private final LongSupplier nanoTime;
   private final ReentrantLock lock = new ReentrantLock();
-  private byte[] recent; // a ring; empty once the source is closed. Guarded by lock
+  private byte[] recent = new byte[RECENT_BYTES_MIN]; // a ring, empty once closed; guarded by lock
   private long readers; // only the latest one may read; guarded by lock
   private volatile boolean closing;
   private volatile long taken;
   private volatile long usedNanos;
 
-  OutgoingSnapshot(InputStream source, int recentBytes, LongSupplier nanoTime) {
+  OutgoingSnapshot(InputStream source, Semaphore memory, LongSupplier nanoTime) {
     this.source = source;
     this.nanoTime = nanoTime;
-    recent = new byte[recentBytes];
+    this.memory = memory;
     usedNanos = nanoTime.getAsLong();
   }
 
@@ -56,6 +65,7 @@ final class OutgoingSnapshot {
     }
     try {
       if (recent.length > 0) {
+        memory.release(recent.length - RECENT_BYTES_MIN);
         recent = new byte[0];
         source.close();
       }
@@ -68,6 +78,14 @@ final class OutgoingSnapshot {
   /** Makes a read that is under way release the snapshot when it ends. */
   void closeAfterRead() {
     closing = true;
+  }
+
+  /** Lets the ring grow just before it would first wrap around, if the node has the memory. */
+  private void growIfFull() {
+    int more = Math.min(recent.length, RECENT_BYTES_MAX - recent.length);
+    if (taken == recent.length && more > 0 && memory.tryAcquire(more)) {
+      recent = Arrays.copyOf(recent, recent.length + more);
+    }
   }
 
   private final class Reader extends InputStream {
@@ -92,6 +110,7 @@ final class OutgoingSnapshot {
         if (number != readers || recent.length == 0) {
           throw new IOException("the transfer has ended, or continues on another connection");
         }
+        growIfFull();
         int at = (int) (position % recent.length);
         int most = Math.min(length, recent.length - at);
         int count = position < taken ? (int) Math.min(most, taken - position) : take(at, most);

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.apache.ratis.thirdparty.io.grpc.StatusException;
@@ -29,7 +30,7 @@ public final class PeerCalls {
    */
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
-  /** The time after a break in which a transfer is resumed. Then another node may lead. */
+  /** The time after a break in which a transfer is resumed. */
   private static final Duration RESUME_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Duration RESUME_PAUSE = Duration.ofMillis(200);
@@ -109,15 +110,18 @@ public final class PeerCalls {
   /**
    * Works as {@link #snapshot(String, PeerMessage.FetchSnapshot)}, but the stream continues after a
    * broken connection, unless the peer has an earlier version.
+   *
+   * @param peerLeads false ends the attempts to resume, so that a new leader can send its snapshot
    */
-  public InputStream resumableSnapshot(String address, PeerMessage.FetchSnapshot request)
+  public InputStream resumableSnapshot(
+      String address, PeerMessage.FetchSnapshot request, BooleanSupplier peerLeads)
       throws IOException {
     UUID transfer = UUID.randomUUID();
     ResumingStream.Opener opener =
         offset ->
             stream(address, new PeerMessage.TransferSnapshot(request, transfer, offset), SILENCE);
     try {
-      return awaitFirstByte(new ResumingStream(opener, RESUME_TIMEOUT, RESUME_PAUSE));
+      return awaitFirstByte(new ResumingStream(opener, peerLeads, RESUME_TIMEOUT, RESUME_PAUSE));
     } catch (IOException e) {
       if (!isRefusal(e)) {
         throw e;

@@ -5,17 +5,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
  * A snapshot of another node, which continues over a new connection if one breaks. It fails if the
- * sender refuses, or stays away for too long. For one thread.
+ * sender refuses, stays away for too long, or no longer leads. For one thread.
  */
 final class ResumingStream extends InputStream {
   private static final Logger LOG = LogManager.getLogger(ResumingStream.class);
 
   private final Opener opener;
+  private final BooleanSupplier senderLeads;
   private final Duration timeout;
   private final Duration pause;
   private InputStream in;
@@ -32,8 +34,10 @@ final class ResumingStream extends InputStream {
    * @param timeout the time after a break in which new attempts begin
    * @param pause the pause before each attempt
    */
-  ResumingStream(Opener opener, Duration timeout, Duration pause) throws IOException {
+  ResumingStream(Opener opener, BooleanSupplier senderLeads, Duration timeout, Duration pause)
+      throws IOException {
     this.opener = opener;
+    this.senderLeads = senderLeads;
     this.timeout = timeout;
     this.pause = pause;
     in = opener.open(0);
@@ -74,7 +78,9 @@ final class ResumingStream extends InputStream {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("the transfer was interrupted");
       } catch (IOException e) {
-        if (e instanceof PeerRefusedException || System.nanoTime() - began >= timeout.toNanos()) {
+        if (e instanceof PeerRefusedException
+            || !senderLeads.getAsBoolean()
+            || System.nanoTime() - began >= timeout.toNanos()) {
           throw e;
         }
       }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -29,43 +30,28 @@ public final class SnapshotTransfers implements AutoCloseable {
   /** The size by which a kept log may exceed the sent bytes. Then a new snapshot costs less. */
   static final long LOG_EXTRA_BYTES = 1L << 30;
 
-  /** More than the buffers of two sockets hold with Linux's defaults, which is 10 MiB. */
-  static final int RECENT_BYTES = 12 << 20;
-
   private final SnapshotStore snapshots;
-  private final Memory memory;
+  private final Semaphore memory;
   private final LongSupplier nanoTime;
   private final Map<UUID, Transfer> transfers = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   private record Transfer(long index, OutgoingSnapshot snapshot) {}
 
-  /** The memory for the last bytes of transfers, which the groups of a node share. Thread-safe. */
-  public static final class Memory {
-    private static final int TRANSFERS_MAX = 2;
-
-    private final Map<UUID, OutgoingSnapshot> holders = new ConcurrentHashMap<>();
-
-    /** Creates the memory of one node. */
-    public Memory() {}
-
-    /** Further transfers remember so little that they will probably begin anew after a break. */
-    private synchronized OutgoingSnapshot open(UUID id, InputStream in, LongSupplier nanoTime) {
-      boolean hasRoom = holders.size() < TRANSFERS_MAX;
-      OutgoingSnapshot snapshot =
-          new OutgoingSnapshot(in, hasRoom ? RECENT_BYTES : 64 << 10, nanoTime);
-      if (hasRoom) {
-        holders.put(id, snapshot);
-      }
-      return snapshot;
-    }
-  }
-
-  /** Creates the transfers of the group that has these snapshots. */
-  public SnapshotTransfers(SnapshotStore snapshots, Memory memory, LongSupplier nanoTime) {
+  /**
+   * Creates the transfers of the group that has these snapshots.
+   *
+   * @param memory the bytes in which the transfers of all groups remember what they have sent
+   */
+  public SnapshotTransfers(SnapshotStore snapshots, Semaphore memory, LongSupplier nanoTime) {
     this.snapshots = snapshots;
     this.memory = memory;
     this.nanoTime = nanoTime;
+  }
+
+  /** Returns the memory for the transfers of a node: enough for two, if the heap allows that. */
+  public static Semaphore memoryFor(long heapBytes) {
+    return new Semaphore((int) Math.min(2L * OutgoingSnapshot.RECENT_BYTES_MAX, heapBytes / 32));
   }
 
   /**
@@ -87,9 +73,9 @@ public final class SnapshotTransfers implements AutoCloseable {
     }
     InputStream in = snapshots.read(request.fetch().withHistory());
     Transfer transfer =
-        new Transfer(newest.appliedIndex(), memory.open(request.transfer(), in, nanoTime));
+        new Transfer(newest.appliedIndex(), new OutgoingSnapshot(in, memory, nanoTime));
     if (transfers.putIfAbsent(request.transfer(), transfer) != null || closed) {
-      var _ = release(request.transfer(), transfer);
+      var _ = release(transfer);
     }
     return transfer.snapshot().from(0);
   }
@@ -98,14 +84,14 @@ public final class SnapshotTransfers implements AutoCloseable {
    * Returns the last entry that the log may drop.
    *
    * @param oldest the last entry that no snapshot of this node needs
-   * @param logBytes returns the present size of the log
+   * @param replicated the last entry that all followers have
+   * @param logBytes the present size of the log
    */
-  public long purgeLimit(long oldest, LongSupplier logBytes) {
+  public long purgeLimit(long oldest, long replicated, long logBytes) {
     long limit = oldest;
     for (Transfer transfer : transfers.values()) {
-      if (transfer.index() < limit
-          && logBytes.getAsLong() <= LOG_EXTRA_BYTES + transfer.snapshot().taken()) {
-        limit = transfer.index();
+      if (logBytes <= LOG_EXTRA_BYTES + transfer.snapshot().taken()) {
+        limit = Math.min(limit, Math.max(transfer.index(), replicated));
       }
     }
     return limit;
@@ -116,32 +102,27 @@ public final class SnapshotTransfers implements AutoCloseable {
     transfers.forEach(
         (id, transfer) -> {
           long idle = transfer.snapshot().idleNanos();
-          if (idle > RESUMABLE.toNanos() && release(id, transfer) && idle > LOG_KEPT.toNanos()) {
+          if (idle > RESUMABLE.toNanos() && release(transfer) && idle > LOG_KEPT.toNanos()) {
             transfers.remove(id);
           }
         });
   }
 
-  private boolean release(UUID id, Transfer transfer) {
+  private static boolean release(Transfer transfer) {
     try {
-      if (!transfer.snapshot().closeIfUnused()) {
-        return false;
-      }
+      return transfer.snapshot().closeIfUnused();
     } catch (IOException e) {
       LOG.warn("a snapshot that was sent could not be closed", e);
+      return true;
     }
-    memory.holders.remove(id, transfer.snapshot());
-    return true;
   }
 
   @Override
   public void close() {
     closed = true;
-    transfers.forEach(
-        (id, transfer) -> {
-          transfer.snapshot().closeAfterRead();
-          var _ = release(id, transfer);
-          memory.holders.remove(id, transfer.snapshot());
-        });
+    for (Transfer transfer : transfers.values()) {
+      transfer.snapshot().closeAfterRead();
+      var _ = release(transfer);
+    }
   }
 }

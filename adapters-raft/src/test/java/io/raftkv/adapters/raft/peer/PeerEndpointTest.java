@@ -152,7 +152,8 @@ final class PeerEndpointTest {
   @Test
   void snapshotComesAsBeforeIfAResumableTransferIsRefused() throws Exception {
     var request = new PeerMessage.FetchSnapshot(CLUSTER, HAS_HISTORY, true);
-    try (InputStream in = nodes.calls(null).resumableSnapshot(nodes.address(), request)) {
+    try (InputStream in =
+        nodes.calls(null).resumableSnapshot(nodes.address(), request, () -> true)) {
       assertArrayEquals(new byte[] {1, 2, 3}, in.readNBytes(4));
     }
   }

@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,12 +29,12 @@ final class SnapshotTransfersTest {
   private static final PeerMessage.FetchSnapshot FETCH =
       new PeerMessage.FetchSnapshot(new UUID(1, 2), 3, true);
 
-  private final byte[] bytes = new byte[SnapshotTransfers.RECENT_BYTES + 3 * MIB];
+  private final byte[] bytes = new byte[OutgoingSnapshot.RECENT_BYTES_MAX + 3 * MIB];
   private final SnapshotStore store = mock();
+  private final Semaphore memory = SnapshotTransfers.memoryFor(1 << 30);
   private long now;
   private int closes;
-  private final SnapshotTransfers transfers =
-      new SnapshotTransfers(store, new SnapshotTransfers.Memory(), () -> now);
+  private final SnapshotTransfers transfers = new SnapshotTransfers(store, memory, () -> now);
 
   @BeforeEach
   void createSnapshot() throws IOException {
@@ -71,9 +73,53 @@ final class SnapshotTransfersTest {
 
   @Test
   void brokenTransferContinuesWithTheSameSnapshot() throws IOException {
-    try (InputStream in = new ResumingStream(this::breaking, Duration.ZERO, Duration.ZERO)) {
+    try (InputStream in =
+        new ResumingStream(this::breaking, () -> true, Duration.ZERO, Duration.ZERO)) {
       assertArrayEquals(bytes, in.readAllBytes());
     }
+  }
+
+  @Test
+  void attemptsToResumeEndWithTheTermOfTheSender() throws IOException {
+    AtomicInteger attempts = new AtomicInteger();
+    ResumingStream.Opener dying =
+        offset -> {
+          if (attempts.getAndIncrement() > 0) {
+            throw new IOException("the connection was refused");
+          }
+          return breaking(offset);
+        };
+    try (InputStream in =
+        new ResumingStream(dying, () -> attempts.get() < 4, Duration.ofSeconds(5), Duration.ZERO)) {
+      assertThrows(IOException.class, in::readAllBytes);
+    }
+    assertEquals(4, attempts.get());
+  }
+
+  @Test
+  void transferTakesMemoryAsItGrowsAndGivesItBack() throws IOException {
+    int all = memory.availablePermits();
+    InputStream in = open(0);
+    var _ = in.readNBytes(1_000);
+    assertEquals(all, memory.availablePermits());
+    var _ = in.readNBytes(MIB);
+    assertEquals(all - 2 * MIB + (64 << 10), memory.availablePermits());
+    transfers.close();
+    assertEquals(all, memory.availablePermits());
+  }
+
+  @Test
+  void transferWithoutMemoryIsStillWhole() throws IOException {
+    var _ = memory.drainPermits();
+    assertArrayEquals(bytes, open(0).readAllBytes());
+    assertThrows(IOException.class, () -> open(bytes.length - MIB));
+  }
+
+  @Test
+  void logIsKeptOnlyUntilTheFollowersHaveIt() throws IOException {
+    var _ = open(0).readAllBytes();
+    assertEquals(70, transfers.purgeLimit(90, 70, 0));
+    assertEquals(90, transfers.purgeLimit(90, 95, 0));
   }
 
   @Test
@@ -91,19 +137,19 @@ final class SnapshotTransfersTest {
   @Test
   void snapshotAndLogAreKeptWithinBounds() throws IOException {
     var _ = open(0).readNBytes(10);
-    assertEquals(40, transfers.purgeLimit(40, () -> 0));
-    assertEquals(50, transfers.purgeLimit(90, () -> SnapshotTransfers.LOG_EXTRA_BYTES + 10));
-    assertEquals(90, transfers.purgeLimit(90, () -> SnapshotTransfers.LOG_EXTRA_BYTES + 11));
+    assertEquals(40, transfers.purgeLimit(40, -1, 0));
+    assertEquals(50, transfers.purgeLimit(90, -1, SnapshotTransfers.LOG_EXTRA_BYTES + 10));
+    assertEquals(90, transfers.purgeLimit(90, -1, SnapshotTransfers.LOG_EXTRA_BYTES + 11));
     now = SnapshotTransfers.RESUMABLE.toNanos();
     transfers.tick();
     assertEquals(0, closes);
     now++;
     transfers.tick();
     assertThrows(IOException.class, () -> open(10));
-    assertEquals(50, transfers.purgeLimit(90, () -> 0));
+    assertEquals(50, transfers.purgeLimit(90, -1, 0));
     now = SnapshotTransfers.LOG_KEPT.toNanos() + 1;
     transfers.tick();
-    assertEquals(90, transfers.purgeLimit(90, () -> 0));
+    assertEquals(90, transfers.purgeLimit(90, -1, 0));
     assertEquals(1, closes);
   }
 
