@@ -115,12 +115,13 @@ groups:
       - alert: StoreAlmostFull
         expr: >
           kvstore_storage_memory_bytes{job=~"raftkv.*"} / kvstore_storage_quota_bytes > 0.75
+          or raftkv_storage_heap_bytes{job=~"raftkv.*"} / raftkv_storage_heap_quota_bytes > 0.75
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "The keys of {{ $labels.instance }} take {{ $value | humanizePercentage }} of what they may"
-          description: "At 100 %, all nodes refuse writes that add data (507 store_full). Delete keys that nobody needs, or give all nodes a larger heap (-Xmx)."
+          description: "At 100 %, all nodes refuse writes that add data (507 store_full). Delete keys that nobody needs, or give all nodes a larger heap (-Xmx) or disk quota."
           runbook_url: docs/runbook.md#storealmostfull
 
       # If nodes share a place for backups, the node that looked last knows the age best, so the smallest age

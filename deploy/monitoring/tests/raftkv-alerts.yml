@@ -246,6 +246,18 @@ tests:
         eval_time: 8m
         exp_samples:
           - {labels: 'ALERTS{alertname="StoreAlmostFull", alertstate="firing", severity="warning", job="raftkv", instance="n1"}', value: 1}
+  - name: StoreAlmostFull, for the heap of a store with values on disk
+    interval: 1m
+    input_series:
+      - {series: 'kvstore_storage_memory_bytes{job="raftkv", instance="n1"}', values: "900x10"}
+      - {series: 'kvstore_storage_quota_bytes{job="raftkv", instance="n1"}', values: "20000x10"}
+      - {series: 'raftkv_storage_heap_bytes{job="raftkv", instance="n1"}', values: "800x10"}
+      - {series: 'raftkv_storage_heap_quota_bytes{job="raftkv", instance="n1"}', values: "1000x10"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="StoreAlmostFull", alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="StoreAlmostFull", alertstate="firing", severity="warning", job="raftkv", instance="n1"}', value: 1}
   - name: StoreAlmostFull, not for two thirds of it, nor for a moment
     interval: 1m
     input_series:
