@@ -2,7 +2,6 @@ package io.raftkv.adapters.raft.peer;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -23,6 +22,7 @@ final class OutgoingSnapshot {
   private final LongSupplier nanoTime;
   private final ReentrantLock lock = new ReentrantLock();
   private byte[] recent = new byte[RECENT_BYTES_MIN]; // a ring, empty once closed; guarded by lock
+  private long forgotten; // the bytes that the ring had lost when it last grew; guarded by lock
   private long readers; // only the latest one may read; guarded by lock
   private volatile boolean closing;
   private volatile long taken;
@@ -49,7 +49,7 @@ final class OutgoingSnapshot {
   InputStream from(long offset) throws IOException {
     lock.lock();
     try {
-      if (recent.length == 0 || offset < Math.max(0, taken - recent.length) || offset > taken) {
+      if (recent.length == 0 || offset < firstRemembered() || offset > taken) {
         throw new IOException("the transfer cannot continue at byte " + offset);
       }
       return new Reader(++readers, offset);
@@ -80,12 +80,27 @@ final class OutgoingSnapshot {
     closing = true;
   }
 
-  /** Lets the ring grow just before it would first wrap around, if the node has the memory. */
+  private long firstRemembered() {
+    return Math.max(forgotten, taken - recent.length);
+  }
+
+  /** Lets a full ring grow, if the node has the memory. */
   private void growIfFull() {
     int more = Math.min(recent.length, RECENT_BYTES_MAX - recent.length);
-    if (taken == recent.length && more > 0 && memory.tryAcquire(more)) {
-      recent = Arrays.copyOf(recent, recent.length + more);
+    if (taken - forgotten < recent.length || more == 0 || !memory.tryAcquire(more)) {
+      return;
     }
+    forgotten = firstRemembered();
+    byte[] larger = new byte[recent.length + more];
+    for (long offset = forgotten; offset < taken; ) {
+      int from = (int) (offset % recent.length);
+      int to = (int) (offset % larger.length);
+      int count =
+          (int) Math.min(taken - offset, Math.min(recent.length - from, larger.length - to));
+      System.arraycopy(recent, from, larger, to, count);
+      offset += count;
+    }
+    recent = larger;
   }
 
   private final class Reader extends InputStream {

@@ -70,6 +70,9 @@ final class ResumingStream extends InputStream {
     long began = System.nanoTime();
     while (true) {
       in.close();
+      if (!senderLeads.getAsBoolean()) {
+        throw new IOException("the transfer broke, and its sender no longer leads");
+      }
       try {
         Thread.sleep(pause);
         in = opener.open(position);
@@ -78,9 +81,7 @@ final class ResumingStream extends InputStream {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("the transfer was interrupted");
       } catch (IOException e) {
-        if (e instanceof PeerRefusedException
-            || !senderLeads.getAsBoolean()
-            || System.nanoTime() - began >= timeout.toNanos()) {
+        if (e instanceof PeerRefusedException || System.nanoTime() - began >= timeout.toNanos()) {
           throw e;
         }
       }

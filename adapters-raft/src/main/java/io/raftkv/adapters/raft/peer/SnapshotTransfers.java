@@ -6,6 +6,7 @@ import io.raftkv.domain.hash.AppliedState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +30,9 @@ public final class SnapshotTransfers implements AutoCloseable {
 
   /** The size by which a kept log may exceed the sent bytes. Then a new snapshot costs less. */
   static final long LOG_EXTRA_BYTES = 1L << 30;
+
+  /** One for each follower in a group of seven. Each failed fetch leaves a transfer behind. */
+  static final int TRANSFERS_MAX = 6;
 
   private final SnapshotStore snapshots;
   private final Semaphore memory;
@@ -71,6 +75,7 @@ public final class SnapshotTransfers implements AutoCloseable {
     if (newest == null || newest.appliedIndex() < request.fetch().leastIndex()) {
       throw new IOException("this node has no snapshot of entry " + request.fetch().leastIndex());
     }
+    endLongestIdleIfFull();
     InputStream in = snapshots.read(request.fetch().withHistory());
     Transfer transfer =
         new Transfer(newest.appliedIndex(), new OutgoingSnapshot(in, memory, nanoTime));
@@ -78,6 +83,15 @@ public final class SnapshotTransfers implements AutoCloseable {
       var _ = release(transfer);
     }
     return transfer.snapshot().from(0);
+  }
+
+  private synchronized void endLongestIdleIfFull() {
+    if (transfers.size() >= TRANSFERS_MAX) {
+      transfers.entrySet().stream()
+          .max(Comparator.comparingLong(entry -> entry.getValue().snapshot().idleNanos()))
+          .map(entry -> transfers.remove(entry.getKey()))
+          .ifPresent(SnapshotTransfers::end);
+    }
   }
 
   /**
@@ -91,7 +105,8 @@ public final class SnapshotTransfers implements AutoCloseable {
     long limit = oldest;
     for (Transfer transfer : transfers.values()) {
       if (logBytes <= LOG_EXTRA_BYTES + transfer.snapshot().taken()) {
-        limit = Math.min(limit, Math.max(transfer.index(), replicated));
+        // The first append after the snapshot names the term of the snapshot's last entry.
+        limit = Math.min(limit, Math.max(transfer.index() - 1, replicated));
       }
     }
     return limit;
@@ -108,6 +123,11 @@ public final class SnapshotTransfers implements AutoCloseable {
         });
   }
 
+  private static void end(Transfer transfer) {
+    transfer.snapshot().closeAfterRead();
+    var _ = release(transfer);
+  }
+
   private static boolean release(Transfer transfer) {
     try {
       return transfer.snapshot().closeIfUnused();
@@ -120,9 +140,6 @@ public final class SnapshotTransfers implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    for (Transfer transfer : transfers.values()) {
-      transfer.snapshot().closeAfterRead();
-      var _ = release(transfer);
-    }
+    transfers.values().forEach(SnapshotTransfers::end);
   }
 }

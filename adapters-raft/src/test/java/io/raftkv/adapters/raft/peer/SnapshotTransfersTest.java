@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
 import java.util.UUID;
@@ -116,6 +117,29 @@ final class SnapshotTransfersTest {
   }
 
   @Test
+  void transferRemembersMoreOnceOthersHaveFreedMemory() throws IOException {
+    int all = memory.drainPermits();
+    InputStream in = open(0);
+    var _ = in.readNBytes(MIB + 12_345);
+    memory.release(all);
+    var _ = in.readNBytes(4 * MIB);
+    int first = MIB + 12_345 - (64 << 10);
+    assertThrows(IOException.class, () -> open(first - 1));
+    assertArrayEquals(Arrays.copyOfRange(bytes, first, bytes.length), open(first).readAllBytes());
+  }
+
+  @Test
+  void abandonedTransfersGiveWayToNewOnes() throws IOException {
+    for (int id = 0; id < SnapshotTransfers.TRANSFERS_MAX + 2; id++, now++) {
+      var _ = transfers.open(new PeerMessage.TransferSnapshot(FETCH, new UUID(4, id), 0)).read();
+    }
+    assertEquals(2, closes);
+    assertThrows(
+        IOException.class,
+        () -> transfers.open(new PeerMessage.TransferSnapshot(FETCH, new UUID(4, 1), 1)));
+  }
+
+  @Test
   void logIsKeptOnlyUntilTheFollowersHaveIt() throws IOException {
     var _ = open(0).readAllBytes();
     assertEquals(70, transfers.purgeLimit(90, 70, 0));
@@ -138,7 +162,7 @@ final class SnapshotTransfersTest {
   void snapshotAndLogAreKeptWithinBounds() throws IOException {
     var _ = open(0).readNBytes(10);
     assertEquals(40, transfers.purgeLimit(40, -1, 0));
-    assertEquals(50, transfers.purgeLimit(90, -1, SnapshotTransfers.LOG_EXTRA_BYTES + 10));
+    assertEquals(49, transfers.purgeLimit(90, -1, SnapshotTransfers.LOG_EXTRA_BYTES + 10));
     assertEquals(90, transfers.purgeLimit(90, -1, SnapshotTransfers.LOG_EXTRA_BYTES + 11));
     now = SnapshotTransfers.RESUMABLE.toNanos();
     transfers.tick();
@@ -146,7 +170,7 @@ final class SnapshotTransfersTest {
     now++;
     transfers.tick();
     assertThrows(IOException.class, () -> open(10));
-    assertEquals(50, transfers.purgeLimit(90, -1, 0));
+    assertEquals(49, transfers.purgeLimit(90, -1, 0));
     now = SnapshotTransfers.LOG_KEPT.toNanos() + 1;
     transfers.tick();
     assertEquals(90, transfers.purgeLimit(90, -1, 0));
