@@ -216,7 +216,7 @@ public final class Reservation implements AutoCloseable {
    * @param isRead returns whether the client has read most of what was sent; any thread may ask
    */
   public WatchBuffer forWatches(BooleanSupplier isRead) {
-    WatchBuffer buffer = new WatchBuffer(budget.watches, budget.disk, isRead, disconnect);
+    WatchBuffer buffer = new WatchBuffer(budget.watches, budget.disk, budget, isRead, disconnect);
     events = buffer;
     if (isCancelled) {
       buffer.close();

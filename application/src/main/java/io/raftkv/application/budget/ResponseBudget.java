@@ -2,6 +2,7 @@ package io.raftkv.application.budget;
 
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.NeededValues;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -65,6 +66,7 @@ public final class ResponseBudget {
   private final Executor later;
   private final LongAdder refused = new LongAdder();
   private final LongAdder disconnected = new LongAdder();
+  private volatile LongSupplier unusedQuota = () -> 0;
   private boolean isCheckDue; // guarded by this, like the pools and the fields of reservations
 
   /** A part of the budget. */
@@ -164,6 +166,16 @@ public final class ResponseBudget {
    */
   public Reservation open(Runnable disconnect) {
     return new Reservation(this, disconnect);
+  }
+
+  /** Sets the source of the memory that the keys leave of their quota in the heap, in bytes. */
+  public void borrowFrom(LongSupplier unusedQuotaBytes) {
+    unusedQuota = unusedQuotaBytes;
+  }
+
+  /** Returns the most bytes of values on disk that one event may load at once. */
+  long eventBytesMax() {
+    return Math.max(NeededValues.ALWAYS_BYTES, unusedQuota.getAsLong());
   }
 
   /** Returns the memory for all responses, in bytes. */

@@ -17,12 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the values on disk that a response shows, so that a {@link Reservation} can load them. */
 public final class ResponseValues {
-  /**
-   * The most bytes that the events of one revision may need from disk. Only the previous values of
-   * a large deletion reach it, since the new values of a revision fit into one log entry.
-   */
-  public static final long EVENT_BYTES_MAX = 32 << 20;
-
   private ResponseValues() {}
 
   /** Returns the values of a read of one key. */
@@ -79,13 +73,8 @@ public final class ResponseValues {
     return values.stream().mapToLong(Value::size).sum();
   }
 
-  /** Returns the values of the events in a signal. */
-  public static List<StoredValue> of(WatchSignal signal, boolean withPrevious) {
-    return of(signal, withPrevious ? Long.MAX_VALUE : 0);
-  }
-
   /** Returns the values of events that show each previous value that fits into so many bytes. */
-  static List<StoredValue> of(WatchSignal signal, long previousBytes) {
+  public static List<StoredValue> of(WatchSignal signal, long previousBytes) {
     long room = previousBytes;
     if (signal instanceof WatchSignal.Changed changed) {
       List<StoredValue> values = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.raftkv.application.budget;
 
+import io.raftkv.application.api.watch.PartWatcher;
 import io.raftkv.application.api.watch.ResumeToken;
 import io.raftkv.application.api.watch.Watch;
 import io.raftkv.application.api.watch.WatchQuery;
@@ -9,13 +10,16 @@ import io.raftkv.application.api.watch.Watches;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.NeededValues;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +38,12 @@ public final class WatchBuffer {
   /** The approximate size of an event besides its key and values. */
   private static final int EVENT_BYTES = 128;
 
+  /** The bytes of values on disk from which a revision is divided, if its watcher allows that. */
+  private static final int PART_BYTES = 2 << 20;
+
   private final WatchBudget budget;
   private final Executor disk;
+  private final ResponseBudget responses;
   private final BooleanSupplier isRead;
   private final Runnable disconnect;
 
@@ -45,7 +53,13 @@ public final class WatchBuffer {
   boolean isClosed;
   long readDeadline;
 
-  WatchBuffer(WatchBudget budget, Executor disk, BooleanSupplier isRead, Runnable disconnect) {
+  WatchBuffer(
+      WatchBudget budget,
+      Executor disk,
+      ResponseBudget responses,
+      BooleanSupplier isRead,
+      Runnable disconnect) {
+    this.responses = responses;
     this.disk = disk;
     this.budget = budget;
     this.isRead = isRead;
@@ -105,7 +119,34 @@ public final class WatchBuffer {
     return version == null || version.isTombstone() ? 0 : version.value().size();
   }
 
-  private record Held(WatchSignal signal, @Nullable ResumeToken after) {}
+  /** Returns the revision in parts that each need about {@link #PART_BYTES} from the disk. */
+  private static List<WatchSignal.Changed> parts(WatchSignal.Changed whole, boolean withPrevious) {
+    List<WatchSignal.Changed> parts = new ArrayList<>();
+    List<KeyChange> shown = whole.shown();
+    int from = 0;
+    long bytes = 0;
+    for (int i = 0; i < shown.size(); i++) {
+      KeyChange change = shown.get(i);
+      bytes += bytesOnDisk(change.now()) + (withPrevious ? bytesOnDisk(change.before()) : 0);
+      if (bytes >= PART_BYTES || i == shown.size() - 1) {
+        parts.add(new WatchSignal.Changed(whole.of(), shown.subList(from, i + 1)));
+        from = i + 1;
+        bytes = 0;
+      }
+    }
+    return parts;
+  }
+
+  private static long bytesOnDisk(@Nullable VersionedValue version) {
+    return version instanceof VersionedValue.Stored ? version.value().size() : 0;
+  }
+
+  /**
+   * A signal on its way to the watcher.
+   *
+   * @param isPart whether further changes of the same revision follow
+   */
+  private record Held(WatchSignal signal, @Nullable ResumeToken after, boolean isPart) {}
 
   /** A watcher that holds signals back. They share their values with the store's history. */
   private final class CountedWatcher implements Watcher, WatchBudget.Waiter {
@@ -157,15 +198,28 @@ public final class WatchBuffer {
       }
       if (signal instanceof WatchSignal.Ended why) {
         end(why);
-      } else if (held.isEmpty() && take(signal)) {
-        pass(signal, after);
-      } else {
-        if (signal instanceof WatchSignal.Progress
-            && held.getLast().signal() instanceof WatchSignal.Progress) {
-          held.removeLast();
+      } else if (watcher instanceof PartWatcher
+          && signal instanceof WatchSignal.Changed changed
+          && changed.shown().size() > 1) {
+        List<WatchSignal.Changed> parts = parts(changed, previousBytes > 0);
+        for (int i = 0; i < parts.size() && !hasEnded; i++) {
+          passOrHold(new Held(parts.get(i), after, i < parts.size() - 1), i == 0 || hasRoom());
         }
-        held.add(new Held(signal, after));
+      } else {
+        passOrHold(new Held(signal, after, false), true);
       }
+    }
+
+    private void passOrHold(Held next, boolean hasRoom) {
+      if (hasRoom && held.isEmpty() && take(next.signal())) {
+        pass(next);
+        return;
+      }
+      if (next.signal() instanceof WatchSignal.Progress
+          && held.getLast().signal() instanceof WatchSignal.Progress) {
+        held.removeLast();
+      }
+      held.add(next);
     }
 
     /** Ends the watch without the signals that are held back. The client resumes before them. */
@@ -204,15 +258,10 @@ public final class WatchBuffer {
       if (stored.isEmpty()) {
         return reserve(signal);
       }
-      if (ResponseValues.bytesOf(stored) > ResponseValues.EVENT_BYTES_MAX) {
-        loading = CompletableFuture.failedFuture(new IllegalArgumentException("too many values"));
-        return true;
-      }
       if (!reserve(signal)) {
         return false;
       }
-      // The other watchers of a single change find its values in the cache.
-      loading = LoadedValues.load(stored, stored.size() <= 2, disk);
+      loading = load(stored);
       if (loading.isDone()) {
         return true;
       }
@@ -224,6 +273,26 @@ public final class WatchBuffer {
                 resume(); // a call of pause() follows
               });
       return false;
+    }
+
+    private CompletableFuture<LoadedValues> load(List<StoredValue> stored) {
+      long needed = ResponseValues.bytesOf(stored);
+      if (needed <= NeededValues.ALWAYS_BYTES) {
+        // The other watchers of a single change find its values in the cache.
+        return LoadedValues.load(stored, stored.size() <= 2, disk);
+      }
+      Supplier<CompletableFuture<LoadedValues>> refused =
+          () -> CompletableFuture.failedFuture(new IllegalStateException("no memory for values"));
+      if (needed > responses.eventBytesMax()) {
+        return refused.get();
+      }
+      // Large responses borrow the same memory, so this load takes its turn among them.
+      Reservation memory = responses.open(() -> {});
+      return memory
+          .read(() -> CompletableFuture.completedFuture(needed), bytes -> bytes)
+          .thenCompose(
+              granted -> granted.isEmpty() ? refused.get() : LoadedValues.load(stored, false, disk))
+          .whenComplete((_, _) -> memory.close());
     }
 
     private boolean reserve(WatchSignal signal) {
@@ -238,20 +307,20 @@ public final class WatchBuffer {
     }
 
     /** Passes the signal on, or ends the watch if its values cannot be had. */
-    private void pass(WatchSignal signal, @Nullable ResumeToken after) {
+    private void pass(Held next) {
       if (loading == null) {
-        deliver(signal, after);
+        deliver(next);
         return;
       }
       if (loading.isCompletedExceptionally()) {
-        endWithout(signal, after != null);
+        endWithout(next.signal(), next.after() != null);
         return;
       }
       LoadedValues values = loading.join();
       loading = null;
       values.hold();
       try {
-        deliver(signal, after);
+        deliver(next);
       } finally {
         values.release();
       }
@@ -272,11 +341,14 @@ public final class WatchBuffer {
       }
     }
 
-    private void deliver(WatchSignal signal, @Nullable ResumeToken after) {
-      if (after == null) {
-        watcher.next(signal);
+    private void deliver(Held next) {
+      ResumeToken after = next.after();
+      if (next.isPart()) {
+        ((PartWatcher) watcher).nextPart((WatchSignal.Changed) next.signal(), after);
+      } else if (after == null) {
+        watcher.next(next.signal());
       } else {
-        watcher.next(signal, after);
+        watcher.next(next.signal(), after);
       }
     }
 
@@ -284,8 +356,7 @@ public final class WatchBuffer {
     public void pause() {
       boolean wasHolding = !held.isEmpty();
       while (!held.isEmpty() && (loading != null || hasRoom()) && take(held.getFirst().signal())) {
-        Held first = held.removeFirst();
-        pass(first.signal(), first.after());
+        pass(held.removeFirst());
       }
       watcher.pause();
       startSending();

@@ -101,7 +101,7 @@ public final class KeyLocks implements Locks {
 
   @Override
   public CompletableFuture<LockReply<Queue>> show(Key name) {
-    LockQueueReader reader = new LockQueueReader(store, name, scheduler.pool());
+    LockQueueReader reader = new LockQueueReader(store, name, scheduler);
     return reader
         .read()
         .thenApply(

@@ -7,9 +7,11 @@ import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.lock.Locks.Contender;
 import io.raftkv.application.api.lock.Locks.Queue;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.io.ByteArrayOutputStream;
@@ -19,7 +21,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the queue of contenders for one lock or election. */
@@ -34,12 +35,12 @@ final class LockQueueReader {
       Comparator.comparingLong(Contender::token).thenComparing(Contender::key);
 
   private final KeyValueStore store;
-  private final Executor pool;
+  private final Scheduler scheduler;
   private final byte[] prefix;
   private final List<KeyRange> ranges;
 
-  LockQueueReader(KeyValueStore store, Key name, Executor pool) {
-    this.pool = pool;
+  LockQueueReader(KeyValueStore store, Key name, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.store = store;
     this.prefix = prefix(name);
     // The keys of other names, and of data below this name, are left out where that is cheap.
@@ -131,12 +132,19 @@ final class LockQueueReader {
               .map(range -> range.from(last, false))
               .filter(range -> !range.isEmpty())
               .toList();
-      return CompletableFuture.supplyAsync(() -> rest, pool)
+      return CompletableFuture.supplyAsync(() -> rest, scheduler.pool())
           .thenCompose(ranges -> read(ranges, page.storeRevision(), found));
     }
     found.sort(ORDER);
-    return CompletableFuture.completedFuture(
-        new Reading.Read(new Queue(page.storeRevision(), found)));
+    Reading read = new Reading.Read(new Queue(page.storeRevision(), found));
+    if (!found.isEmpty()
+        && found.getFirst().value() instanceof StoredValue value
+        && value.peek() == null) {
+      // Responses show the holder's value. If it is damaged, only those responses fail.
+      return CompletableFuture.runAsync(() -> value.cache(value.unsafeArray()), scheduler.disk())
+          .handle((_, _) -> read);
+    }
+    return CompletableFuture.completedFuture(read);
   }
 
   private void addContender(KeyEntry entry, List<Contender> found) {

@@ -53,7 +53,7 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
     this.store = store;
     this.watches = watches;
     this.scheduler = scheduler;
-    this.reader = new LockQueueReader(store, name, scheduler.pool());
+    this.reader = new LockQueueReader(store, name, scheduler);
     this.wait = wait;
   }
 

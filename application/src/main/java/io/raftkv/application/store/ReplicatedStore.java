@@ -226,6 +226,11 @@ public final class ReplicatedStore implements KeyValueStore {
     return quota.heapRoom() <= 0 ? 0 : Math.max(0, quota.room());
   }
 
+  /** Returns the memory that the keys leave of their quota in this node's heap, in bytes. */
+  public long heapRoomBytes() {
+    return quota.heapRoom();
+  }
+
   /**
    * Runs a request once the values that its command needs have been read from disk. The apply
    * thread then finds them in a cache, and a damaged one fails this request instead of the log.
@@ -238,7 +243,8 @@ public final class ReplicatedStore implements KeyValueStore {
     if (stateMachine.heapBytes() >= stateMachine.bytes()) {
       return run.get();
     }
-    List<StoredValue> needed = NeededValues.of(command.get(), stateMachine.keySpace());
+    List<StoredValue> needed =
+        NeededValues.of(command.get(), stateMachine.keySpace(), quota.heapRoom());
     if (needed == null) {
       return isRemembered(id)
           ? run.get()

@@ -2,15 +2,19 @@ package io.raftkv.application.budget;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.raftkv.application.api.watch.PartWatcher;
+import io.raftkv.application.api.watch.ResumeToken;
 import io.raftkv.application.api.watch.Watch;
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.api.watch.Watcher;
+import io.raftkv.application.port.RealTime;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.StoredValue;
@@ -24,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The events that clients have not read stay within one budget for the node. */
@@ -35,8 +40,10 @@ final class WatchBufferTest {
   private long nanos;
   private final WatchBudget budget = new WatchBudget(2 * LARGE, () -> nanos, tasks::add, () -> {});
 
+  private final ResponseBudget responses = new ResponseBudget(1 << 20, 1 << 20, RealTime.SCHEDULER);
+
   /** A stream with one watch, whose transport is full after each signal until the client reads. */
-  private final class Client implements Watcher, Watch {
+  private class Client implements Watcher, Watch {
     final List<WatchSignal> delivered = new ArrayList<>();
     boolean hasRead = true;
     boolean isDisconnected;
@@ -49,7 +56,7 @@ final class WatchBufferTest {
 
     Client(long previousBytes) {
       var _ =
-          new WatchBuffer(budget, reads::add, () -> hasRead, () -> isDisconnected = true)
+          new WatchBuffer(budget, reads::add, responses, () -> hasRead, () -> isDisconnected = true)
               .open(
                   (_, watcher) -> {
                     source = watcher;
@@ -186,6 +193,65 @@ final class WatchBufferTest {
     reads.removeFirst().run();
     run();
     assertEquals(1, client.delivered.size());
+    assertFalse(client.isCancelled);
+  }
+
+  /** Returns the deletion of so many values of 1 MiB on disk. */
+  private static WatchSignal.Changed deletion(int keys) {
+    List<KeyChange> all = new ArrayList<>();
+    for (int i = 0; i < keys; i++) {
+      all.add(
+          new KeyChange(
+              KeyChange.Kind.DELETE,
+              Key.of("k" + i),
+              VersionedValue.copy(null, 0, 0, 2, 0, 0),
+              false,
+              VersionedValue.copy(ColdValues.of(1 << 20), 1, 1, 1, 0, 0)));
+    }
+    return new WatchSignal.Changed(new Changes(2, 1, 1, 0, all), all);
+  }
+
+  @Test
+  void aLargeDeletionArrivesWholeIfTheUnusedQuotaHoldsIt() {
+    responses.borrowFrom(() -> 40 << 20);
+    Client client = new Client(Long.MAX_VALUE).deliver(deletion(40));
+    reads.removeFirst().run();
+    run();
+    assertInstanceOf(WatchSignal.Changed.class, client.delivered.getFirst());
+    assertEquals(0, responses.takenBytes());
+
+    client.hasRead = true;
+    assertEquals(
+        List.of(new WatchSignal.Compacted(2, 3)),
+        new Client(Long.MAX_VALUE).deliver(deletion(41)).delivered);
+  }
+
+  @Test
+  void aDeletionOfAnySizeArrivesInPartsAsItsClientReads() {
+    List<KeyChange> seen = new ArrayList<>();
+    class PartClient extends Client implements PartWatcher {
+      PartClient() {
+        super(Long.MAX_VALUE);
+      }
+
+      @Override
+      public void nextPart(WatchSignal.Changed part, @Nullable ResumeToken after) {
+        ResponseValues.of(part, Long.MAX_VALUE).forEach(value -> assertNotNull(value.peek()));
+        seen.addAll(part.shown());
+        hasRead = false;
+      }
+    }
+    WatchSignal.Changed deletion = deletion(99);
+    Client client = new PartClient().deliver(deletion);
+    while (client.delivered.isEmpty()) {
+      reads.removeFirst().run();
+      run();
+      assertEquals(List.of(), List.copyOf(reads), "values were read before the client had room");
+      client.hasRead = true;
+      client.source.pause();
+    }
+    seen.addAll(((WatchSignal.Changed) client.delivered.getFirst()).shown());
+    assertEquals(deletion.shown(), seen);
     assertFalse(client.isCancelled);
   }
 

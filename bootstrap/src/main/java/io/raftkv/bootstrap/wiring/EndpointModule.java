@@ -89,6 +89,7 @@ interface EndpointModule {
       Configuration configuration,
       InstantSource clock,
       Environment environment) {
+    responseBudget.borrowFrom(() -> node.statistics().heap().unusedBytes());
     return new UseCases(
         new AdmissionControl(access, limiter, environment.scheduler()),
         sessions,

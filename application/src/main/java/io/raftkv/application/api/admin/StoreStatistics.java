@@ -85,7 +85,12 @@ public record StoreStatistics(
   }
 
   /** The bytes that keys and remembered requests take in the heap, and the most that they may. */
-  public record Heap(long bytes, long quotaBytes) {}
+  public record Heap(long bytes, long quotaBytes) {
+    /** Returns what is left of the quota; 0 if nothing is. */
+    public long unusedBytes() {
+      return Math.max(0, quotaBytes - bytes);
+    }
+  }
 
   /** The counters of the point-read cache, all 0 while the cache is disabled. */
   public record Cache(long hits, long misses, long size, long evictions) {

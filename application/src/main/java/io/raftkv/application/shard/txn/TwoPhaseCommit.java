@@ -184,12 +184,13 @@ public final class TwoPhaseCommit<R> {
         keys.keySet().stream().mapToLong(group -> prepared(group).authRevision()).max().orElse(0);
     CompletableFuture<ShardResponse.StoredOutcome> earlier =
         route.lookupOutcome(groups, context, request.id());
-    // The dry run must not hold up a thread that applies commands.
+    // The dry run may read values from disk, and must not hold up a thread that serves others.
     return ReadRouter.awaitAuthRevision(groups, authRevision)
         .thenCompose(
             reached ->
                 reached.refusal() == null
-                    ? earlier.thenComposeAsync(this::decide, groups.waiting())
+                    ? earlier.thenComposeAsync(
+                        this::decide, groups.environment().scheduler().disk())
                     : abort(request.refused(reached.refusal())));
   }
 

@@ -3,11 +3,11 @@ package io.raftkv.adapters.http.routes.watch;
 import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.edge.SecurityHeaders;
 import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.application.api.watch.PartWatcher;
 import io.raftkv.application.api.watch.ResumeToken;
 import io.raftkv.application.api.watch.Watch;
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
-import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.application.budget.WatchBuffer;
 import io.raftkv.application.problem.Problems;
 import io.undertow.server.HttpServerExchange;
@@ -32,7 +32,7 @@ import org.xnio.channels.StreamSinkChannel;
  *
  * <p>Source: WHATWG, "HTML Living Standard", section 9.2.
  */
-final class EventStream implements Watcher {
+final class EventStream implements PartWatcher {
   private static final Logger LOG = LogManager.getLogger(EventStream.class);
   private static final HttpString ACCEL_BUFFERING = new HttpString("X-Accel-Buffering");
 
@@ -97,6 +97,12 @@ final class EventStream implements Watcher {
     send(signal, after);
   }
 
+  @Override
+  public void nextPart(WatchSignal.Changed part, @Nullable ResumeToken after) {
+    pending.add(events.ofPart(part, after));
+    flushSoon();
+  }
+
   private void send(WatchSignal signal, @Nullable ResumeToken after) {
     if (signal instanceof WatchSignal.Ended ended && !started) {
       onIoThread(() -> call.guard(() -> call.fail(RequestException.of(Problems.of(ended)))));
@@ -107,6 +113,10 @@ final class EventStream implements Watcher {
     if (signal instanceof WatchSignal.Ended) {
       pending.end();
     }
+    flushSoon();
+  }
+
+  private void flushSoon() {
     if (flushing.compareAndSet(false, true)) {
       onIoThread(this::flush);
     }

@@ -95,7 +95,8 @@ final class SseEvents {
           event(out, "progress", idAfter(revision, after), position(revision));
         }
       }
-      case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> changed(out, of, shown, after);
+      case WatchSignal.Changed(Changes of, List<KeyChange> shown) ->
+          changed(out, of, shown, after, shown.getLast());
       case WatchSignal.Ended ended -> {
         Problem problem = Problems.of(ended);
         event(
@@ -111,6 +112,13 @@ final class SseEvents {
             });
       }
     }
+    return out.toByteArray();
+  }
+
+  /** Returns the events for some changes of a revision, which further ones follow. */
+  byte[] ofPart(WatchSignal.Changed part, @Nullable ResumeToken after) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    changed(out, part.of(), part.shown(), after, null);
     return out.toByteArray();
   }
 
@@ -139,8 +147,11 @@ final class SseEvents {
   }
 
   private void changed(
-      ByteArrayOutputStream out, Changes of, List<KeyChange> shown, @Nullable ResumeToken after) {
-    KeyChange last = shown.getLast();
+      ByteArrayOutputStream out,
+      Changes of,
+      List<KeyChange> shown,
+      @Nullable ResumeToken after,
+      @Nullable KeyChange last) {
     int position = 0;
     int next = 0;
     for (KeyChange change : of.changes()) {

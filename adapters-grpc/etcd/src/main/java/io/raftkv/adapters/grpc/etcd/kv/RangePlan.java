@@ -1,24 +1,18 @@
 package io.raftkv.adapters.grpc.etcd.kv;
 
-import io.grpc.Status;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
 import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.application.budget.ResponseBudget;
-import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.key.StoredValue;
-import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.KeyEntry;
-import io.raftkv.domain.mvcc.NeededValues;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.protocol.etcd.RangeRequest;
 import io.raftkv.protocol.etcd.RangeRequest.SortOrder;
 import io.raftkv.protocol.etcd.RangeRequest.SortTarget;
 import io.raftkv.protocol.etcd.ResponseHeader;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
 import java.util.List;
 
 /**
@@ -50,7 +44,11 @@ public record RangePlan(RangeRequest request, KeyRange range) {
 
   /** Returns whether the response shows the values, or depends on them. */
   boolean needsValues() {
-    return !request.getKeysOnly() || request.getSortTarget() == SortTarget.VALUE;
+    return !request.getKeysOnly() || sortsByValue();
+  }
+
+  boolean sortsByValue() {
+    return request.getSortTarget() == SortTarget.VALUE;
   }
 
   /** Returns whether to read the keys in descending order. */
@@ -132,27 +130,12 @@ public record RangePlan(RangeRequest request, KeyRange range) {
           case VERSION -> Comparator.comparingLong(entry -> entry.versioned().version());
           case CREATE -> Comparator.comparingLong(entry -> entry.versioned().createRevision());
           case MOD -> Comparator.comparingLong(entry -> entry.versioned().modRevision());
-          case VALUE -> byValue(passed);
+          case VALUE -> new ValueOrder(passed.size());
           case KEY, UNRECOGNIZED -> throw new IllegalStateException("checked before");
         };
     return passed.stream()
         .sorted(request.getSortOrder() == SortOrder.DESCEND ? order.reversed() : order)
         .toList();
-  }
-
-  /** Returns the order of the values, and reads those on disk only once. */
-  private static Comparator<KeyEntry> byValue(List<KeyEntry> entries) {
-    if (ResponseValues.bytesOf(ResponseValues.of(entries)) > NeededValues.BYTES_MAX) {
-      throw new EtcdException(
-          Status.RESOURCE_EXHAUSTED.withDescription(
-              "etcdserver: the range has too many values on disk to sort them; ask for narrower ranges"));
-    }
-    IdentityHashMap<Value, Value> loaded = new IdentityHashMap<>();
-    return Comparator.comparing(
-        entry ->
-            entry.versioned().value() instanceof StoredValue stored
-                ? loaded.computeIfAbsent(stored, Value::inMemory)
-                : entry.versioned().value());
   }
 
   private boolean passes(VersionedValue versioned) {

@@ -119,11 +119,16 @@ public final class RangeReads {
 
   /** Returns whether the heap lacks room for the values that a response may have to load. */
   private boolean exceedsHeap(long bytes) {
-    if (bytes <= PAGES_LOADED * budget.pageBytes()) {
-      return false;
-    }
+    return bytes > PAGES_LOADED * budget.pageBytes() && bytes > loadableBytes();
+  }
+
+  /** Returns the size of the largest response whose values on disk fit into the heap. */
+  long loadableBytes() {
     StoreStatistics now = statistics.get();
-    return now.heap().bytes() < now.memoryBytes() && bytes > room();
+    // A response counts its values with a third more, as JSON has them.
+    return now.heap().bytes() < now.memoryBytes()
+        ? Math.max(PAGES_LOADED * budget.pageBytes(), room() / 3 * 4)
+        : Long.MAX_VALUE;
   }
 
   private EtcdException tooLarge() {
@@ -186,13 +191,16 @@ public final class RangeReads {
     Function<PageReply.Page, RangeResult> result =
         page -> result(responseHeaders.of(caller, plan.range()), plan, page);
     if (memory == null) {
-      return scan(store, query).thenApply(result);
+      return forSorting(scan(store, query), plan.sortsByValue()).thenApply(result);
     }
     // Only the last attempt gets the query itself. No other large response is under way then.
     boolean joins = hasShards.getAsBoolean() && plan.limit() == Integer.MAX_VALUE;
     JoinedPages pages = new JoinedPages(page -> scan(store, page), plan.needsValues(), this::room);
     return scan(
-        attempt -> joins && attempt.equals(query) ? pages.run(query) : scan(store, attempt),
+        attempt ->
+            forSorting(
+                joins && attempt.equals(query) ? pages.run(query) : scan(store, attempt),
+                plan.sortsByValue()),
         query,
         result,
         RangeResult::bytes,
@@ -204,9 +212,13 @@ public final class RangeReads {
    * Returns the memory for copies of other nodes' keys: mostly what this node's keys leave unused.
    */
   private long room() {
-    StoreStatistics.Heap now = statistics.get().heap();
-    long unused = Math.clamp(now.quotaBytes() - now.bytes(), 0, budget.largestBytes());
+    long unused = Math.min(statistics.get().heap().unusedBytes(), budget.largestBytes());
     return unused + budget.pageBytes() / 2;
+  }
+
+  /** Passes keys that are sorted by their values to a thread that may wait for the disk. */
+  <T> CompletableFuture<T> forSorting(CompletableFuture<T> keys, boolean sortsByValue) {
+    return sortsByValue ? keys.thenApplyAsync(Function.identity(), scans) : keys;
   }
 
   /** Scans, and reserves the memory for the result. */

@@ -12,6 +12,7 @@ import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.application.budget.Reservation;
 import io.raftkv.protocol.etcd.DeleteRangeRequest;
 import io.raftkv.protocol.etcd.RangeRequest;
+import io.raftkv.protocol.etcd.RangeRequest.SortTarget;
 import io.raftkv.protocol.etcd.RequestOp;
 import io.raftkv.protocol.etcd.TxnRequest;
 import io.raftkv.protocol.etcd.TxnResponse;
@@ -115,11 +116,18 @@ record TxnCall(
   }
 
   private CompletableFuture<TxnResponses> apply(Past past) {
+    long most = reads.budget().largestBytes();
+    boolean readsMany = keysAtMost(request) > 1;
+    if (readsMany) {
+      most = Math.min(most, reads.loadableBytes());
+    }
     // The store counts keys and values, which take a third more as JSON.
-    long room = Math.max(0, reads.budget().largestBytes() - past.bytes) / 4 * 3;
-    return caller
-        .store()
-        .txn(transaction.readingAtMost(room), null)
+    long room = Math.max(0, most - past.bytes) / 4 * 3;
+    return reads
+        .forSorting(
+            caller.store().txn(transaction.readingAtMost(room), null),
+            readsMany
+                && ranges(request).anyMatch(range -> range.getSortTarget() == SortTarget.VALUE))
         .thenApply(
             reply ->
                 switch (reply) {
