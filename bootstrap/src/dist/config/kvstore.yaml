@@ -20,6 +20,7 @@
 #  history_bytes: 67108864
 #  quota_bytes: 0
 #  disk_quota_bytes: 0
+#  erase_interval: 168h
 #  scrub_bytes_per_second: 4194304
 #  snapshot_every: 10000
 

@@ -14,6 +14,7 @@ import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.admin.StoredValues;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.log.LogSnapshots;
@@ -202,6 +203,7 @@ public final class ServedStore implements AutoCloseable {
             useCases.accounts(),
             useCases.roles(),
             new LogSnapshots(log),
+            StoredValues.NONE,
             backups,
             new Node(store),
             cluster,

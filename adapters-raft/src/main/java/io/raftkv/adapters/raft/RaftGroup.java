@@ -398,6 +398,11 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   }
 
   @Override
+  public Tail tail() {
+    return new Tail(options.segmentBytes(), RaftOptions.KEPT_ENTRIES);
+  }
+
+  @Override
   public int pipelineDepth() {
     return PIPELINE_DEPTH;
   }

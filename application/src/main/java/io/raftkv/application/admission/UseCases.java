@@ -6,6 +6,7 @@ import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.api.admin.StoredValues;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.api.auth.Sessions;
@@ -31,6 +32,7 @@ public record UseCases(
     Accounts accounts,
     Roles roles,
     Snapshots snapshots,
+    StoredValues storedValues,
     Backups backups,
     NodeStatusProvider node,
     Cluster cluster,

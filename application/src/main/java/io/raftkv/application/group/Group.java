@@ -15,6 +15,7 @@ import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.Replication;
+import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.application.store.HistoryCompactor;
 import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.application.store.TtlSweeper;
@@ -54,6 +55,7 @@ public final class Group {
   private final HistoryCompactor historyCompactor;
   private final Snapshots snapshots;
   private final WatchHub watches;
+  private final ValueLog values;
   private volatile ReplicatedState state;
 
   /**
@@ -72,6 +74,7 @@ public final class Group {
       ScheduledExecutorService watching,
       WatchObserver observer) {
     this.environment = environment;
+    values = options.values();
     LongSupplier nanoTime = environment.scheduler()::nanoTime;
     ChangePublisher publisher = new ChangePublisher(cache);
     stateMachine =
@@ -102,14 +105,12 @@ public final class Group {
     snapshots = new LogSnapshots(this.replication.log(), this.replication.barrier());
     watches = new WatchHub(stateMachine, readGate, store::isOpen, watching, observer, nanoTime);
     publisher.onPublished(watches::published);
-    options
-        .values()
-        .repairFrom(
-            this.replication.valueReplicas(stateMachine), stateMachine, this::takeNewSnapshot);
+    values.repairFrom(
+        this.replication.valueReplicas(stateMachine), stateMachine, this::takeNewSnapshot);
   }
 
   /** A snapshot of the same entry would be reused, so an entry that changes nothing comes first. */
-  private CompletableFuture<Boolean> takeNewSnapshot() {
+  CompletableFuture<Boolean> takeNewSnapshot() {
     return commit
         .submit(new Command.Expire(List.of()))
         .thenCompose(
@@ -164,6 +165,14 @@ public final class Group {
       state.trimHistory(); // a group without writes would otherwise keep its earlier share
     }
     store.limit(quotaBytes);
+  }
+
+  boolean dropCompacted() {
+    return state.dropCompacted();
+  }
+
+  public ValueEraser eraser() {
+    return new ValueEraser(this, values);
   }
 
   /** Returns an image of the state as of now, which the caller closes. */

@@ -91,8 +91,15 @@ final class Quota {
         || MemoryEstimate.added(command, state.keySpace(), threshold) <= Math.max(0, room);
   }
 
-  /** Returns why the command's values could not be written to disk; null if they could. */
+  boolean isDiskLow() {
+    return values.isDiskLow();
+  }
+
+  /** Returns why the disk cannot take the command's values; null if it can. */
   @Nullable Refusal diskRefusal(Command command) {
+    if (values.isDiskLow() && MemoryEstimate.mostAdded(command) > 0) {
+      return Refusal.DISK_FULL;
+    }
     Refusal why = values.unavailableReason();
     return why == null || MemoryEstimate.mostAdded(command) < values.thresholdBytes() ? null : why;
   }

@@ -223,7 +223,7 @@ public final class ReplicatedStore implements KeyValueStore {
 
   /** Returns the memory that the keys may still take, in bytes. */
   public long roomBytes() {
-    return quota.heapRoom() <= 0 ? 0 : Math.max(0, quota.room());
+    return quota.heapRoom() <= 0 || quota.isDiskLow() ? 0 : Math.max(0, quota.room());
   }
 
   /** Returns the memory that the keys leave of their quota in this node's heap, in bytes. */

@@ -56,6 +56,11 @@ public final class RecordingState implements ReplicatedState {
   }
 
   @Override
+  public boolean dropCompacted() {
+    return state.dropCompacted();
+  }
+
+  @Override
   public StateLoader loader() {
     return state.loader();
   }

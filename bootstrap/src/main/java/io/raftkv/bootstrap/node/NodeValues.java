@@ -3,16 +3,20 @@ package io.raftkv.bootstrap.node;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.value.ValueEnvironment;
 import io.raftkv.adapters.storage.value.ValueOptions;
+import io.raftkv.application.api.admin.StoredValues;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.time.SystemScheduler;
+import io.raftkv.domain.key.StoredValue;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The place of this node's large values, as the settings say. */
 @Singleton
-final class NodeValues {
+public final class NodeValues implements StoredValues {
   /** Below this size, the place of a value on disk would save too little memory. */
   private static final int THRESHOLD_BYTES = 1 << 10;
 
@@ -24,6 +28,7 @@ final class NodeValues {
 
   private final ValueEnvironment environment;
   private final long heapQuotaBytes;
+  private final AtomicBoolean isErasureRequested = new AtomicBoolean();
 
   @Inject
   NodeValues(Configuration configuration, HeapBudget heap) {
@@ -47,6 +52,22 @@ final class NodeValues {
 
   boolean hasFiles() {
     return heapQuotaBytes < Long.MAX_VALUE;
+  }
+
+  @Override
+  public boolean requestErasure() {
+    isErasureRequested.set(true);
+    return hasFiles();
+  }
+
+  /** Returns whether an erasure was requested since the last call. */
+  boolean takeErasureRequest() {
+    return isErasureRequested.getAndSet(false);
+  }
+
+  @Override
+  public Runnable pin(List<StoredValue> values) {
+    return environment.pin(values);
   }
 
   /** Returns the value log for a new group. */

@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
@@ -83,6 +84,7 @@ final class PeriodicTasks {
   private final ScheduledExecutorService backups = thread("raftkv-backups");
   private final ScheduledExecutorService keys = thread("raftkv-keys");
   private final ScheduledExecutorService scrubbing = thread("raftkv-scrub");
+  private final ScheduledExecutorService erasing = thread("raftkv-erasure");
   private final ScheduledExecutorService opening = thread("raftkv-shards");
   private final ScheduledExecutorService moving = thread("raftkv-moves");
   private final ExecutorService transfers =
@@ -169,12 +171,7 @@ final class PeriodicTasks {
     encryption.period().ifPresent(period -> every(period, keys, encryption::tick));
     schedule.ifPresent(due -> every(BACKUPS, backups, () -> due.tick(status.status().notReady())));
     if (values.hasFiles()) {
-      every(SCRUB, scrubbing, () -> values.environment().repairer().tick(System.nanoTime()));
-    }
-    long scrubBytes = configuration.value(Settings.SCRUB_BYTES_PER_SECOND) * SCRUB.toSeconds();
-    if (values.hasFiles() && scrubBytes > 0) {
-      ValueScrubber scrubber = values.environment().scrubber();
-      every(SCRUB, scrubbing, () -> scrubber.tick(scrubBytes, System.nanoTime()));
+      startValueTasks();
     }
     if (!configuration.value(Settings.JOIN_ADDR).isEmpty()) {
       JoinClient request = JoinClient.of(group.replication(), configuration, tls);
@@ -184,6 +181,42 @@ final class PeriodicTasks {
             var _ = request.send();
           });
     }
+  }
+
+  private void startValueTasks() {
+    every(SCRUB, scrubbing, () -> values.environment().repairer().tick(System.nanoTime()));
+    long scrubBytes = configuration.value(Settings.SCRUB_BYTES_PER_SECOND) * SCRUB.toSeconds();
+    if (scrubBytes > 0) {
+      ValueScrubber scrubber = values.environment().scrubber();
+      every(SCRUB, scrubbing, () -> scrubber.tick(scrubBytes, System.nanoTime()));
+    }
+    Path data = configuration.value(Settings.DATA_DIR);
+    DiskReserve reserve =
+        new DiskReserve(
+            List.of(data.toFile(), configuration.logFolder().toFile()),
+            this::snapshotBytes,
+            values.environment());
+    every(DiskReserve.PERIOD, dataDisk, reserve::tick);
+    ErasureSchedule erasures =
+        new ErasureSchedule(
+            configuration.value(Settings.ERASE_INTERVAL),
+            data,
+            this::allGroups,
+            values::takeErasureRequest,
+            reserve::isLow,
+            group.environment().clock());
+    every(ErasureSchedule.PERIOD, erasing, erasures::tick);
+  }
+
+  private List<Group> allGroups() {
+    return Stream.concat(Stream.of(group), shards.shards().stream()).toList();
+  }
+
+  private long snapshotBytes() {
+    return allGroups().stream()
+        .map(Group::stateMachine)
+        .mapToLong(state -> state.heapBytes() + state.history().bytes())
+        .sum();
   }
 
   private void checkHealth() {
@@ -263,6 +296,7 @@ final class PeriodicTasks {
     backups.shutdownNow();
     keys.shutdownNow();
     scrubbing.shutdown(); // an interrupt would close the file to which a repair writes
+    erasing.shutdown(); // for the same reason; it ends with its next write
     opening.shutdownNow();
     moving.shutdownNow();
     transfers.shutdownNow();

@@ -41,6 +41,7 @@ import io.raftkv.bootstrap.metrics.MetricsRegistry;
 import io.raftkv.bootstrap.metrics.ResponseMeters;
 import io.raftkv.bootstrap.node.AdvertisedHosts;
 import io.raftkv.bootstrap.node.NodeState;
+import io.raftkv.bootstrap.node.NodeValues;
 import io.raftkv.bootstrap.tls.NodeTls;
 import jakarta.inject.Singleton;
 import java.net.InetAddress;
@@ -81,6 +82,7 @@ interface EndpointModule {
       Accounts accounts,
       Roles roles,
       Snapshots snapshots,
+      NodeValues values,
       Optional<BackupSchedule> schedule,
       NodeState node,
       Cluster cluster,
@@ -96,6 +98,7 @@ interface EndpointModule {
         accounts,
         roles,
         snapshots,
+        values,
         schedule.isPresent() ? schedule.get() : Backups.NONE,
         node,
         cluster,

@@ -109,6 +109,15 @@ public final class ChangeHistory {
     }
   }
 
+  /** Drops the oldest revision if it is this one, and has replaced values. Apply thread only. */
+  @DomainOnly
+  public void dropIfReplacing(long revision) {
+    Changes oldest = revision == floor + 1 ? at(revision) : null;
+    if (oldest != null && oldest.changes().stream().anyMatch(change -> change.before() != null)) {
+      dropOldest();
+    }
+  }
+
   /** Returns the newest revision whose changes, like all earlier ones, have been dropped. */
   public long floor() {
     return floor;

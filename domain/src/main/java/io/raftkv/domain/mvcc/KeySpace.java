@@ -287,6 +287,13 @@ public final class KeySpace {
     compact(publishedRevision, versions, bytesLeft);
   }
 
+  /** Returns whether versions remain that a compaction has made unreadable. Apply thread only. */
+  @DomainOnly
+  public boolean hasCompactedVersions() {
+    Superseded oldest = history.peek();
+    return oldest != null && oldest.sinceRevision() <= compactedTo;
+  }
+
   /** Drops all history that exceeds the {@link Retention}. Apply thread only. */
   public void trim(long publishedRevision) {
     compact(publishedRevision, 0, 0);

@@ -191,6 +191,18 @@ public final class StateMachine {
     return keys.compacted();
   }
 
+  /**
+   * Drops all versions that were replaced up to the latest compaction. The changes of that very
+   * revision go too if they have replaced any, so no watch can begin there then. Apply thread only.
+   *
+   * @return false if an image from before the compaction still keeps some versions
+   */
+  public boolean dropCompacted() {
+    keySpace().trim(view.revision());
+    history().dropIfReplacing(compacted());
+    return !keySpace().hasCompactedVersions();
+  }
+
   /** Returns the keys that have a deadline. */
   public DeadlineIndex deadlines() {
     return keys.deadlines();

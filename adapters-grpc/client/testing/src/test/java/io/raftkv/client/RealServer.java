@@ -11,6 +11,7 @@ import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.admin.StoredValues;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.log.LogSnapshots;
@@ -92,6 +93,7 @@ final class RealServer implements AutoCloseable {
             access.accounts(),
             access.roles(),
             new LogSnapshots(log),
+            StoredValues.NONE,
             Backups.NONE,
             new Node(),
             cluster,

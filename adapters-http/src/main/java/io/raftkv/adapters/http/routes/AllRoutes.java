@@ -49,7 +49,7 @@ public final class AllRoutes {
     if (options.edge().console()) {
       addConsole(routes, new ConsoleRoutes());
     }
-    addAdmin(routes, new AdminRoutes(useCases.snapshots()));
+    addAdmin(routes, new AdminRoutes(useCases.snapshots(), useCases.storedValues()));
     addStoredBackups(routes, new StoredBackupRoutes(useCases.backups()));
     addCluster(routes, useCases.cluster(), useCases.node());
     new ShardRoutes(useCases.shards()).addTo(routes);
@@ -301,6 +301,13 @@ public final class AllRoutes {
                     Rule.COMPACT,
                     "drop the history before a revision",
                     AdminRoutes::compact))
+        .add(
+            Route.at("/admin/erase")
+                .on(
+                    Methods.POST,
+                    Rule.COPY_STATE,
+                    "erase compacted values from this node's disk",
+                    admin::erase))
         .add(
             Route.at("/admin/revision")
                 .on(

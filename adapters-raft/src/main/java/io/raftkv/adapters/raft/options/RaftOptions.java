@@ -29,6 +29,9 @@ public record RaftOptions(
     Duration electionTimeout,
     Duration requestTimeout,
     int entryBytesMax) {
+  /** The newest entries that the log keeps for followers, although snapshots hold them. */
+  public static final int KEPT_ENTRIES = 1_000;
+
   private static final int MIB = 1 << 20;
 
   /** Creates the options of a group for entries of up to 16 MiB. */

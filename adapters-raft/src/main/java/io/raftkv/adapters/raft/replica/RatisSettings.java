@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.replica;
 
+import io.raftkv.adapters.raft.options.RaftOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -82,7 +83,7 @@ final class RatisSettings {
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     // A follower that lacks a few entries gets these entries, not a snapshot.
-    RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, 1_000);
+    RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, RaftOptions.KEPT_ENTRIES);
     // A single write would have to wait for a pause between appends.
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
   }

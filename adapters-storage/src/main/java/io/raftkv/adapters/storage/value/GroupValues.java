@@ -133,6 +133,29 @@ public final class GroupValues implements ValueLog {
     return open == null ? null : open.queue().unavailableReason();
   }
 
+  @Override
+  public boolean isDiskLow() {
+    return environment.isDiskLow;
+  }
+
+  @Override
+  public void markFiles() throws IOException {
+    Parts open = parts();
+    open.queue().writeAll(); // a compacted value may still wait for its file
+    open.files().markAll();
+  }
+
+  @Override
+  public int markedFiles() {
+    return parts().files().marked().size();
+  }
+
+  @Override
+  public void unmarkFiles() {
+    ValueFiles files = parts().files();
+    files.marked().forEach(files::unmark);
+  }
+
   /** Returns the bytes of all values that were added since the start. */
   public long addedBytes() {
     return addedBytes.get();

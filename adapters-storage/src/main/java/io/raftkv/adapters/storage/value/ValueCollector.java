@@ -11,7 +11,9 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
@@ -24,6 +26,9 @@ final class ValueCollector {
 
   /** A byte that is moved frees at least one. So twice the turn of new values outruns them. */
   private static final int TURN_BYTES = 2 * ValueQueue.TURN_BYTES;
+
+  /** The most bytes that one collection moves out of marked files. */
+  private static final long MARKED_BYTES_MAX = 256 << 20;
 
   private final ValueFiles files;
   private final ValueEnvironment environment;
@@ -70,22 +75,33 @@ final class ValueCollector {
         files.retire(file.getKey());
       } catch (UnreadableValueException e) {
         LOG.error("{}; the file stays until the value's key and history are gone", e.getMessage());
+        files.unmark(file.getKey());
       }
     }
   }
 
   /** Returns an empty list for each file to empty. */
   private Map<Long, List<StoredValue>> choose(
-      List<FileExtent> sealed, Map<Long, Long> live, long budgetBytes) {
+      List<FileExtent> sealed, Map<Long, Long> live, long budgetBytes) throws IOException {
     List<FileExtent> byLiveBytes = new ArrayList<>(sealed);
     byLiveBytes.sort(Comparator.comparingLong(file -> live.getOrDefault(file.number(), 0L)));
     Map<Long, List<StoredValue>> chosen = new LinkedHashMap<>();
-    long left = budgetBytes;
+    Set<Long> marked = files.marked();
+    // The emptied files stay for two snapshots, so a third of the free room is safe to use.
+    long left =
+        marked.isEmpty()
+            ? budgetBytes
+            : Math.min(Math.max(budgetBytes, MARKED_BYTES_MAX), files.usableBytes() / 3);
     for (FileExtent file : byLiveBytes) {
       long bytes = live.getOrDefault(file.number(), 0L);
       // Measured against a full file, so that the short file of each restart is merged, too.
       boolean isSparse = 2 * bytes <= Math.max(file.bytes(), environment.options.fileBytes());
-      if ((bytes <= left && isSparse) || files.isDamaged(file.number())) {
+      boolean isMarked = marked.contains(file.number());
+      if (isMarked && ValueFormat.HEADER_BYTES + bytes >= file.bytes()) {
+        files.unmark(file.number()); // it has no garbage
+        isMarked = false;
+      }
+      if ((bytes <= left && (isSparse || isMarked)) || files.isDamaged(file.number())) {
         chosen.put(file.number(), new ArrayList<>());
         left -= bytes;
       }
@@ -96,13 +112,18 @@ final class ValueCollector {
   /** Visits each written value once. Returns false if the state cannot be walked now. */
   private boolean walk(ReplicatedState state, BiConsumer<StoredValue, ValuePlace> visitor) {
     int current = ++pass;
-    return state.forEachStored(
+    Consumer<StoredValue> once =
         value -> {
-          if (value.location() instanceof ValuePlace place && place.countedIn != current) {
+          if (value.location() instanceof ValuePlace place
+              && files.has(place)
+              && place.countedIn != current) {
             place.countedIn = current;
             visitor.accept(value, place);
           }
-        });
+        };
+    boolean isWalked = state.forEachStored(once);
+    environment.pinned.values().forEach(values -> values.forEach(once));
+    return isWalked;
   }
 
   /** Moves the values in the order of their file, which the disk reads fastest. */

@@ -2,6 +2,10 @@ package io.raftkv.adapters.storage.value;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.raftkv.domain.key.StoredValue;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -27,6 +31,11 @@ public final class ValueEnvironment {
   final LongAdder reads = new LongAdder();
   private final LongAdder failedReads = new LongAdder();
   final LongAdder movedBytes = new LongAdder();
+
+  /** The values that readers need, although a state may have dropped them. By their readers. */
+  final Map<Object, List<StoredValue>> pinned = new ConcurrentHashMap<>();
+
+  volatile boolean isDiskLow;
   private final ValueScrubber scrubber = new ValueScrubber();
   private final ValueRepairer repairer = new ValueRepairer();
 
@@ -61,6 +70,18 @@ public final class ValueEnvironment {
   /** Returns the repairer of all open value files. It does nothing until it is called. */
   public ValueRepairer repairer() {
     return repairer;
+  }
+
+  /** Keeps the values in the files until the result runs. */
+  public Runnable pin(List<StoredValue> values) {
+    Object reader = new Object();
+    pinned.put(reader, values);
+    return () -> pinned.remove(reader);
+  }
+
+  /** Sets whether the rest of the disk is reserved for deletions. */
+  public void setDiskLow(boolean isLow) {
+    isDiskLow = isLow;
   }
 
   /** Returns the length of all value files, with history and garbage. */

@@ -42,6 +42,10 @@ final class ValueFile {
    */
   record Address(Folder folder, long file, int offset) {}
 
+  boolean isIn(Folder other) {
+    return folder.equals(other);
+  }
+
   Address addressOf(int offset) {
     return new Address(folder, number, offset);
   }

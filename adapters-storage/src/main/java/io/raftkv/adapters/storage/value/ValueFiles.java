@@ -49,6 +49,7 @@ final class ValueFiles {
   private final NavigableMap<Long, Integer> retired = new TreeMap<>();
   private final Set<Long> created = new HashSet<>(); // by this process, and listed by no snapshot
   private final Set<Long> damaged = new HashSet<>();
+  private final Set<Long> marked = new HashSet<>(); // to be emptied if they have any garbage
   private long nextNumber = 1;
   private @Nullable ValueFile newest;
   private @Nullable DiskFile open; // the newest file
@@ -139,6 +140,31 @@ final class ValueFiles {
   /** Returns whether a value in the file had to be replaced. */
   synchronized boolean isDamaged(long number) {
     return damaged.contains(number);
+  }
+
+  /** Marks all files in use. The newest gets no further values. */
+  synchronized void markAll() throws IOException {
+    if (newest != null) {
+      seal();
+    }
+    marked.addAll(inUse.keySet());
+  }
+
+  synchronized Set<Long> marked() {
+    return Set.copyOf(marked);
+  }
+
+  synchronized void unmark(long number) {
+    marked.remove(number);
+  }
+
+  /** Returns whether the value lies in one of these files, and not in those of another group. */
+  boolean has(ValuePlace place) {
+    return place.isIn(folder);
+  }
+
+  long usableBytes() throws IOException {
+    return folder.usableBytes();
   }
 
   /** Syncs the newest file if much of it is unsynced. */
@@ -243,6 +269,7 @@ final class ValueFiles {
   /** Notes that the state has no value in the file any more. */
   synchronized void retire(long number) {
     damaged.remove(number);
+    marked.remove(number);
     Integer bytes = inUse.remove(number);
     if (bytes != null) {
       retired.put(number, bytes);

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.storage.value;
 
 import com.github.benmanes.caffeine.cache.Cache;
+import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,10 @@ public final class ValuePlace implements StoredValue.Location {
 
   void reportDamage() {
     isReported = file.reportDamage(offset);
+  }
+
+  boolean isIn(Folder folder) {
+    return file.isIn(folder);
   }
 
   ValueFile.Address address() {

@@ -132,6 +132,13 @@ public final class WriteAheadLog implements ReplicatedLog {
   }
 
   @Override
+  public Tail tail() {
+    return options.compaction()
+        ? new Tail(options.segmentBytes(), options.compactionMargin())
+        : new Tail(0, 0); // the user wants to keep all entries
+  }
+
+  @Override
   public int pipelineDepth() {
     return PIPELINE_DEPTH;
   }

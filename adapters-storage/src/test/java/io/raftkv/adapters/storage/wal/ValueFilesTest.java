@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.wal;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -194,6 +195,55 @@ final class ValueFilesTest {
     assertEquals(model.bytes(), machine.bytes());
     assertTrue(machine.heapBytes() < 40 * 300, () -> machine.heapBytes() + " bytes in the heap");
     assertHasAll();
+  }
+
+  private boolean isInAFile(byte[] bytes) {
+    String sought = new String(bytes, StandardCharsets.ISO_8859_1);
+    return disk.contents("snapshots").values().stream()
+        .anyMatch(file -> new String(file, StandardCharsets.ISO_8859_1).contains(sought));
+  }
+
+  private void deleteAndCompact(String key) {
+    write(new Command.Delete(Key.of(key), Precondition.NONE));
+    write(new Command.Compact(machine.view().revision()));
+    assertTrue(machine.dropCompacted());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"k3", "k24"}) // in a full file, and in the newest
+  void onlyMarkedFilesAreRewrittenForASingleValue(String key) throws IOException {
+    fill(25);
+    byte[] secret = valueOf(key).toByteArray();
+    deleteAndCompact(key);
+    Stream.generate(this::snapshot).limit(3).forEach(_ -> assertTrue(isInAFile(secret)));
+
+    values.markFiles();
+    var _ = snapshot();
+    assertEquals(0, values.markedFiles());
+    var _ = snapshot();
+    assertFalse(isInAFile(secret));
+    assertTrue(environment.movedBytes() <= FILE_BYTES, "files without garbage were rewritten");
+    start();
+    assertHasAll();
+  }
+
+  @Test
+  void aPinnedValueOutlivesItsHistory() throws IOException {
+    fill(25);
+    StoredValue value = (StoredValue) valueOf("k3");
+    byte[] bytes = value.toByteArray();
+    Runnable unpin = environment.pin(List.of(value));
+    deleteAndCompact("k3");
+    deleteAndCompact("k4");
+    values.markFiles();
+    var _ = List.of(snapshot(), snapshot());
+    assertFalse(valueFiles().containsKey(FIRST_FILE));
+    assertArrayEquals(bytes, value.toByteArray());
+
+    unpin.run();
+    values.markFiles();
+    var _ = List.of(snapshot(), snapshot());
+    assertFalse(isInAFile(bytes));
   }
 
   @Test

@@ -222,6 +222,11 @@ final class WriteAheadLogTest {
     }
 
     @Override
+    public boolean dropCompacted() {
+      return state.dropCompacted();
+    }
+
+    @Override
     public StateLoader loader() {
       return state.loader();
     }

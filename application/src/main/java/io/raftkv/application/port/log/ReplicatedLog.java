@@ -52,6 +52,19 @@ public interface ReplicatedLog {
    */
   CompletableFuture<SnapshotReply> snapshot();
 
+  /**
+   * The end of a log, which stays on disk although snapshots hold its entries.
+   *
+   * @param bytes the size of a segment, which is removed only as a whole
+   * @param entries the entries that are kept before the older snapshot, or for slow followers
+   */
+  record Tail(long bytes, long entries) {}
+
+  /** Returns how much must be appended until snapshots can remove all present entries. */
+  default Tail tail() {
+    return new Tail(0, 0);
+  }
+
   /** Returns why the log would refuse an append now, or null if it would not. */
   @Nullable Refusal unavailableReason();
 

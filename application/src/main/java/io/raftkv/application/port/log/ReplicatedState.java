@@ -46,6 +46,9 @@ public interface ReplicatedState {
   /** Drops the history that exceeds its limits. Any thread may call this. */
   void trimHistory();
 
+  /** Works as {@link StateMachine#dropCompacted}. Any thread may call this. */
+  boolean dropCompacted();
+
   /** Returns an empty state, to be loaded separately and then installed. */
   StateLoader loader();
 
@@ -92,6 +95,11 @@ public interface ReplicatedState {
       public synchronized void trimHistory() {
         machine.history().trim();
         machine.keySpace().trim(machine.view().revision());
+      }
+
+      @Override
+      public synchronized boolean dropCompacted() {
+        return machine.dropCompacted();
       }
 
       @Override

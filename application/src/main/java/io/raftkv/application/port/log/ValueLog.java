@@ -3,6 +3,7 @@ package io.raftkv.application.port.log;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.state.StateMachine;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,25 @@ public interface ValueLog extends ValueStore {
    * this; it does not block.
    */
   @Nullable Refusal unavailableReason();
+
+  /** Returns whether the rest of the disk is reserved for deletions. Does not block. */
+  default boolean isDiskLow() {
+    return false;
+  }
+
+  /**
+   * Marks all present files. The next snapshots rewrite those that have any garbage, a few each
+   * time. Blocks.
+   */
+  default void markFiles() throws IOException {}
+
+  /** Returns the number of marked files that may still have garbage. */
+  default int markedFiles() {
+    return 0;
+  }
+
+  /** Lets snapshots rewrite only the files that are mostly garbage again. */
+  default void unmarkFiles() {}
 
   /**
    * Sets the state that has these values, and where damaged ones are replaced from.

@@ -1,6 +1,7 @@
 package io.raftkv.system.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
@@ -12,10 +13,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -73,6 +78,44 @@ final class ClusterValuesIT {
     for (String key : keys) {
       assertEquals(key + VALUE, node.client().readStale(key).body());
     }
+  }
+
+  @Test
+  void anErasureRemovesCompactedValuesFromAllFilesOfANode() throws IOException {
+    ClusterProcesses cluster = clusters.form(3, "--storage.disk-quota-bytes=50000000");
+    ClusterNode node = cluster.without(cluster.awaitLeader()).getFirst();
+    String secret = "a leaked secret";
+    assertEquals(201, node.client().put("kept", VALUE).status());
+    assertEquals(201, node.client().put("large", secret + VALUE).status());
+    assertEquals(201, node.client().put("small", secret).status());
+    assertEquals(200, node.client().post("/admin/snapshot", "").status());
+    assertEquals(201, node.client().put("large", "new").status());
+    String revision = "{\"revision\":" + node.client().put("small", "new").revision() + "}";
+    assertEquals(200, node.client().post("/admin/compact", revision).status());
+    assertTrue(filesWith(node, secret).size() >= 3, "the log, a snapshot and a value file");
+
+    assertEquals(202, node.client().post("/admin/erase", "").status());
+    Await.until(
+        ClusterProcesses.START, "no file has the secret", () -> filesWith(node, secret).isEmpty());
+    assertEquals(VALUE, node.client().readStale("kept").body());
+  }
+
+  private static List<Path> filesWith(ClusterNode node, String text) throws IOException {
+    List<Path> found = new ArrayList<>();
+    // To close a lock file would release the lock of a node in this process.
+    for (Path file : files(node, "")) {
+      String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
+      try {
+        if (Files.isRegularFile(file)
+            && !name.endsWith("lock")
+            && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+          found.add(file);
+        }
+      } catch (NoSuchFileException removedMeanwhile) {
+        // It has nothing any more.
+      }
+    }
+    return found;
   }
 
   private static Exposition metrics(ClusterNode node) throws IOException {

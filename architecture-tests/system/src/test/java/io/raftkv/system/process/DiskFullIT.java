@@ -3,6 +3,7 @@ package io.raftkv.system.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ServerClient;
 import io.raftkv.system.harness.ServerClient.Reply;
 import io.raftkv.system.harness.ServerProcess;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A server on a full disk refuses writes, still serves everything else, and loses nothing. */
 final class DiskFullIT {
   private static final int VALUE_BYTES = 64 * 1024;
-  private static final String[] FLAGS = {"--wal.segment-size=1048576"};
 
   @TempDir Path folder;
   private SmallDisk disk;
@@ -36,7 +36,6 @@ final class DiskFullIT {
   void fillHalf() throws Exception {
     disk = SmallDisk.mount(folder.resolve("disk"), 16);
     ballast = Files.write(disk.folder().resolve("ballast"), new byte[8 << 20]);
-    start();
   }
 
   @AfterEach
@@ -52,8 +51,12 @@ final class DiskFullIT {
     }
   }
 
-  private void start() throws IOException {
-    server = ServerProcess.start(disk.folder().resolve("data"), FLAGS);
+  private void start(String diskQuota) throws IOException {
+    server =
+        ServerProcess.start(
+            disk.folder().resolve("data"),
+            "--wal.segment-size=1048576",
+            "--storage.disk-quota-bytes=" + diskQuota);
     client = new ServerClient(server.awaitReady());
   }
 
@@ -114,7 +117,31 @@ final class DiskFullIT {
   }
 
   @Test
+  void withValuesOnDiskADeletionAndACompactionMakeRoom() throws Exception {
+    disk.resize(128);
+    start("64000000");
+    for (int i = 0; i < 400; i++) {
+      assertEquals(201, put().status());
+    }
+    long spare = disk.folder().toFile().getUsableSpace() - (24 << 20); // below the reserve
+    Files.write(disk.folder().resolve("more"), new byte[(int) spare]);
+    Await.until(
+        Duration.ofMinutes(1), "the server notices", () -> server.out().contains("MiB left"));
+    assertEquals("disk_full", put().code());
+
+    Reply deleted = client.call("DELETE", "/keys?prefix=k", "");
+    assertEquals(200, deleted.status(), deleted::text);
+    String revision = client.get("/stats").text().replaceAll("(?s).*\"revision\":([0-9]+).*", "$1");
+    assertEquals(
+        200, client.call("POST", "/admin/compact", "{\"revision\":" + revision + "}").status());
+    acknowledged.clear();
+    Await.until(Duration.ofMinutes(1), "writes resume", () -> put().status() == 201);
+    checkKeys();
+  }
+
+  @Test
   void writesAreRefusedUntilTheDiskHasSpaceAndNothingIsLost() throws Exception {
+    start("0");
     fill();
     assertTrue(acknowledged.size() > 20, "the disk was full from the start");
     assertWritesRefusedFor(Duration.ofSeconds(3));
@@ -130,7 +157,7 @@ final class DiskFullIT {
     fill();
     server.killHard();
     server.close();
-    start(); // the disk is still full
+    start("0"); // the disk is still full
     checkKeys();
     fill();
     disk.resize(40);

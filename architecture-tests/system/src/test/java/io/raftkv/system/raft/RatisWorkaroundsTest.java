@@ -231,6 +231,11 @@ final class RatisWorkaroundsTest {
     }
 
     @Override
+    public boolean dropCompacted() {
+      return state.dropCompacted();
+    }
+
+    @Override
     public StateLoader loader() {
       return state.loader();
     }

@@ -168,6 +168,13 @@ public final class Settings {
           "keeps values of 1 KiB and more on disk, and limits all keys and values to so many bytes;"
               + " 0 keeps all values in memory");
 
+  public static final Setting<Duration> ERASE_INTERVAL =
+      plain(
+          "storage.erase_interval",
+          SettingType.DURATION,
+          "168h",
+          "how often a node with values on disk erases all compacted values there; 0 means never");
+
   public static final Setting<Long> SCRUB_BYTES_PER_SECOND =
       plain(
           "storage.scrub_bytes_per_second",

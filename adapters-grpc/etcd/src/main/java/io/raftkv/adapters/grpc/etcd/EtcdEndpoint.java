@@ -91,7 +91,9 @@ public final class EtcdEndpoint {
                 new EtcdLeaseService(responseHeaders),
                 new EtcdClusterService(responseHeaders, useCases.cluster()),
                 new EtcdMaintenanceService(
-                    responseHeaders, useCases, new FullScan(responseHeaders, scans)),
+                    responseHeaders,
+                    useCases,
+                    new FullScan(responseHeaders, useCases.storedValues(), scans)),
                 new EtcdLockService(responseHeaders),
                 new EtcdElectionService(responseHeaders, reads),
                 new EtcdAuthService(responseHeaders, useCases)),

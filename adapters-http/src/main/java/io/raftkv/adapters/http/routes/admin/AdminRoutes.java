@@ -13,6 +13,7 @@ import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.api.admin.StoredValues;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.Command;
@@ -23,7 +24,7 @@ import java.io.InputStream;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Routes below {@code /admin}: snapshots, backups, compaction and revision bumps. */
+/** Routes below {@code /admin}: snapshots, backups, compaction, erasure and revision bumps. */
 public final class AdminRoutes {
   /** The most downloads of backups at once. Each holds a file open while its client reads. */
   static final int BACKUPS_MAX = 4;
@@ -35,9 +36,11 @@ public final class AdminRoutes {
   private static final Set<String> BUMP_FIELDS = Set.of("above");
 
   private final Snapshots snapshots;
+  private final StoredValues storedValues;
   private final AtomicInteger backups = new AtomicInteger();
 
-  public AdminRoutes(Snapshots snapshots) {
+  public AdminRoutes(Snapshots snapshots, StoredValues storedValues) {
+    this.storedValues = storedValues;
     this.snapshots = snapshots;
   }
 
@@ -57,6 +60,18 @@ public final class AdminRoutes {
             case SnapshotReply.Failed(String reason) -> call.fail(failed(reason));
           }
         });
+  }
+
+  /** Begins an erasure, which may take longer than any client waits. */
+  public void erase(HttpCall call) {
+    if (!storedValues.requestErasure()) {
+      throw RequestException.badRequest(
+          "values_in_memory",
+          "this node keeps its values in memory; set storage.disk_quota_bytes to erase values");
+    }
+    call.json(
+        202,
+        json -> json.writeStringField("message", "the erasure begins; the log says when it ends"));
   }
 
   /** Drops the history before a revision, on all nodes. */

@@ -145,7 +145,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
     }
   }
 
-  /** Takes a snapshot, after which the node deletes the log before it. */
+  /** Takes a snapshot, and lets the node erase its compacted values in the background. */
   @Override
   public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> client) {
     EtcdResponder.of(
@@ -154,6 +154,10 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
             useCases
                 .snapshots()
                 .take()
+                .whenComplete(
+                    (_, _) -> {
+                      var _ = useCases.storedValues().requestErasure();
+                    })
                 .thenApply(
                     reply ->
                         switch (reply) {

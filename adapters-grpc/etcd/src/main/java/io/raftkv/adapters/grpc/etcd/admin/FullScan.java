@@ -9,11 +9,13 @@ import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.adapters.grpc.etcd.lease.EtcdLeaseService;
 import io.raftkv.application.admission.Admission;
+import io.raftkv.application.api.admin.StoredValues;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.KeyEntry;
@@ -36,9 +38,11 @@ import java.util.zip.CRC32C;
  */
 public final class FullScan {
   private final ResponseHeaders responseHeaders;
+  private final StoredValues stored;
   private final Executor scans;
 
-  public FullScan(ResponseHeaders responseHeaders, Executor scans) {
+  public FullScan(ResponseHeaders responseHeaders, StoredValues stored, Executor scans) {
+    this.stored = stored;
     this.responseHeaders = responseHeaders;
     this.scans = scans;
   }
@@ -70,7 +74,19 @@ public final class FullScan {
   /** Reads all keys, and responds with their hash on a thread that may wait for their values. */
   <R> CompletableFuture<R> hash(
       Admission.Granted caller, long revision, BiFunction<PageReply.Page, Integer, R> response) {
-    return read(caller, revision).thenApplyAsync(page -> response.apply(page, hash(page)), scans);
+    return read(caller, revision)
+        .thenCompose(
+            page -> {
+              Runnable unpin = pin(page);
+              return CompletableFuture.completedFuture(page)
+                  .thenApplyAsync(all -> response.apply(all, hash(all)), scans)
+                  .whenComplete((_, _) -> unpin.run());
+            });
+  }
+
+  /** Keeps the values, since writes and a compaction may overtake a long read. */
+  private Runnable pin(PageReply.Page page) {
+    return stored.pin(ResponseValues.of(page.entries()));
   }
 
   /** Returns a hash that is equal on all nodes at the same revision. */
@@ -121,6 +137,11 @@ public final class FullScan {
   private CompletableFuture<Void> start(
       SnapshotStream stream, Admission.Granted caller, List<Leases.Held> before) {
     return read(caller, 0)
+        .thenApply(
+            page -> {
+              stream.whenEnded(pin(page));
+              return page;
+            })
         .thenCompose(
             page ->
                 EtcdLeaseService.all(caller.store().leases())
@@ -141,7 +162,7 @@ public final class FullScan {
     ServerCallStreamObserver<SnapshotResponse> client =
         (ServerCallStreamObserver<SnapshotResponse>) observer;
     SnapshotStream stream = new SnapshotStream(client, scans);
-    client.setOnCancelHandler(() -> {});
+    client.setOnCancelHandler(stream::end);
     client.setOnReadyHandler(stream::ready);
     CallContext.CURRENT
         .get()
@@ -152,6 +173,7 @@ public final class FullScan {
                       .thenCompose(before -> start(stream, caller, before))
                       .exceptionally(
                           error -> {
+                            stream.end();
                             client.onError(EtcdResponder.statusOf(error).asRuntimeException());
                             return null;
                           });

@@ -10,6 +10,7 @@ import io.raftkv.protocol.etcd.SnapshotResponse;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ final class SnapshotStream {
   private final ServerCallStreamObserver<SnapshotResponse> client;
   private final Executor scans;
   private final MessageDigest hash = sha256();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   // Guarded by this.
   private @Nullable Iterator<ByteString> parts;
   private ResponseHeader header = ResponseHeader.getDefaultInstance();
@@ -50,13 +52,23 @@ final class SnapshotStream {
     ready();
   }
 
+  /** Runs the step once nothing more is read, at once if that is so already. */
+  void whenEnded(Runnable step) {
+    var _ = ended.thenRun(step);
+  }
+
+  /** Notes that the call has ended. */
+  void end() {
+    ended.complete(true);
+  }
+
   /** Sends more, since the client has read most of what was sent. */
   void ready() {
     scans.execute(this::send);
   }
 
   private synchronized void send() {
-    while (parts != null && client.isReady()) {
+    while (parts != null && !ended.isDone() && client.isReady()) {
       ByteString next = ByteString.EMPTY;
       try {
         while (parts.hasNext() && next.size() < PART_BYTES) {
@@ -64,6 +76,7 @@ final class SnapshotStream {
         }
       } catch (UnreadableValueException e) {
         parts = null;
+        end();
         client.onError(EtcdResponder.statusOf(e).asRuntimeException());
         return;
       }
@@ -72,6 +85,7 @@ final class SnapshotStream {
       if (isLast) {
         next = next.concat(ByteString.copyFrom(hash.digest()));
         parts = null;
+        end();
       }
       remaining -= next.size();
       client.onNext(

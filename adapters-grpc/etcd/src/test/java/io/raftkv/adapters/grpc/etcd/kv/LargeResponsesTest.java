@@ -14,6 +14,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
+import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
@@ -107,6 +108,18 @@ final class LargeResponsesTest {
 
   private long count() {
     return kv.range(ALL.toBuilder().setCountOnly(true).build()).getCount();
+  }
+
+  @Test
+  void deletionIsRefusedIfItsPreviousValuesOnDiskExceedTheHeap() {
+    DeleteRangeRequest deletion =
+        DeleteRangeRequest.newBuilder().setKey(START).setRangeEnd(END).setPrevKv(true).build();
+    served.heap = new StoreStatistics.Heap(1, 8 << 20);
+    assertThrows(StatusRuntimeException.class, () -> kv.deleteRange(deletion));
+    assertEquals(KEYS, count());
+
+    served.heap = new StoreStatistics.Heap(1, 16 << 20);
+    assertEquals(KEYS, kv.deleteRange(deletion).getPrevKvsCount());
   }
 
   @Test

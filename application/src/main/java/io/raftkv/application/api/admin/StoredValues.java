@@ -1,0 +1,31 @@
+package io.raftkv.application.api.admin;
+
+import io.raftkv.domain.key.StoredValue;
+import java.util.List;
+
+/** The values that a node keeps on disk, in all its groups. Thread-safe; no method blocks. */
+public interface StoredValues {
+  /** The stored values of a node that keeps all values in the heap. */
+  StoredValues NONE =
+      new StoredValues() {
+        @Override
+        public boolean requestErasure() {
+          return false;
+        }
+
+        @Override
+        public Runnable pin(List<StoredValue> values) {
+          return () -> {};
+        }
+      };
+
+  /**
+   * Lets the node erase all compacted values from its disk, in the background.
+   *
+   * @return false if the node keeps no values on disk, and does nothing
+   */
+  boolean requestErasure();
+
+  /** Keeps the values readable, even after the history has dropped them, until the result runs. */
+  Runnable pin(List<StoredValue> values);
+}

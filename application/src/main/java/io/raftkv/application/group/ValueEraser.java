@@ -1,0 +1,110 @@
+package io.raftkv.application.group;
+
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.port.log.ReplicatedLog;
+import io.raftkv.application.port.log.ValueLog;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.key.Key;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Removes the compacted values of one group from this node's disk: from the value files, the
+ * snapshots and the log. For one thread; the methods block.
+ */
+public final class ValueEraser {
+  /** The number of snapshots that a node keeps. */
+  private static final int SNAPSHOTS = 2;
+
+  /** The pause after each step, which leaves the disk to the clients. */
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** The most entries to append. A log that keeps more does so by the user's wish. */
+  private static final long ENTRIES_MAX = 10_000;
+
+  private static final int PADDING_KEY_BYTES = 32 << 10;
+  private static final int PADDING_KEYS = 8;
+
+  private final Group group;
+  private final ValueLog values;
+
+  ValueEraser(Group group, ValueLog values) {
+    this.group = group;
+    this.values = values;
+  }
+
+  /** Erases all values that are compacted by now. Returns false if it must be tried again. */
+  public boolean erase() throws IOException, InterruptedException {
+    // The first snapshot waits for the compaction to arrive here, and for a running snapshot.
+    return group.takeNewSnapshot().join()
+        && group.dropCompacted()
+        && rewriteFiles(() -> true)
+        && padLog()
+        && replaceSnapshots();
+  }
+
+  /** Frees the room of compacted values, until the disk is no longer low. Works as above. */
+  public boolean freeRoom() throws IOException, InterruptedException {
+    boolean isDropped = group.dropCompacted();
+    return rewriteFiles(values::isDiskLow) && replaceSnapshots() && isDropped;
+  }
+
+  private boolean rewriteFiles(BooleanSupplier isWanted) throws IOException, InterruptedException {
+    values.markFiles();
+    try {
+      // A file is removed one snapshot after it was emptied. Only then is there room for the next.
+      int stalls = 0;
+      for (int left = values.markedFiles(); left > 0 && isWanted.getAsBoolean(); ) {
+        if (!group.takeNewSnapshot().join()) {
+          return false;
+        }
+        int now = values.markedFiles();
+        stalls = now < left ? 0 : stalls + 1;
+        if (stalls > SNAPSHOTS) {
+          return false;
+        }
+        left = now;
+        if (left > 0) {
+          group.environment().scheduler().sleep(PAUSE);
+          var _ = group.dropCompacted(); // a client may have compacted more meanwhile
+        }
+      }
+      return true;
+    } finally {
+      values.unmarkFiles();
+    }
+  }
+
+  /** Appends entries that change nothing, until no present entry is a part of the log's tail. */
+  private boolean padLog() {
+    ReplicatedLog.Tail tail = group.replication().log().tail();
+    // No key has the revision 0, so nothing expires.
+    var never = new Command.ExpiredKey(Key.wrap(new byte[PADDING_KEY_BYTES]), 0);
+    Command large = new Command.Expire(Collections.nCopies(PADDING_KEYS, never));
+    Command small = new Command.Expire(List.of());
+    long largeEntries = Math.ceilDiv(tail.bytes(), PADDING_KEYS * PADDING_KEY_BYTES);
+    // One more, since a segment ends only where the next entry does not fit.
+    return append(large, largeEntries + 1) && append(small, Math.min(tail.entries(), ENTRIES_MAX));
+  }
+
+  private boolean append(Command command, long entries) {
+    for (long i = 0; i < entries; i++) {
+      if (!(group.commit().submit(command).join() instanceof WriteReply.Applied)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean replaceSnapshots() {
+    for (int i = 0; i < SNAPSHOTS; i++) {
+      if (!group.takeNewSnapshot().join()) {
+        return false;
+      }
+    }
+    return true;
+  }
+}
