@@ -2,7 +2,6 @@ package io.raftkv.application.budget;
 
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.mvcc.KeyEntry;
-import io.raftkv.domain.mvcc.NeededValues;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -175,7 +174,7 @@ public final class ResponseBudget {
 
   /** Returns the most bytes of values on disk that one event may load at once. */
   long eventBytesMax() {
-    return Math.max(NeededValues.ALWAYS_BYTES, unusedQuota.getAsLong());
+    return Math.max(ResponseValues.EVENT_BYTES_MAX, unusedQuota.getAsLong());
   }
 
   /** Returns the memory for all responses, in bytes. */

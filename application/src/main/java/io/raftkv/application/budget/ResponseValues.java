@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the values on disk that a response shows, so that a {@link Reservation} can load them. */
 public final class ResponseValues {
+  /**
+   * The bytes that the events of one revision may always need from disk. Only the previous values
+   * of a large deletion reach it, since the new values of a revision fit into one log entry.
+   */
+  public static final long EVENT_BYTES_MAX = 32 << 20;
+
   private ResponseValues() {}
 
   /** Returns the values of a read of one key. */

@@ -10,7 +10,6 @@ import io.raftkv.application.api.watch.Watches;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeyEntry;
-import io.raftkv.domain.mvcc.NeededValues;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -277,7 +276,7 @@ public final class WatchBuffer {
 
     private CompletableFuture<LoadedValues> load(List<StoredValue> stored) {
       long needed = ResponseValues.bytesOf(stored);
-      if (needed <= NeededValues.ALWAYS_BYTES) {
+      if (needed <= ResponseValues.EVENT_BYTES_MAX) {
         // The other watchers of a single change find its values in the cache.
         return LoadedValues.load(stored, stored.size() <= 2, disk);
       }

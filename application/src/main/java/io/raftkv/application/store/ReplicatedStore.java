@@ -226,11 +226,6 @@ public final class ReplicatedStore implements KeyValueStore {
     return quota.heapRoom() <= 0 || quota.isDiskLow() ? 0 : Math.max(0, quota.room());
   }
 
-  /** Returns the memory that the keys leave of their quota in this node's heap, in bytes. */
-  public long heapRoomBytes() {
-    return quota.heapRoom();
-  }
-
   /**
    * Runs a request once the values that its command needs have been read from disk. The apply
    * thread then finds them in a cache, and a damaged one fails this request instead of the log.
@@ -243,8 +238,7 @@ public final class ReplicatedStore implements KeyValueStore {
     if (stateMachine.heapBytes() >= stateMachine.bytes()) {
       return run.get();
     }
-    List<StoredValue> needed =
-        NeededValues.of(command.get(), stateMachine.keySpace(), quota.heapRoom());
+    List<StoredValue> needed = NeededValues.of(command.get(), stateMachine.keySpace());
     if (needed == null) {
       return isRemembered(id)
           ? run.get()

@@ -159,8 +159,8 @@ final class StoredValuesTest {
   }
 
   @Test
-  void aReadComparesWhatWouldFitIntoTheHeapEvenWithAUsedId() {
-    for (int i = 0; i <= NeededValues.ALWAYS_BYTES >> 20; i++) {
+  void aUsedIdLetsNoReadCompareMoreThanTheLimit() {
+    for (int i = 0; i <= NeededValues.BYTES_MAX >> 20; i++) {
       assertInstanceOf(WriteReply.Applied.class, put("k" + i, 1 << 20));
     }
     var _ = store.delete(Key.of("other"), Precondition.NONE, ID).join();
@@ -169,13 +169,8 @@ final class StoredValuesTest {
             KeyRange.prefix(new byte[] {'k'}),
             Comparison.Relation.NOT_EQUAL,
             new Comparison.Operand.Content(Value.EMPTY));
-    var comparison = new OrderedTransaction(List.of(condition), List.of(), List.of());
-    store.limitHeap(NeededValues.ALWAYS_BYTES);
     assertEquals(
         new OrderedTxnReply.Failed(new WriteReply.Refused(Refusal.TOO_LARGE)),
-        store.txn(comparison, ID).join());
-
-    store.limitHeap(2 * NeededValues.ALWAYS_BYTES);
-    assertInstanceOf(OrderedTxnReply.Done.class, store.txn(comparison, ID).join());
+        store.txn(new OrderedTransaction(List.of(condition), List.of(), List.of()), ID).join());
   }
 }

@@ -29,6 +29,9 @@ final class ErasureSchedule {
   private static final Logger LOG = LogManager.getLogger(ErasureSchedule.class);
   private static final Duration RETRY = Duration.ofSeconds(30);
 
+  /** The least time between two attempts to free room. Each takes at least two snapshots. */
+  private static final Duration BETWEEN_ROUNDS = Duration.ofSeconds(5);
+
   private final Duration interval;
 
   /** The file with the time at which the last whole erasure began, or the first interval. */
@@ -148,6 +151,7 @@ final class ErasureSchedule {
     for (Group group : groups.get()) {
       long floor = group.stateMachine().keySpace().floor();
       if (group.store().isOpen() && !Long.valueOf(floor).equals(freedAt.get(group))) {
+        retryNanos = System.nanoTime() + BETWEEN_ROUNDS.toNanos();
         if (group.eraser().freeRoom()) {
           freedAt.put(group, floor);
         } else {

@@ -14,31 +14,27 @@ import org.jspecify.annotations.Nullable;
  * and those that it keeps in a new version. Any thread may use it.
  */
 public final class NeededValues {
-  /** The bytes that one command or event may need, even if the heap is full of keys. */
-  public static final long ALWAYS_BYTES = 32 << 20;
+  /** The most bytes that one command may need. Each replica reads them while other writes wait. */
+  public static final long BYTES_MAX = 32 << 20;
 
   /** The most keys to visit in ranges. No transaction visits more. */
   private static final int VISITS_MAX = 100_000;
 
   private final KeySpace keys;
   private final List<StoredValue> found = new ArrayList<>();
-  private final long bytesMax;
   private int visited;
   private long bytes;
 
-  private NeededValues(KeySpace keys, long bytesMax) {
+  private NeededValues(KeySpace keys) {
     this.keys = keys;
-    this.bytesMax = bytesMax;
   }
 
   /**
    * Returns the values by the newest versions of the keys, for all branches of a transaction.
-   * Returns null if they exceed both {@link #ALWAYS_BYTES} and the room.
-   *
-   * @param roomBytes the memory that the keys leave of their quota in the heap
+   * Returns null if they exceed {@link #BYTES_MAX}.
    */
-  public static @Nullable List<StoredValue> of(Command command, KeySpace keys, long roomBytes) {
-    NeededValues needed = new NeededValues(keys, Math.max(ALWAYS_BYTES, roomBytes));
+  public static @Nullable List<StoredValue> of(Command command, KeySpace keys) {
+    NeededValues needed = new NeededValues(keys);
     switch (command) {
       case Command.SetDeadline set -> needed.add(set.key());
       case Command.Txn txn ->
@@ -48,7 +44,7 @@ public final class NeededValues {
       case Command.OrderedTxn txn -> needed.add(txn.branches());
       default -> {}
     }
-    return needed.bytes > needed.bytesMax ? null : needed.found;
+    return needed.bytes > BYTES_MAX ? null : needed.found;
   }
 
   private void add(TxnTree branches) {
@@ -60,7 +56,7 @@ public final class NeededValues {
             false,
             entry -> {
               add(entry.versioned());
-              return ++visited < VISITS_MAX && bytes <= bytesMax;
+              return ++visited < VISITS_MAX && bytes <= BYTES_MAX;
             });
       }
     }

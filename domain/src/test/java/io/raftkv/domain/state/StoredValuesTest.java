@@ -157,7 +157,7 @@ final class StoredValuesTest {
     for (int i = 0; i < 2_000; i++) {
       Command command = randomCommand(random);
       List<StoredValue> needed =
-          Objects.requireNonNull(NeededValues.of(command, machine.keySpace(), 0));
+          Objects.requireNonNull(NeededValues.of(command, machine.keySpace()));
       needed.forEach(value -> value.hold(value.unsafeArray()));
       reads = 0;
       kept = 0;
@@ -198,10 +198,10 @@ final class StoredValuesTest {
             new Comparison.Operand.Content(Value.EMPTY));
     Command txn = new Command.OrderedTxn(new TxnTree(List.of(all), List.of(), List.of()), 10);
     for (int i = 0; i < 5; i++) {
-      assertEquals(i, Objects.requireNonNull(NeededValues.of(txn, machine.keySpace(), 0)).size());
+      assertEquals(i, Objects.requireNonNull(NeededValues.of(txn, machine.keySpace())).size());
       apply(put(Key.of("k" + i), 8 << 20));
     }
-    assertNull(NeededValues.of(txn, machine.keySpace(), 0));
+    assertNull(NeededValues.of(txn, machine.keySpace()));
   }
 
   @Test

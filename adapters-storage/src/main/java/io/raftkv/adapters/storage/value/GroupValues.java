@@ -141,8 +141,17 @@ public final class GroupValues implements ValueLog {
   @Override
   public void markFiles() throws IOException {
     Parts open = parts();
-    open.queue().writeAll(); // a compacted value may still wait for its file
-    open.files().markAll();
+    if (!environment.pinned.isEmpty()) { // later readers cannot pin what is compacted now
+      throw new IOException("a client still reads a snapshot or a hash of all values");
+    }
+    // A running collection may still count compacted values as live, and copy them.
+    open.files().listing.lock();
+    try {
+      open.queue().writeAll(); // a compacted value may still wait for its file
+      open.files().markAll();
+    } finally {
+      open.files().listing.unlock();
+    }
   }
 
   @Override

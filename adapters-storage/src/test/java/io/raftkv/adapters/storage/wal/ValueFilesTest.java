@@ -233,9 +233,10 @@ final class ValueFilesTest {
     StoredValue value = (StoredValue) valueOf("k3");
     byte[] bytes = value.toByteArray();
     Runnable unpin = environment.pin(List.of(value));
-    deleteAndCompact("k3");
-    deleteAndCompact("k4");
-    values.markFiles();
+    for (int i = 0; i < 9; i++) {
+      deleteAndCompact("k" + i);
+    }
+    assertThrows(IOException.class, values::markFiles);
     var _ = List.of(snapshot(), snapshot());
     assertFalse(valueFiles().containsKey(FIRST_FILE));
     assertArrayEquals(bytes, value.toByteArray());

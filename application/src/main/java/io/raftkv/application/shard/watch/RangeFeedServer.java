@@ -13,7 +13,6 @@ import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
-import io.raftkv.domain.mvcc.NeededValues;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -241,10 +240,9 @@ public final class RangeFeedServer {
       }
     }
 
-    /** Returns whether the values of the revision would not fit into a heap like this node's. */
-    private boolean isTooLarge(WatchSignal.Changed changed) {
+    private static boolean isTooLarge(WatchSignal.Changed changed) {
       return ResponseValues.bytesOf(ResponseValues.of(changed, Long.MAX_VALUE))
-          > Math.max(NeededValues.ALWAYS_BYTES, groups.first().store().heapRoomBytes());
+          > ResponseValues.EVENT_BYTES_MAX;
     }
 
     /** Adds all changes, since positions within a revision count those that are not shown, too. */

@@ -1,5 +1,7 @@
 package io.raftkv.adapters.grpc.etcd.kv;
 
+import io.grpc.Status;
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.KeyEntry;
@@ -16,8 +18,14 @@ final class ValueOrder implements Comparator<KeyEntry> {
   /** The memory for all beginnings. */
   private static final int BYTES_MAX = 16 << 20;
 
+  /** The limit for reads of values that begin alike, which keep a thread from other scans. */
+  private static final long READ_AGAIN_BYTES_MAX = 4L << 30;
+
+  private static final int PAGE_BYTES = 4 << 10;
+
   private final IdentityHashMap<Value, byte[]> beginnings = new IdentityHashMap<>();
   private final int length;
+  private long readAgain;
 
   /** Creates the order for so many keys. */
   ValueOrder(int keys) {
@@ -34,7 +42,22 @@ final class ValueOrder implements Comparator<KeyEntry> {
     if (order != 0) {
       return order;
     }
-    return known == end ? Integer.compare(first.size(), second.size()) : first.compareTo(second);
+    if (known == end) {
+      return Integer.compare(first.size(), second.size());
+    }
+    countRead(first);
+    countRead(second);
+    return first.compareTo(second);
+  }
+
+  private void countRead(Value value) {
+    readAgain += value instanceof StoredValue ? Math.max(value.size(), PAGE_BYTES) : 0;
+    if (readAgain > READ_AGAIN_BYTES_MAX) {
+      throw new EtcdException(
+          Status.RESOURCE_EXHAUSTED.withDescription(
+              "etcdserver: the range has too many similar values on disk to sort them; ask for"
+                  + " narrower ranges"));
+    }
   }
 
   private byte[] beginning(Value value) {
