@@ -36,6 +36,7 @@ final class DiskFullIT {
   void fillHalf() throws Exception {
     disk = SmallDisk.mount(folder.resolve("disk"), 16);
     ballast = Files.write(disk.folder().resolve("ballast"), new byte[8 << 20]);
+    start("0");
   }
 
   @AfterEach
@@ -118,6 +119,9 @@ final class DiskFullIT {
 
   @Test
   void withValuesOnDiskADeletionAndACompactionMakeRoom() throws Exception {
+    client.close();
+    server.killHard();
+    server.close();
     disk.resize(128);
     start("64000000");
     for (int i = 0; i < 400; i++) {
@@ -141,7 +145,6 @@ final class DiskFullIT {
 
   @Test
   void writesAreRefusedUntilTheDiskHasSpaceAndNothingIsLost() throws Exception {
-    start("0");
     fill();
     assertTrue(acknowledged.size() > 20, "the disk was full from the start");
     assertWritesRefusedFor(Duration.ofSeconds(3));
