@@ -235,7 +235,7 @@ public final class ReplicatedStore implements KeyValueStore {
       @Nullable RequestId id,
       Supplier<Command> command,
       Supplier<CompletableFuture<R>> run) {
-    if (stateMachine.heapBytes() >= stateMachine.bytes()) {
+    if (!stateMachine.storesValues()) {
       return run.get();
     }
     List<StoredValue> needed = NeededValues.of(command.get(), stateMachine.keySpace());

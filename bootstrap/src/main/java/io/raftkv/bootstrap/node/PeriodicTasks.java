@@ -215,7 +215,9 @@ final class PeriodicTasks {
   private long snapshotBytes() {
     return allGroups().stream()
         .map(Group::stateMachine)
-        .mapToLong(state -> state.heapBytes() + state.history().bytes())
+        .mapToLong(
+            state ->
+                state.heapBytes() + state.keySpace().sharedKeyBytes() + state.history().bytes())
         .sum();
   }
 

@@ -1,9 +1,6 @@
 package io.raftkv.domain.key;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 public final class Key implements Comparable<Key> {
   /** The longest key, in bytes. */
   public static final int MAX_BYTES = 3 << 19;
-
-  private static final VarHandle WORD =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private final byte[] bytes;
   private final int hash;
@@ -82,23 +76,14 @@ public final class Key implements Comparable<Key> {
     return mismatch < 0 ? bytes.length : mismatch;
   }
 
-  /**
-   * Returns eight bytes of the key, from the given position on, as a big-endian number. Zeros
-   * replace bytes beyond the end of the key.
-   *
-   * <p>The numbers of two keys with equal bytes before the position order the keys: the smaller
-   * unsigned number belongs to the smaller key. Equal numbers do not decide the order.
-   */
-  public long wordAt(int position) {
-    int left = bytes.length - position;
-    if (left >= Long.BYTES) {
-      return (long) WORD.get(bytes, position);
-    }
-    long word = 0;
-    for (int i = 0; i < left; i++) {
-      word |= (bytes[position + i] & 0xFFL) << (56 - 8 * i);
-    }
-    return word;
+  /** Compares a part of the key with a part of an array, as {@link Arrays#compareUnsigned} does. */
+  public int comparePart(int from, int to, byte[] other, int otherFrom, int otherTo) {
+    return Arrays.compareUnsigned(bytes, from, to, other, otherFrom, otherTo);
+  }
+
+  /** Returns a copy of the bytes, cut off or padded with zeros to the length. */
+  public byte[] copyOf(int length) {
+    return Arrays.copyOf(bytes, length);
   }
 
   /**

@@ -45,10 +45,10 @@ public sealed interface HistoryEntry {
       @Nullable VersionedValue before,
       boolean keepsValue)
       implements HistoryEntry {
-    @SuppressWarnings("ReferenceEquality") // comparing the bytes could need the disk
+
     public static Change of(KeyChange of) {
       VersionedValue before = of.before();
-      return before != null && !of.now().isTombstone() && before.value() == of.now().value()
+      return before != null && of.now().sharesValueWith(before)
           ? new Change(of.kind(), of.key(), of.conditional(), before.with(Value.EMPTY), true)
           : new Change(of.kind(), of.key(), of.conditional(), before, false);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record KeyChange(
     Kind kind, Key key, VersionedValue now, boolean conditional, @Nullable VersionedValue before) {
   /** The approximate memory for a change besides its key and value, in bytes. */
-  private static final int OVERHEAD_BYTES = 96;
+  static final int OVERHEAD_BYTES = 96;
 
   /** Creates the change that has just led to this version, which still knows the one before. */
   @DomainOnly

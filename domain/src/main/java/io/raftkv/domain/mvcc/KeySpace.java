@@ -93,6 +93,11 @@ public final class KeySpace {
     return newest.get(key);
   }
 
+  /** Returns the bytes that the existing keys save by sharing their prefixes. Thread-safe. */
+  public long sharedKeyBytes() {
+    return newest.root().sharedKeyBytes();
+  }
+
   /** Returns the keys to count, as of the latest revision that was published or is about to be. */
   Counted counted() {
     return counted;
@@ -128,11 +133,11 @@ public final class KeySpace {
     newest.scan(
         range,
         reverse,
-        (key, head) -> {
+        (keys, position, head) -> {
           VersionedValue versioned = head.at(revision);
           return versioned == null
               || versioned.isTombstone()
-              || visitor.test(new KeyEntry(key, versioned));
+              || visitor.test(new KeyEntry(keys, position, versioned));
         });
   }
 
@@ -142,7 +147,8 @@ public final class KeySpace {
     newest.scan(
         KeyRange.ALL,
         false,
-        (key, head) -> {
+        (keys, position, head) -> {
+          Key key = keys.get(position);
           for (VersionedValue version = head; version != null; version = version.previous()) {
             visitor.accept(key, version);
           }

@@ -20,8 +20,11 @@ import java.util.function.ToLongFunction;
  * own {@linkplain Retention limits}.
  */
 public final class MemoryEstimate {
-  /** The memory for a key's objects and its place in the tree; see {@code docs/benchmarks.md}. */
+  /** The bytes that each key adds to the size of a store. Quotas are defined by this number. */
   private static final int KEY_OVERHEAD_BYTES = 140;
+
+  /** The memory for a packed key's version and its place in the tree. */
+  private static final int PACKED_KEY_OVERHEAD_BYTES = 80;
 
   /** The memory for an entry of the {@link DeadlineIndex}. */
   private static final int DEADLINE_OVERHEAD_BYTES = 80;
@@ -72,17 +75,41 @@ public final class MemoryEstimate {
     return of(key, versioned.value().size(), versioned.deadlineMillis(), versioned.lease());
   }
 
-  /** Returns what a value counts as in the history. */
+  /**
+   * Returns what a value counts as in the history. With its change, a value on disk counts as its
+   * memory or as its part of the disk, whichever is more. So one limit bounds both.
+   */
   static long inHistory(Value value) {
     return value instanceof StoredValue stored
-        ? STORED_VALUE_BYTES + stored.historyBytes()
+        ? Math.max(STORED_VALUE_BYTES, stored.historyBytes() - KeyChange.OVERHEAD_BYTES)
         : ofValue(value.size());
   }
 
-  /** Returns by how much less memory than its estimate a version takes, since it lies on disk. */
+  /** Returns by how much less memory than its size a key takes, apart from its shared prefix. */
   @DomainOnly
-  public static long savedByDisk(VersionedValue versioned) {
-    return versioned instanceof VersionedValue.Stored ? savedByDisk(versioned.value(), 0) : 0;
+  public static long saved(Key key, VersionedValue versioned) {
+    return saved(
+        key, versioned, versioned instanceof VersionedValue.Stored ? 0 : Integer.MAX_VALUE);
+  }
+
+  private static long saved(Key key, VersionedValue versioned, int threshold) {
+    return savedByPacking(key, versioned.deadlineMillis(), versioned.lease())
+        + savedByDisk(versioned.value(), threshold);
+  }
+
+  private static long saved(Command.Put put, int threshold) {
+    return savedByPacking(put.key(), put.deadlineMillis(), put.lease())
+        + savedByDisk(put.value(), threshold);
+  }
+
+  /** The result is negative if the index of deadlines or of leases has another copy of the key. */
+  private static long savedByPacking(Key key, long deadlineMillis, long lease) {
+    if (key.size() > SortedKeys.PACKED_BYTES_MAX) {
+      return 0;
+    }
+    return deadlineMillis == Command.NO_DEADLINE && lease == Command.NO_LEASE
+        ? KEY_OVERHEAD_BYTES - PACKED_KEY_OVERHEAD_BYTES
+        : -key.size();
   }
 
   private static long savedByDisk(Value value, int threshold) {
@@ -139,7 +166,10 @@ public final class MemoryEstimate {
     return added(command, keys, Integer.MAX_VALUE);
   }
 
-  /** Works as {@link #added(Command, KeySpace)}, if values from this size on lie on disk. */
+  /**
+   * Works as {@link #added(Command, KeySpace)}, for the heap if values from this size on lie on
+   * disk.
+   */
   public static long added(Command command, KeySpace keys, int threshold) {
     return switch (command) {
       case Command.Change change -> added(List.of(change), keys, threshold);
@@ -157,9 +187,10 @@ public final class MemoryEstimate {
   }
 
   private static long added(List<Command.Change> changes, KeySpace keys, int threshold) {
+    boolean isHeapPart = threshold < Integer.MAX_VALUE;
     Map<Key, Long> after = new HashMap<>(); // the last change of a key wins
     for (Command.Change change : changes) {
-      long saved = change instanceof Command.Put put ? savedByDisk(put.value(), threshold) : 0;
+      long saved = isHeapPart && change instanceof Command.Put put ? saved(put, threshold) : 0;
       after.put(change.key(), of(change) - saved);
     }
     long sum = 0;
@@ -168,7 +199,8 @@ public final class MemoryEstimate {
       long now =
           newest == null || newest.isTombstone()
               ? 0
-              : of(entry.getKey(), newest) - savedByDisk(newest.value(), threshold);
+              : of(entry.getKey(), newest)
+                  - (isHeapPart ? saved(entry.getKey(), newest, threshold) : 0);
       sum += entry.getValue() - now;
     }
     return sum;

@@ -1,110 +1,102 @@
 package io.raftkv.domain.mvcc;
 
 import io.raftkv.domain.key.Key;
-import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The distinct keys of one node of a {@link VersionTree}, in ascending order. Immutable.
  *
- * <p>An array holds a word for each key: the eight bytes that follow the common prefix of all keys.
- * So a search mostly reads this one short array, and rarely has to visit a key object.
- *
- * <p>Source: P. Bohannon et al., "Main-Memory Index Structures with Fixed-Size Partial Keys"
- * (SIGMOD 2001). This is the simplest of the variants described there.
+ * <p>One array holds the common prefix of the keys, and then the suffix of each. So a key is no
+ * object that the garbage collector must visit, and a search reads neighbouring bytes.
  */
 final class SortedKeys {
-  static final SortedKeys NONE = new SortedKeys(new Key[0], 0, new long[0]);
+  static final SortedKeys NONE = new SortedKeys(new byte[0], new char[1], null);
 
-  /** The longest prefix to keep in words. The rest of a longer one is compared key by key. */
-  private static final int SHARED_BYTES_MAX = 128;
+  /** The longest key to pack. A longer key stays an object, which no change or scan must copy. */
+  static final int PACKED_BYTES_MAX = 128;
 
-  /** The growth of the common prefix that is worth rebuilding all words, in bytes. */
-  private static final int WASTED_BYTES_MAX = 4;
+  private final byte[] bytes;
 
-  private final Key[] keys;
-  private final int shared;
-  private final int firstWord;
-  private final long[] words;
+  /** The start of each suffix, and then the end of the last. A long key has an empty suffix. */
+  private final char[] starts;
 
-  /**
-   * Creates keys that use the given arrays.
-   *
-   * @param shared the length of a common prefix of all keys, in bytes
-   * @param words the words of that prefix, followed by the word of each key
-   */
-  private SortedKeys(Key[] keys, int shared, long[] words) {
-    this.keys = keys;
-    this.shared = shared;
-    this.firstWord = wordCount(shared);
-    this.words = words;
+  /** The long keys at their positions; null if all keys are packed. */
+  private final @Nullable Key @Nullable [] longKeys;
+
+  private SortedKeys(byte[] bytes, char[] starts, @Nullable Key @Nullable [] longKeys) {
+    this.bytes = bytes;
+    this.starts = starts;
+    this.longKeys = longKeys;
   }
 
-  private static int wordCount(int bytes) {
-    return (bytes + Long.BYTES - 1) / Long.BYTES;
-  }
-
-  private static SortedKeys of(Key[] keys) {
-    return keys.length == 0 ? NONE : of(keys, sharedBytes(keys));
-  }
-
-  private static SortedKeys of(Key[] keys, int shared) {
-    int firstWord = wordCount(shared);
-    long[] words = new long[firstWord + keys.length];
-    for (int i = 0; i < firstWord; i++) {
-      words[i] = sharedWord(keys[0], shared, i);
-    }
-    for (int i = 0; i < keys.length; i++) {
-      words[firstWord + i] = keys[i].wordAt(shared);
-    }
-    return new SortedKeys(keys, shared, words);
-  }
-
-  /** Returns the length of the common prefix of the first and the last key, and so of all keys. */
-  private static int sharedBytes(Key[] keys) {
-    return Math.min(SHARED_BYTES_MAX, keys[0].sharedPrefixLength(keys[keys.length - 1]));
-  }
-
-  /** Returns the i-th word of the first {@code shared} bytes, with zeros after them. */
-  private static long sharedWord(Key key, int shared, int i) {
-    int behind = Math.max(0, (i + 1) * Long.BYTES - shared);
-    return key.wordAt(i * Long.BYTES) & (-1L << (behind * Byte.SIZE));
-  }
-
-  private boolean startsWithShared(Key key) {
-    for (int i = 0; i < firstWord; i++) {
-      if (sharedWord(key, shared, i) != words[i]) {
-        return false;
-      }
-    }
-    return key.size() >= shared;
+  static SortedKeys of(Key key) {
+    char size = (char) key.size();
+    return key.size() > PACKED_BYTES_MAX
+        ? new SortedKeys(NONE.bytes, new char[2], new @Nullable Key[] {key})
+        : new SortedKeys(key.toByteArray(), new char[] {size, size}, null);
   }
 
   int size() {
-    return keys.length;
+    return starts.length - 1;
   }
 
+  /** Returns the length of the prefix that is stored once for all packed keys. */
+  int prefixBytes() {
+    return starts[0];
+  }
+
+  boolean isPacked(int position) {
+    return longKey(position) == null;
+  }
+
+  private @Nullable Key longKey(int position) {
+    return longKeys == null ? null : longKeys[position];
+  }
+
+  private int packedSize(int position) {
+    return prefixBytes() + starts[position + 1] - starts[position];
+  }
+
+  /** Returns the key, which is a new object unless the key is long. */
   Key get(int position) {
-    return keys[position];
+    Key whole = longKey(position);
+    if (whole != null) {
+      return whole;
+    }
+    byte[] key = new byte[packedSize(position)];
+    var _ = copy(position, 0, key, 0);
+    return Key.wrap(key);
+  }
+
+  /** Copies a packed key without its first bytes, and returns the end of the copy. */
+  private int copy(int position, int skipped, byte[] target, int at) {
+    int ofPrefix = Math.max(0, prefixBytes() - skipped);
+    int ofSuffix = packedSize(position) - skipped - ofPrefix;
+    System.arraycopy(bytes, prefixBytes() - ofPrefix, target, at, ofPrefix);
+    System.arraycopy(bytes, starts[position + 1] - ofSuffix, target, at + ofPrefix, ofSuffix);
+    return at + ofPrefix + ofSuffix;
   }
 
   /** Returns the position of the key, or {@code -(insertion point) - 1} if it is absent. */
   int find(Key key) {
-    if (!startsWithShared(key)) {
-      return key.compareTo(keys[0]) < 0 ? -1 : -(keys.length + 1);
+    int prefix = prefixBytes();
+    int order = key.comparePart(0, Math.min(prefix, key.size()), bytes, 0, prefix);
+    if (order != 0) {
+      return order < 0 ? -1 : -(size() + 1);
     }
-    long word = key.wordAt(shared);
-    int low = firstAtLeast(word, 0);
-    int high = low;
-    if (low < keys.length && words[firstWord + low] == word) {
-      high = word == -1L ? keys.length : firstAtLeast(word + 1, low + 1);
-    }
+    int low = 0;
+    int high = size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      int order = keys[middle].compareTo(key);
+      Key whole = longKey(middle);
+      order =
+          whole == null
+              ? key.comparePart(prefix, key.size(), bytes, starts[middle], starts[middle + 1])
+              : key.compareTo(whole);
       if (order == 0) {
         return middle;
       }
-      if (order < 0) {
+      if (order > 0) {
         low = middle + 1;
       } else {
         high = middle;
@@ -113,70 +105,88 @@ final class SortedKeys {
     return -(low + 1);
   }
 
-  /**
-   * Returns the first position, at least {@code from}, with a word that is not less than the given
-   * one.
-   */
-  private int firstAtLeast(long word, int from) {
-    int low = firstWord + from;
-    int high = words.length;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (Long.compareUnsigned(words[middle], word) < 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low - firstWord;
+  /** Returns the keys with one more at the position. */
+  SortedKeys with(int position, Key key) {
+    return join(
+        new Run(this, 0, position), new Run(of(key), 0, 1), new Run(this, position, size()));
   }
 
-  /** Returns the keys with others in place of the positions {@code from} to {@code to - 1}. */
-  SortedKeys replaced(int from, int to, Key... others) {
-    int more = others.length - (to - from);
-    Key[] all = Arrays.copyOf(keys, keys.length + more);
-    System.arraycopy(others, 0, all, from, others.length);
-    System.arraycopy(keys, to, all, to + more, keys.length - to);
-    if (all.length == 0) {
-      return NONE;
-    }
-    int common = from == 0 || to == keys.length ? sharedBytes(all) : shared;
-    if (keys.length == 0 || common < shared || isWasteful(common)) {
-      return of(all, common);
-    }
-    long[] allWords = Arrays.copyOf(words, words.length + more);
-    for (int i = 0; i < others.length; i++) {
-      allWords[firstWord + from + i] = others[i].wordAt(shared);
-    }
-    System.arraycopy(words, firstWord + to, allWords, firstWord + to + more, keys.length - to);
-    return new SortedKeys(all, shared, allWords);
+  /** Returns the keys without the one at the position. */
+  SortedKeys without(int position) {
+    return join(new Run(this, 0, position), new Run(this, position + 1, size()));
   }
 
   /** Returns the keys at the positions {@code from} to {@code to - 1}. */
   SortedKeys slice(int from, int to) {
-    if (from == to) {
-      return NONE;
-    }
-    Key[] some = Arrays.copyOfRange(keys, from, to);
-    int common = sharedBytes(some);
-    if (isWasteful(common)) {
-      return of(some, common);
-    }
-    long[] someWords = new long[firstWord + some.length];
-    System.arraycopy(words, 0, someWords, 0, firstWord);
-    System.arraycopy(words, firstWord + from, someWords, firstWord, some.length);
-    return new SortedKeys(some, shared, someWords);
-  }
-
-  /** Returns whether the words should be rebuilt for a longer common prefix. */
-  private boolean isWasteful(int common) {
-    return common - shared >= WASTED_BYTES_MAX;
+    return join(new Run(this, from, to));
   }
 
   /** Returns these keys followed by the given ones. */
   SortedKeys followedBy(SortedKeys next) {
-    Key[] all = Arrays.copyOf(keys, keys.length + next.keys.length);
-    System.arraycopy(next.keys, 0, all, keys.length, next.keys.length);
-    return of(all);
+    return join(new Run(this, 0, size()), new Run(next, 0, next.size()));
+  }
+
+  /** The keys at the positions {@code from} to {@code to - 1}. */
+  private record Run(SortedKeys keys, int from, int to) {}
+
+  private static SortedKeys join(Run... runs) {
+    Run first = null;
+    Run last = null;
+    int count = 0;
+    int packed = 0;
+    int packedBytes = 0;
+    for (Run run : runs) {
+      for (int i = run.from; i < run.to; i++) {
+        first = first == null ? run : first;
+        last = run;
+        count++;
+        if (run.keys.isPacked(i)) {
+          packed++;
+          packedBytes += run.keys.packedSize(i);
+        }
+      }
+    }
+    if (first == null || last == null) {
+      return NONE;
+    }
+    // The common prefix of the first and the last key is that of all keys.
+    Key least = first.keys.get(first.from);
+    int prefix = packed == 0 ? 0 : least.sharedPrefixLength(last.keys.get(last.to - 1));
+    SortedKeys all =
+        new SortedKeys(
+            least.copyOf(packedBytes - (packed - 1) * prefix),
+            new char[count + 1],
+            packed == count ? null : new @Nullable Key[count]);
+    all.starts[0] = (char) prefix;
+    int position = 0;
+    for (Run run : runs) {
+      all.fill(position, run);
+      position += run.to - run.from;
+    }
+    return all;
+  }
+
+  /** Writes the next keys of a new object, before any other thread can see it. */
+  private void fill(int position, Run run) {
+    SortedKeys source = run.keys;
+    int count = run.to - run.from;
+    if (longKeys != null && source.longKeys != null) {
+      System.arraycopy(source.longKeys, run.from, longKeys, position, count);
+    }
+    int at = starts[position];
+    if (source.prefixBytes() == prefixBytes()) {
+      int begin = source.starts[run.from];
+      System.arraycopy(source.bytes, begin, bytes, at, source.starts[run.to] - begin);
+      for (int i = 1; i <= count; i++) {
+        starts[position + i] = (char) (at + source.starts[run.from + i] - begin);
+      }
+      return;
+    }
+    for (int i = 0; i < count; i++) {
+      if (source.isPacked(run.from + i)) {
+        at = source.copy(run.from + i, prefixBytes(), bytes, at);
+      }
+      starts[position + i + 1] = (char) at;
+    }
   }
 }

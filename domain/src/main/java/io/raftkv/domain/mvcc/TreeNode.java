@@ -18,6 +18,9 @@ abstract sealed class TreeNode {
   /** Returns the number of keys below this node whose newest version is no tombstone. */
   abstract long liveKeys();
 
+  /** Returns the bytes that these keys save by sharing their prefixes. */
+  abstract long sharedKeyBytes();
+
   /** Returns whether the node must be split. */
   abstract boolean isTooWide();
 
@@ -69,19 +72,30 @@ abstract sealed class TreeNode {
     private final SortedKeys keys;
     private final VersionedValue[] newest;
     private final int liveKeys;
+    private final int livePackedKeys;
 
     private Leaf(SortedKeys keys, VersionedValue[] newest) {
       this.keys = keys;
       this.newest = newest;
-      int count = 0;
-      for (VersionedValue version : newest) {
-        count += version.isTombstone() ? 0 : 1;
+      int live = 0;
+      int packed = 0;
+      for (int i = 0; i < newest.length; i++) {
+        if (!newest[i].isTombstone()) {
+          live++;
+          packed += keys.isPacked(i) ? 1 : 0;
+        }
       }
-      liveKeys = count;
+      liveKeys = live;
+      livePackedKeys = packed;
     }
 
-    Key key(int position) {
-      return keys.get(position);
+    @Override
+    long sharedKeyBytes() {
+      return Math.max(0L, livePackedKeys - 1L) * keys.prefixBytes();
+    }
+
+    SortedKeys keys() {
+      return keys;
     }
 
     VersionedValue newest(int position) {
@@ -91,6 +105,12 @@ abstract sealed class TreeNode {
     /** Returns the position of the key, or {@code -(insertion point) - 1} if the key is absent. */
     int find(Key key) {
       return keys.find(key);
+    }
+
+    /** Returns the number of keys before the bound, or up to it if {@code inclusive}. */
+    int below(Key bound, boolean inclusive) {
+      int found = find(bound);
+      return found < 0 ? -(found + 1) : inclusive ? found + 1 : found;
     }
 
     @Override
@@ -109,7 +129,7 @@ abstract sealed class TreeNode {
       VersionedValue[] more = Arrays.copyOf(newest, newest.length + 1);
       more[at] = version;
       System.arraycopy(newest, at, more, at + 1, newest.length - at);
-      return new Leaf(keys.replaced(at, at, key), more);
+      return new Leaf(keys.with(at, key), more);
     }
 
     @Override
@@ -120,7 +140,7 @@ abstract sealed class TreeNode {
       }
       VersionedValue[] fewer = Arrays.copyOf(newest, newest.length - 1);
       System.arraycopy(newest, at + 1, fewer, at, fewer.length - at);
-      return new Leaf(keys.replaced(at, at + 1), fewer);
+      return new Leaf(keys.without(at), fewer);
     }
 
     @Override
@@ -146,7 +166,7 @@ abstract sealed class TreeNode {
     @Override
     Halves split(boolean last) {
       int at = last ? newest.length - WIDTH_MAX / 4 : newest.length / 2;
-      return new Halves(part(0, at), key(at), part(at, newest.length));
+      return new Halves(part(0, at), keys.get(at), part(at, newest.length));
     }
 
     private Leaf part(int from, int to) {
@@ -171,21 +191,39 @@ abstract sealed class TreeNode {
     private final SortedKeys separators;
     private final TreeNode[] children;
     private final long liveKeys;
+    private final long sharedKeyBytes;
 
     private Branch(SortedKeys separators, TreeNode[] children) {
       this.separators = separators;
       this.children = children;
-      long count = 0;
+      long live = 0;
+      long shared = 0;
       for (TreeNode child : children) {
-        count += child.liveKeys();
+        live += child.liveKeys();
+        shared += child.sharedKeyBytes();
       }
-      liveKeys = count;
+      liveKeys = live;
+      sharedKeyBytes = shared;
+    }
+
+    /** Copies a branch with one other child, and visits none of the remaining children. */
+    private Branch(Branch before, int position, TreeNode child) {
+      TreeNode replaced = before.children[position];
+      separators = before.separators;
+      children = before.children.clone();
+      children[position] = child;
+      liveKeys = before.liveKeys - replaced.liveKeys() + child.liveKeys();
+      sharedKeyBytes = before.sharedKeyBytes - replaced.sharedKeyBytes() + child.sharedKeyBytes();
+    }
+
+    @Override
+    long sharedKeyBytes() {
+      return sharedKeyBytes;
     }
 
     static Branch of(Halves halves) {
       return new Branch(
-          SortedKeys.NONE.replaced(0, 0, halves.separator()),
-          new TreeNode[] {halves.left(), halves.right()});
+          SortedKeys.of(halves.separator()), new TreeNode[] {halves.left(), halves.right()});
     }
 
     TreeNode child(int position) {
@@ -221,7 +259,7 @@ abstract sealed class TreeNode {
       if (child.isTooWide()) {
         Halves halves = child.split(position == children.length - 1);
         return new Branch(
-            separators.replaced(position, position, halves.separator()),
+            separators.with(position, halves.separator()),
             replaced(position, 1, halves.left(), halves.right()));
       }
       if (child.isNarrow()) {
@@ -238,9 +276,7 @@ abstract sealed class TreeNode {
           }
         }
       }
-      TreeNode[] others = children.clone();
-      others[position] = child;
-      return new Branch(separators, others);
+      return new Branch(this, position, child);
     }
 
     /** Returns a copy with two neighbours joined, or null if the joined child would be too wide. */
@@ -248,7 +284,7 @@ abstract sealed class TreeNode {
       TreeNode one = left.joined(separators.get(position), right);
       return one == null
           ? null
-          : new Branch(separators.replaced(position, position + 1), replaced(position, 2, one));
+          : new Branch(separators.without(position), replaced(position, 2, one));
     }
 
     /** Returns the children with others in place of {@code count} of them. */
@@ -299,10 +335,7 @@ abstract sealed class TreeNode {
       TreeNode[] nodes = Arrays.copyOf(children, children.length + right.children.length);
       System.arraycopy(right.children, 0, nodes, children.length, right.children.length);
       return new Branch(
-          separators
-              .replaced(separators.size(), separators.size(), separator)
-              .followedBy(right.separators),
-          nodes);
+          separators.with(separators.size(), separator).followedBy(right.separators), nodes);
     }
   }
 }

@@ -27,7 +27,7 @@ final class VersionTree {
   @FunctionalInterface
   interface Visitor {
     /** Returns whether the scan should continue. */
-    boolean visit(Key key, VersionedValue newest);
+    boolean visit(SortedKeys keys, int position, VersionedValue newest);
   }
 
   /** Returns the newest version of the key, or null if the key is not in the tree. */
@@ -69,8 +69,7 @@ final class VersionTree {
       current = branch.child(position);
     }
     TreeNode.Leaf leaf = (TreeNode.Leaf) current;
-    int found = leaf.find(bound);
-    int end = found < 0 ? -(found + 1) : inclusive ? found + 1 : found;
+    int end = leaf.below(bound, inclusive);
     for (int i = 0; i < end; i++) {
       count += leaf.newest(i).isTombstone() ? 0 : 1;
     }
@@ -100,71 +99,40 @@ final class VersionTree {
 
   /** Passes the keys of the range to the visitor in order, until the visitor returns false. */
   void scan(KeyRange range, boolean reverse, Visitor visitor) {
-    if (reverse) {
-      var _ =
-          descend(
-              root,
-              range.to(),
-              range.toInclusive(),
-              (key, newest) -> range.reachesDownTo(key) && visitor.visit(key, newest));
-    } else {
-      var _ =
-          ascend(
-              root,
-              range.from(),
-              range.fromInclusive(),
-              (key, newest) -> range.reachesUpTo(key) && visitor.visit(key, newest));
-    }
+    var _ = scan(root, range, range.from(), range.to(), reverse, visitor);
   }
 
-  private static boolean ascend(
-      TreeNode node, @Nullable Key from, boolean inclusive, Visitor visitor) {
+  /** Scans a node. A bound of the range is null here if it lies outside of the node. */
+  private static boolean scan(
+      TreeNode node,
+      KeyRange range,
+      @Nullable Key from,
+      @Nullable Key to,
+      boolean reverse,
+      Visitor visitor) {
     switch (node) {
       case TreeNode.Leaf leaf -> {
-        int first = from == null ? 0 : leaf.find(from);
-        if (first < 0) {
-          first = -(first + 1);
-        } else if (from != null && !inclusive) {
-          first++;
-        }
-        for (int i = first; i < leaf.width(); i++) {
-          if (!visitor.visit(leaf.key(i), leaf.newest(i))) {
+        int first = from == null ? 0 : leaf.below(from, !range.fromInclusive());
+        int last = (to == null ? leaf.width() : leaf.below(to, range.toInclusive())) - 1;
+        for (int step = 0; step <= last - first; step++) {
+          int i = reverse ? last - step : first + step;
+          if (!visitor.visit(leaf.keys(), i, leaf.newest(i))) {
             return false;
           }
         }
       }
       case TreeNode.Branch branch -> {
         int first = from == null ? 0 : branch.find(from);
-        for (int i = first; i < branch.width(); i++) {
-          if (!ascend(branch.child(i), i == first ? from : null, inclusive, visitor)) {
-            return false;
-          }
-        }
-      }
-    }
-    return true;
-  }
-
-  private static boolean descend(
-      TreeNode node, @Nullable Key to, boolean inclusive, Visitor visitor) {
-    switch (node) {
-      case TreeNode.Leaf leaf -> {
-        int last = to == null ? leaf.width() - 1 : leaf.find(to);
-        if (last < 0) {
-          last = -(last + 1) - 1;
-        } else if (to != null && !inclusive) {
-          last--;
-        }
-        for (int i = last; i >= 0; i--) {
-          if (!visitor.visit(leaf.key(i), leaf.newest(i))) {
-            return false;
-          }
-        }
-      }
-      case TreeNode.Branch branch -> {
         int last = to == null ? branch.width() - 1 : branch.find(to);
-        for (int i = last; i >= 0; i--) {
-          if (!descend(branch.child(i), i == last ? to : null, inclusive, visitor)) {
+        for (int step = 0; step <= last - first; step++) {
+          int i = reverse ? last - step : first + step;
+          if (!scan(
+              branch.child(i),
+              range,
+              i == first ? from : null,
+              i == last ? to : null,
+              reverse,
+              visitor)) {
             return false;
           }
         }

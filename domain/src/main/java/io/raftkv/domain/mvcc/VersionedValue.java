@@ -17,11 +17,12 @@ public sealed class VersionedValue {
   /** The deadline of a key whose lease has ended while the group did not serve the key. */
   @DomainOnly public static final long LEASE_ENDED_MILLIS = 1;
 
-  private final @Nullable Value value;
+  /** A {@link StoredValue}, or the bare array of any other value; null for a tombstone. */
+  private final @Nullable Object value;
+
   private final long version;
   private final long createRevision;
   private final long modRevision;
-  private final long deadlineMillis;
 
   // Only the apply thread cuts this link, and readers deliberately race with it. They see either
   // the older versions or the end of the list; KeySpace.floor() tells them whether versions are
@@ -45,13 +46,11 @@ public sealed class VersionedValue {
       long version,
       long createRevision,
       long modRevision,
-      long deadlineMillis,
       @Nullable VersionedValue previous) {
-    this.value = value;
+    this.value = value == null || value instanceof StoredValue ? value : value.unsafeArray();
     this.version = version;
     this.createRevision = createRevision;
     this.modRevision = modRevision;
-    this.deadlineMillis = deadlineMillis;
     this.previous = previous;
   }
 
@@ -69,16 +68,18 @@ public sealed class VersionedValue {
       return new Stored(
           value, version, createRevision, modRevision, deadlineMillis, lease, previous);
     }
-    return lease == Command.NO_LEASE
-        ? new VersionedValue(value, version, createRevision, modRevision, deadlineMillis, previous)
-        : new Leased(value, version, createRevision, modRevision, deadlineMillis, lease, previous);
+    return lease == Command.NO_LEASE && deadlineMillis == Command.NO_DEADLINE
+        ? new VersionedValue(value, version, createRevision, modRevision, previous)
+        : new Expiring(
+            value, version, createRevision, modRevision, deadlineMillis, lease, previous);
   }
 
-  /** A version with a lease. All other keys save the eight bytes. */
-  static sealed class Leased extends VersionedValue {
+  /** A version that may have a deadline or a lease. All other keys save the 16 bytes. */
+  static sealed class Expiring extends VersionedValue {
+    private final long deadlineMillis;
     private final long lease;
 
-    Leased(
+    Expiring(
         Value value,
         long version,
         long createRevision,
@@ -86,8 +87,14 @@ public sealed class VersionedValue {
         long deadlineMillis,
         long lease,
         @Nullable VersionedValue previous) {
-      super(value, version, createRevision, modRevision, deadlineMillis, previous);
+      super(value, version, createRevision, modRevision, previous);
+      this.deadlineMillis = deadlineMillis;
       this.lease = lease;
+    }
+
+    @Override
+    public long deadlineMillis() {
+      return deadlineMillis;
     }
 
     @Override
@@ -100,7 +107,7 @@ public sealed class VersionedValue {
    * A version with a {@link StoredValue}. It remembers its part of the state hash, so that neither
    * its removal nor a start reads the value.
    */
-  public static final class Stored extends Leased {
+  public static final class Stored extends Expiring {
     // Written before the tree publishes the version. Two numbers take less memory than an object.
     private long digestHigh;
     private long digestLow;
@@ -160,7 +167,7 @@ public sealed class VersionedValue {
 
   @DomainOnly
   public static VersionedValue tombstone(long revision, @Nullable VersionedValue previous) {
-    return new VersionedValue(null, 0, 0, revision, Command.NO_DEADLINE, previous);
+    return new VersionedValue(null, 0, 0, revision, previous);
   }
 
   /** Returns the value. Fails for a tombstone, which has none. */
@@ -168,7 +175,7 @@ public sealed class VersionedValue {
     if (value == null) {
       throw new IllegalStateException("a deleted key has no value, at revision " + modRevision);
     }
-    return value;
+    return value instanceof byte[] bytes ? Value.wrap(bytes) : (StoredValue) value;
   }
 
   /** Returns whether this version marks the key as deleted. */
@@ -193,11 +200,11 @@ public sealed class VersionedValue {
 
   /** Returns when the key expires, in ms since the epoch, or {@link Command#NO_DEADLINE}. */
   public long deadlineMillis() {
-    return deadlineMillis;
+    return Command.NO_DEADLINE;
   }
 
   public boolean hasDeadline() {
-    return deadlineMillis != Command.NO_DEADLINE;
+    return deadlineMillis() != Command.NO_DEADLINE;
   }
 
   /** Returns the lease to which the key is attached, or {@link Command#NO_LEASE}. */
@@ -215,11 +222,15 @@ public sealed class VersionedValue {
   }
 
   /** Returns the memory of an older version's value, unless this version shares that value. */
-  @SuppressWarnings("ReferenceEquality") // an equal value takes memory of its own
   long bytesReplacedOf(@Nullable VersionedValue older) {
-    return older == null || older.value == null || older.value == value
+    return older == null || older.isTombstone() || sharesValueWith(older)
         ? 0
-        : MemoryEstimate.inHistory(older.value);
+        : MemoryEstimate.inHistory(older.value());
+  }
+
+  /** Returns whether both versions hold one copy of a value. Reads no bytes. */
+  boolean sharesValueWith(VersionedValue other) {
+    return value != null && value == other.value;
   }
 
   @DomainOnly
@@ -229,7 +240,7 @@ public sealed class VersionedValue {
 
   /** Returns this version with another value, and without the versions before it. */
   VersionedValue with(Value other) {
-    return of(other, version, createRevision, modRevision, deadlineMillis, lease(), null);
+    return of(other, version, createRevision, modRevision, deadlineMillis(), lease(), null);
   }
 
   /** Links an older version from a snapshot, before other threads can see this one. */

@@ -39,7 +39,7 @@ public final class StateLoader implements StateSink {
   @DomainOnly public final HistoryLoader history;
   private final ValueStore values;
   private long bytes;
-  private long savedByDisk;
+  private long savedBytes;
   private IntConsumer onKey = _ -> {};
 
   @DomainOnly
@@ -109,7 +109,7 @@ public final class StateLoader implements StateSink {
     deadlines.add(key, versioned);
     leases.attach(key, versioned);
     bytes += MemoryEstimate.of(key, versioned);
-    savedByDisk += MemoryEstimate.savedByDisk(versioned);
+    savedBytes += MemoryEstimate.saved(key, versioned);
   }
 
   @Override
@@ -140,10 +140,12 @@ public final class StateLoader implements StateSink {
     return bytes;
   }
 
-  /** Returns the part of {@link #bytes} that the heap is spared by values on disk. */
+  /**
+   * Returns the part of {@link #bytes} that the heap is spared by packed keys and values on disk.
+   */
   @DomainOnly
-  public long savedByDisk() {
-    return savedByDisk;
+  public long savedBytes() {
+    return savedBytes;
   }
 
   @Override

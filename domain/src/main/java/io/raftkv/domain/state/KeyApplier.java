@@ -189,8 +189,8 @@ final class KeyApplier {
     return indexes.bytes();
   }
 
-  long savedByDisk() {
-    return indexes.savedByDisk();
+  long savedBytes() {
+    return indexes.savedBytes() + keySpace.sharedKeyBytes();
   }
 
   Outcome put(Command.Put put) {

@@ -18,7 +18,7 @@ final class LiveKeyIndexes {
   private final LeaseTable leases;
   private long count;
   private long bytes;
-  private long savedByDisk;
+  private long savedBytes;
 
   /** Creates the indexes of an empty key space. */
   LiveKeyIndexes(StateHash hash) {
@@ -33,7 +33,7 @@ final class LiveKeyIndexes {
     this.leases = loaded.leases;
     this.count = loaded.keys();
     this.bytes = loaded.bytes();
-    this.savedByDisk = loaded.savedByDisk();
+    this.savedBytes = loaded.savedBytes();
   }
 
   DeadlineIndex deadlines() {
@@ -53,16 +53,18 @@ final class LiveKeyIndexes {
     return bytes;
   }
 
-  /** Returns the part of {@link #bytes} that the heap is spared by values on disk. */
-  long savedByDisk() {
-    return savedByDisk;
+  /**
+   * Returns the part of {@link #bytes} that the heap is spared by packed keys and values on disk.
+   */
+  long savedBytes() {
+    return savedBytes;
   }
 
   /** Adds a key with this version. */
   void add(Key key, VersionedValue versioned) {
     count++;
     bytes += MemoryEstimate.of(key, versioned);
-    savedByDisk += MemoryEstimate.savedByDisk(versioned);
+    savedBytes += MemoryEstimate.saved(key, versioned);
     hash.add(key, versioned);
     deadlines.add(key, versioned);
     leases.attach(key, versioned);
@@ -71,7 +73,7 @@ final class LiveKeyIndexes {
   void remove(Key key, VersionedValue versioned) {
     count--;
     bytes -= MemoryEstimate.of(key, versioned);
-    savedByDisk -= MemoryEstimate.savedByDisk(versioned);
+    savedBytes -= MemoryEstimate.saved(key, versioned);
     hash.remove(key, versioned);
     deadlines.remove(key, versioned);
     leases.detach(key, versioned);

@@ -116,7 +116,15 @@ public final class StateMachine {
     return bytes;
   }
 
-  /** Returns the part of {@link #bytes} that lies in this node's heap. */
+  /** Returns whether large values leave the heap. */
+  public boolean storesValues() {
+    return values.thresholdBytes() < Integer.MAX_VALUE;
+  }
+
+  /**
+   * Returns the part of {@link #bytes} that lies in this node's heap; all of it without value
+   * files.
+   */
   public long heapBytes() {
     return heapBytes;
   }
@@ -288,7 +296,7 @@ public final class StateMachine {
   private void publishSizes() {
     long all = keys.bytes() + leases.bytes();
     bytes = all;
-    heapBytes = all - keys.savedByDisk();
+    heapBytes = storesValues() ? all - Math.max(0, keys.savedBytes()) : all;
     requestBytes = clientTable.bytes();
   }
 

@@ -62,10 +62,10 @@ final class SortedKeysTest {
       int at = keys.find(key);
       if (at < 0 && keys.size() < 40) {
         model.add(key);
-        keys = keys.replaced(-(at + 1), -(at + 1), key);
+        keys = keys.with(-(at + 1), key);
       } else if (at >= 0) {
         model.remove(key);
-        keys = keys.replaced(at, at + 1);
+        keys = keys.without(at);
       } else {
         int half = keys.size() / 2;
         Key dropped = keys.get(half);
@@ -77,24 +77,31 @@ final class SortedKeysTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 7, 8, 9, 20})
-  void differentWordsHaveTheOrderOfTheirKeys(int shared) {
-    byte[] prefix = new byte[shared];
-    Arrays.fill(prefix, (byte) 0xFF);
-    for (int i = 0; i < STEPS; i++) {
-      Key one = withPrefix(prefix);
-      Key other = withPrefix(prefix);
-      int order = Long.compareUnsigned(one.wordAt(shared), other.wordAt(shared));
-      if (order != 0) {
-        assertEquals(Integer.signum(one.compareTo(other)), Integer.signum(order));
+  @ValueSource(ints = {1, 20, 120, 127, 128, 70_000})
+  void keepsItsKeysWhileTheCommonPrefixGrowsAndShrinks(int shared) {
+    List<Key> model = new ArrayList<>();
+    SortedKeys keys = SortedKeys.NONE;
+    for (int step = 0; step < STEPS; step++) {
+      Key key = withPrefix(random.nextInt(10) == 0 ? 1 + random.nextInt(shared) : shared);
+      int at = Collections.binarySearch(model, key);
+      assertEquals(at, keys.find(key));
+      if (at < 0 && model.size() <= random.nextInt(8)) {
+        model.add(-(at + 1), key);
+        keys = keys.with(-(at + 1), key);
+      } else {
+        int any = random.nextInt(model.size());
+        model.remove(any);
+        keys = keys.without(any);
       }
+      assertSame(model, keys, 3);
     }
   }
 
-  private Key withPrefix(byte[] prefix) {
-    byte[] bytes = Arrays.copyOf(prefix, prefix.length + random.nextInt(12));
-    for (int i = prefix.length; i < bytes.length; i++) {
-      bytes[i] = (byte) random.nextInt(256);
+  private Key withPrefix(int shared) {
+    byte[] bytes = new byte[shared + random.nextInt(12)];
+    Arrays.fill(bytes, (byte) 0xFF);
+    for (int i = shared; i < bytes.length; i++) {
+      bytes[i] = (byte) random.nextInt(-1, 2);
     }
     return Key.wrap(bytes);
   }

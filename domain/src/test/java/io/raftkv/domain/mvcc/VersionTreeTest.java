@@ -34,7 +34,7 @@ final class VersionTreeTest {
 
   private VersionedValue version() {
     revision++;
-    return new VersionedValue(Value.EMPTY, 1, revision, revision, 0, null);
+    return new VersionedValue(Value.EMPTY, 1, revision, revision, null);
   }
 
   private void put(Key key) {
@@ -55,8 +55,8 @@ final class VersionTreeTest {
     tree.scan(
         range,
         reverse,
-        (key, newest) -> {
-          seen.add(key);
+        (keys, position, _) -> {
+          seen.add(keys.get(position));
           return seen.size() < limit;
         });
     return seen;
@@ -194,5 +194,16 @@ final class VersionTreeTest {
 
   private static boolean isEven(Key key) {
     return (key.asReadOnlyBuffer().get(key.size() - 1) & 1) == 0;
+  }
+
+  @Test
+  void countsThePrefixesThatLivingKeysShare() {
+    String prefix = "p".repeat(100);
+    for (int i = 0; i < 5_000; i++) {
+      put(Key.of(prefix + key(i * 7_919 % 5_000).utf8()));
+    }
+    assertEquals(100 * 5_000, (double) tree.root().sharedKeyBytes(), 5 * 5_000);
+    model.keySet().forEach(key -> tree.put(key, VersionedValue.tombstone(++revision, null)));
+    assertEquals(0, tree.root().sharedKeyBytes());
   }
 }

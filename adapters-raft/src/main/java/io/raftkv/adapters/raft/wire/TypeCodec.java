@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.wire;
 
+import io.raftkv.domain.mvcc.KeyEntry;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
@@ -66,6 +67,9 @@ interface TypeCodec {
     if (type instanceof Class<?> one) {
       if (one.isEnum()) {
         return nullable(constant(one));
+      }
+      if (one == KeyEntry.class) {
+        return new KeyEntryCodec();
       }
       if (one.isRecord()) {
         return new RecordTypeCodec(one);

@@ -19,6 +19,7 @@ import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.testkit.fuzz.Allocations;
 import java.io.IOException;
@@ -171,9 +172,10 @@ final class RecordCodecTest {
     } else if (type instanceof Class<?> one && one.isEnum()) {
       Stream.of(one.getEnumConstants())
           .forEach(constant -> shapes.add(name(one) + " " + ((Enum<?>) constant).name() + ";"));
-    } else if (type instanceof Class<?> one && one.isRecord()) {
+    } else if (type instanceof Class<?> one && (one.isRecord() || one == KeyEntry.class)) {
+      Class<?> sent = one.isRecord() ? one : KeyEntryCodec.Components.class;
       StringBuilder shape = new StringBuilder(name(one)).append(':');
-      for (RecordComponent component : one.getRecordComponents()) {
+      for (RecordComponent component : sent.getRecordComponents()) {
         shape
             .append(' ')
             .append(name(component.getGenericType()))

@@ -18,6 +18,7 @@ import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.time.Duration;
 import java.util.Arrays;
@@ -80,6 +81,7 @@ final class ShardedModelTest extends ShardsTestCase {
   private static String text(@Nullable Object part) {
     return switch (part) {
       case Key key -> key.utf8();
+      case KeyEntry entry -> text(List.of(entry.key(), entry.versioned()));
       case VersionedValue found ->
           Arrays.toString(found.value().toByteArray())
               + List.of(found.version(), found.deadlineMillis(), found.lease());

@@ -5,6 +5,7 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ public final class Descriptions {
     return switch (object) {
       case null -> "null";
       case Key key -> key.utf8().replace("\0", "\\0");
+      case KeyEntry entry -> of(entry.key()) + "=" + of(entry.versioned());
       case Value value -> of(value);
       case KeyRange range -> of(range);
       case VersionedValue version ->
