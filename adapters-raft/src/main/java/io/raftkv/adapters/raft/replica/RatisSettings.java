@@ -14,7 +14,7 @@ import org.apache.ratis.util.TimeDuration;
  * of the holes are those of docs/adr/0001-ratis.md.
  */
 final class RatisSettings {
-  private static final int MIB = 1 << 20;
+  private static final int PREALLOCATED_BYTES = 16 << 10;
 
   /** An appender gets this fraction of the largest batch for the other fields of an entry. */
   private static final int OVERHEAD_FRACTION = 16;
@@ -72,8 +72,12 @@ final class RatisSettings {
         properties, SizeInBytes.valueOf(appender + overhead));
     RaftServerConfigKeys.Log.setSegmentSizeMax(
         properties, SizeInBytes.valueOf(options.segmentBytes()));
+    // Ratis writes zeros ahead of the entries. Those that a sync finds unused reach the disk, so
+    // the
+    // default of 4 MiB would write the log twice. Small entries still seldom change the file's
+    // size.
     RaftServerConfigKeys.Log.setPreallocatedSize(
-        properties, SizeInBytes.valueOf(Math.min(options.segmentBytes(), 4 * MIB)));
+        properties, SizeInBytes.valueOf(Math.min(options.segmentBytes(), PREALLOCATED_BYTES)));
     // Ratis keeps entries in memory for followers that lack them: six segments and up to 200 MB by
     // default, even if all nodes have applied them. The state holds their values as well. One
     // closed segment is enough. Followers that are further behind get entries read from the disk.

@@ -33,14 +33,16 @@ public final class Segment implements AutoCloseable {
   /**
    * Creates a file full of zeros. Its bytes and size are durable on return, its name is not.
    *
+   * @param isSparse whether to leave a hole instead of writing the zeros
    * @throws IOException if the file cannot be written, for example for lack of space; it is deleted
    *     then
    */
-  public static void preallocate(Folder folder, String name, long size) throws IOException {
+  public static void preallocate(Folder folder, String name, long size, boolean isSparse)
+      throws IOException {
     folder.delete(name);
     try (DiskFile file = folder.create(name)) {
       ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZEROS_BYTES, size));
-      for (long at = 0; at < size; at += zeros.limit()) {
+      for (long at = isSparse ? size - 1 : 0; at < size; at += zeros.limit()) {
         zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
         file.write(zeros, at);
         file.sync();

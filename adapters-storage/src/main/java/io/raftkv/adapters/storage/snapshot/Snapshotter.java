@@ -34,6 +34,14 @@ public final class Snapshotter {
 
   private static final long LONG_LOG_BYTES = 256L << 20;
 
+  /** Values that go to files pay for a snapshot once they are this many times its size. */
+  private static final int VALUES_PER_SNAPSHOT = 4;
+
+  /**
+   * The most bytes of such values that a start should write again, unless the snapshot has more.
+   */
+  private static final long VALUE_BYTES_MAX = 1L << 30;
+
   private final SnapshotFolder snapshots;
   private final CompactableLog log;
   private final long every;
@@ -48,7 +56,8 @@ public final class Snapshotter {
   private volatile long historyBytes; // in the newest snapshot; 0 if an earlier process took it
   private long writesSince;
   private long logBytesSince;
-  private long valueBytesDue = LONG_LOG_BYTES; // as the value log counts them
+  private long valueBytesBefore; // at the last snapshot, as the value log counts them
+  private boolean hasUnusedFiles;
   private boolean running;
   private volatile boolean closing;
 
@@ -95,27 +104,42 @@ public final class Snapshotter {
   public void applied(long writes, long logBytes) {
     writesSince += writes;
     logBytesSince += logBytes;
-    if (!running && (isDue() || isLogLong() || hasManyNewValues())) {
+    if (!running && (isDue() || isLogLong() || hasManyNewValues() || hasUnusedFiles)) {
       startSnapshot();
     }
   }
 
   private boolean isDue() {
-    return writesSince >= every && isWorthwhile();
+    return writesSince >= every && (isWorthwhile() || valueBytesSince() >= worthwhileValueBytes());
   }
 
   /** Returns whether a few large writes have made the log too long for a quick start. */
   private boolean isLogLong() {
-    return logBytesSince >= longestInterval(newestBytes);
+    return otherBytesSince() >= longestInterval(newestBytes);
   }
 
   /** Returns whether a start would write many values again, such as those of a loaded snapshot. */
   private boolean hasManyNewValues() {
-    return snapshots.values().addedBytes() >= valueBytesDue;
+    return valueBytesSince() >= Math.max(LONG_LOG_BYTES, worthwhileValueBytes());
+  }
+
+  private long worthwhileValueBytes() {
+    long snapshot = newestBytes;
+    return Math.max(snapshot, Math.min(VALUES_PER_SNAPSHOT * snapshot, VALUE_BYTES_MAX));
+  }
+
+  private long valueBytesSince() {
+    return snapshots.values().addedBytes() - valueBytesBefore;
+  }
+
+  /** Returns the growth of the log without the values that went to files. */
+  private long otherBytesSince() {
+    return Math.max(0, logBytesSince - valueBytesSince());
   }
 
   /**
-   * Returns by how many bytes the log grows at most until a snapshot is due.
+   * Returns by how many bytes the log grows at most until a snapshot is due, besides values that go
+   * to files.
    *
    * @param snapshotBytes the size of the newest snapshot
    */
@@ -130,7 +154,7 @@ public final class Snapshotter {
    */
   private boolean isWorthwhile() {
     long history = historyBytes;
-    return logBytesSince >= (newestBytes - history) / LOG_SHARE + history;
+    return otherBytesSince() >= (newestBytes - history) / LOG_SHARE + history;
   }
 
   /** Counts the entries that the start found after the newest snapshot, each as one write. */
@@ -140,9 +164,7 @@ public final class Snapshotter {
       newestBytes = snapshots.bytes(stored.getFirst());
     }
     observer.snapshots(stored.size(), newestBytes);
-    if (snapshots.values().hasUnused()) {
-      valueBytesDue = 0; // only a snapshot lets these files go
-    }
+    hasUnusedFiles = snapshots.values().hasUnused(); // only a snapshot lets these files go
     writesSince = entries;
     logBytesSince = logBytes;
   }
@@ -181,7 +203,8 @@ public final class Snapshotter {
   private void startSnapshot() {
     writesSince = 0;
     logBytesSince = 0;
-    valueBytesDue = snapshots.values().addedBytes() + longestInterval(newestBytes);
+    valueBytesBefore = snapshots.values().addedBytes();
+    hasUnusedFiles = false;
     List<CompletableFuture<SnapshotReply>> callers = List.copyOf(waiting);
     currentCallers = callers;
     waiting.clear();

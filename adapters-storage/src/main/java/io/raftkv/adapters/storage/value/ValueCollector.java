@@ -92,10 +92,18 @@ final class ValueCollector {
         marked.isEmpty()
             ? budgetBytes
             : Math.min(Math.max(budgetBytes, MARKED_BYTES_MAX), files.usableBytes() / 3);
+    // The garbage beyond the size of the live values.
+    long excess = 0;
+    for (FileExtent file : sealed) {
+      excess += file.bytes() - 2 * live.getOrDefault(file.number(), 0L);
+    }
     for (FileExtent file : byLiveBytes) {
       long bytes = live.getOrDefault(file.number(), 0L);
-      // Measured against a full file, so that the short file of each restart is merged, too.
-      boolean isSparse = 2 * bytes <= Math.max(file.bytes(), environment.options.fileBytes());
+      // A file that is half full costs a byte for each one that it frees, so it waits while it can.
+      // The short file of each restart is merged, too.
+      boolean isSparse =
+          4 * bytes <= Math.max(file.bytes(), environment.options.fileBytes())
+              || (excess > 0 && 2 * bytes <= file.bytes());
       boolean isMarked = marked.contains(file.number());
       if (isMarked && ValueFormat.HEADER_BYTES + bytes >= file.bytes()) {
         files.unmark(file.number()); // it has no garbage
@@ -104,6 +112,7 @@ final class ValueCollector {
       if ((bytes <= left && (isSparse || isMarked)) || files.isDamaged(file.number())) {
         chosen.put(file.number(), new ArrayList<>());
         left -= bytes;
+        excess -= file.bytes() - bytes;
       }
     }
     return chosen;

@@ -201,7 +201,7 @@ final class LogWriter {
       current.write(buffer);
       return true;
     } catch (NoSpaceException e) {
-      // Most file systems need no space to write into a preallocated file; copy-on-write ones do.
+      // A write needs space only in a sparse segment, or if the file system copies on write.
       noteDiskFull();
       if (erase(current, bytes)) {
         entries.forEach(this::refuse);
@@ -241,9 +241,12 @@ final class LogWriter {
     }
     int commands = entry.batch().commands().size();
     observer.batchAppended(commands);
+    long writes = 0;
     for (Command command : entry.batch().commands()) {
-      appliedWrites += Command.writes(command);
+      writes += Command.writes(command);
     }
+    allocator.count(writes, entry.payload().remaining());
+    appliedWrites += writes;
     appliedBytes += entry.payload().remaining();
     try {
       entry

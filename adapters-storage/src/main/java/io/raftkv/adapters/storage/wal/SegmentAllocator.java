@@ -22,11 +22,22 @@ final class SegmentAllocator {
   private static final String SPARE = "spare.tmp";
   private static final String LARGE = "large.tmp";
 
+  /**
+   * The mean size of a write from which on the next segment is sparse. Zeros spare each sync an
+   * update of the file system's blocks, but double the bytes that the log writes.
+   */
+  private static final int SPARSE_WRITE_BYTES = 4 << 10;
+
+  /** A sparse segment reserves no space, so the disk must have this much more. */
+  private static final long SPARSE_ROOM_BYTES = 4L << 30;
+
   private final Folder folder;
   private final long segmentBytes;
   private final Executor executor;
   private @Nullable CompletableFuture<String> spare;
   private boolean diskWasFull;
+  private long writes; // since the last spare file was begun
+  private long writtenBytes;
 
   SegmentAllocator(Folder folder, long segmentBytes, Executor executor) {
     this.folder = folder;
@@ -40,17 +51,30 @@ final class SegmentAllocator {
     folder.delete(LogCompaction.BEING_REMOVED);
   }
 
+  /** Counts the writes of keys in an entry, and its bytes. */
+  void count(long moreWrites, long bytes) {
+    writes += Math.max(1, moreWrites);
+    writtenBytes += bytes;
+  }
+
   /** Starts to make a spare file, unless a spare file exists or is being made. */
   void prepare() {
     if (spare == null) {
       boolean checkSpace = diskWasFull;
-      spare = CompletableFuture.supplyAsync(() -> makeSpare(checkSpace), executor);
+      boolean hasLargeWrites = writtenBytes > writes * SPARSE_WRITE_BYTES;
+      writes = 0;
+      writtenBytes = 0;
+      spare = CompletableFuture.supplyAsync(() -> makeSpare(checkSpace, hasLargeWrites), executor);
     }
   }
 
-  private String makeSpare(boolean checkSpace) {
+  private String makeSpare(boolean checkSpace, boolean hasLargeWrites) {
     try {
-      make(SPARE, segmentBytes, checkSpace);
+      if (hasLargeWrites && folder.usableBytes() > 2 * segmentBytes + SPARSE_ROOM_BYTES) {
+        Segment.preallocate(folder, SPARE, segmentBytes, true);
+      } else {
+        make(SPARE, segmentBytes, checkSpace);
+      }
       return SPARE;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -71,7 +95,7 @@ final class SegmentAllocator {
         throw new NoSpaceException("No space left on device for a segment");
       }
     }
-    Segment.preallocate(folder, name, bytes);
+    Segment.preallocate(folder, name, bytes, false);
   }
 
   /** An open, preallocated file of zeros. */

@@ -268,6 +268,44 @@ final class ValueFilesTest {
     assertHasAll();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void updatesWriteLessThanThreeTimesTheirBytes(boolean hasLargeIndex) {
+    for (int i = 0; hasLargeIndex && i < 500; i++) {
+      write(put("small" + i, 900));
+    }
+    fill(100);
+    long before = disk.writtenBytes();
+    int updates = 1_500;
+    for (int i = 0; i < updates; i++) {
+      write(put("k" + random.nextInt(100), VALUE_BYTES));
+    }
+    double factor = (disk.writtenBytes() - before) / (double) (updates * VALUE_BYTES);
+    assertTrue(factor > 2 && factor < 2.8, "" + factor);
+  }
+
+  @Test
+  void segmentsAreFilledWithZerosWhileTheDiskHasLittleRoom() {
+    disk.capacity(1 << 30);
+    fill(100);
+    assertTrue(disk.writtenBytes() > 3 * 100 * VALUE_BYTES);
+  }
+
+  @Test
+  void filesThatAreAThirdFullAreEmptiedUntilHalfOfAllIsLive() {
+    fill(200);
+    for (int i = 0; i < 200; i++) {
+      if (i % 3 > 0) {
+        deleteAndCompact("k" + i);
+      }
+    }
+    for (int i = 0; i < 10; i++) {
+      var _ = snapshot();
+    }
+    assertTrue(fileBytes() < 2 * 68 * VALUE_BYTES + FILE_BYTES, "" + fileBytes());
+    assertHasAll();
+  }
+
   @Test
   void historyOutlastsSnapshotsRestartsAndTheMovesOfItsValues() throws IOException {
     history = 90;
