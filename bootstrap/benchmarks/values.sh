@@ -1,60 +1,112 @@
 #!/usr/bin/env bash
-# Fills one server with values of 20 KB through etcd's API, updates random keys, kills the server and starts it again.
-# Needs etcd's program `benchmark`, and `etcd` for that side. docs/values-on-disk.md has the results.
+# Fills a store through etcd's API, updates and reads random keys, kills a node and starts it again. With three nodes,
+# a follower then misses many writes, and catches up under load. Needs Go, jq, and `etcd` for that side.
+# docs/values-on-disk.md has the results.
 #
-#   values.sh disk|heap|etcd KEYS UPDATES [HEAP]
+#   values.sh disk|heap|etcd NODES KEYS VALUE_BYTES HEAP SECONDS [UPDATES_A_SECOND]
+#
+# DIST names another distribution. ABSENT is the follower's absence in seconds; 0 leaves that step out.
 set -euo pipefail
-side=$1 keys=$2 updates=$3 heap=${4:-1g}
-at=127.0.0.1:24790
-dist=$(echo "$(dirname "$0")"/../target/dist/raftkv-*/)
+[ $# -ge 6 ] || { sed -n '2,8s/^# \?//p' "$0" >&2; exit 2; }
+side=$1 nodes=$2 keys=$3 size=$4 heap=$5 seconds=$6 rate=${7:-}
+here=$(cd "$(dirname "$0")" && pwd)
+dist=${DIST:-$(echo "$here"/../target/dist/raftkv-*/)}
 work=$(mktemp -d "${BENCH_DIR:-${TMPDIR:-/tmp}}/raftkv-values.XXXXXX")
-trap 'kill -9 "$pid"; rm -rf "$work"' EXIT
+pids=()
+finish() {
+  local code=$? job
+  for job in $(jobs -p); do kill -9 "$job" && wait "$job" || true; done 2>/dev/null
+  rm -rf "$work"/data* "$work/load"
+  echo "logs: $work"
+  exit "$code"
+}
+trap finish EXIT
+go build -C "$here/control-plane" -o "$work/load" .
 
 now() { date +%s%3N; }
-field() { awk -v name="$2:" '$1 == name { print $2 }' "/proc/$pid/$1"; }
-ticks() { awk '{ print $14 + $15 }' "/proc/$pid/stat"; }
+address() { echo "127.0.0.1:$((${PORT:-24700} + 10 * $1 + $2))"; } # NODE KIND; 0 is for clients
+peers() { for n in $(seq "$nodes"); do echo "n$n=$1$(address "$n" 1)"; done | paste -sd,; }
+status() { curl -sf "http://$(address "$1" 0)/v3/maintenance/status" -d '{}' | jq -r "$2"; }
+total() { for pid in "${pids[@]}"; do awk "$2" "/proc/$pid/$1"; done | jq -s add; }
+ticks() { total stat '{ print $14 + $15 }'; }
+written() { total io '$1 == "write_bytes:" { print $2 }'; }
+resident() { echo $(($(total status '$1 == "VmRSS:" { print $2 }') / 1024 / nodes)); }
 
 start() {
-  local quota=$((keys * 30000))
-  [ "$side" = disk ] || quota=0
+  local n=$1 quota=0 flags=()
   if [ "$side" = etcd ]; then
-    etcd --data-dir "$work/data" --listen-client-urls "http://$at" --advertise-client-urls "http://$at" \
-      --listen-peer-urls http://127.0.0.1:24791 --quota-backend-bytes $((8 << 30)) >>"$work/log" 2>&1 &
+    etcd --name "n$n" --data-dir "$work/data$n" --quota-backend-bytes $((32 << 30)) \
+      --listen-client-urls "http://$(address "$n" 0)" --advertise-client-urls "http://$(address "$n" 0)" \
+      --listen-peer-urls "http://$(address "$n" 1)" --initial-advertise-peer-urls "http://$(address "$n" 1)" \
+      --initial-cluster "$(peers http://)" >>"$work/log$n" 2>&1 &
   else
-    KVSTORE_OPTS="-Xmx$heap -Xlog:gc:file=$work/gc.log" "$dist/bin/kvstore" --storage.data-dir="$work/data" \
-      --etcd.addr=$at --server.http-addr=127.0.0.1:24792 --server.enable-grpc=false \
-      --storage.disk-quota-bytes=$quota >>"$work/log" 2>&1 &
+    [ "$side" = heap ] || quota=$((keys * (size + 200) * 21 / 20))
+    [ "$nodes" = 1 ] || flags=(--raft.enabled --raft.node-id="n$n" --raft.raft-addr="$(address "$n" 1)"
+      --raft.raft-dir="$work/data$n/raft" --raft.initial-cluster="$(peers '')")
+    KVSTORE_OPTS="-Xmx$heap -Xlog:gc:file=$work/gc$n-%p ${KVSTORE_OPTS:-}" "$dist/bin/kvstore" "${flags[@]}" \
+      --storage.data-dir="$work/data$n" --etcd.addr="$(address "$n" 0)" --server.http-addr="$(address "$n" 2)" \
+      --server.enable-grpc=false --storage.disk-quota-bytes=$quota >>"$work/log$n" 2>&1 &
   fi
-  pid=$!
-  until curl -sf -o /dev/null "http://$at/v3/kv/range" -d '{"key":"AA=="}'; do
-    kill -0 "$pid" || { cat "$work/log" >&2; exit 1; }
-    sleep 0.05
+  pids[n]=$!
+}
+
+await() {
+  until curl -sf -o /dev/null "http://$(address "$1" 0)/v3/kv/range" -d '{"key":"AA=="}'; do
+    kill -0 "${pids[$1]}" || { tail "$work/log$1" >&2; exit 1; }
+    sleep 0.1
   done
 }
 
-put() {
-  local name=$1 count=$2 began cpu written
-  shift 2
-  began=$(now) cpu=$(ticks) written=$(field io wchar)
-  benchmark --endpoints $at --conns 4 --clients 32 put --val-size 20000 --key-space-size "$keys" --total "$count" "$@" \
-    >"$work/load" 2>/dev/null
-  ! grep -A5 'Error distribution' "$work/load" || exit 1
-  echo "$name: $((count * 1000 / ($(now) - began))) a second, $((($(ticks) - cpu) * 10000 / count)) µs of CPU each," \
-    "$((($(field io wchar) - written) / count / 200)) bytes written for 100"
+stop() {
+  { kill -9 "${pids[$1]}" && wait "${pids[$1]}"; } 2>/dev/null || true
+  unset "pids[$1]"
 }
 
-start
-put fill "$keys" --sequential-keys
-put update "$updates"
-echo "resident: $(($(field status VmRSS) / 1024)) MB, without mapped files $(($(field status RssAnon) / 1024)) MB"
-echo "folder: $(du -sm "$work/data" | cut -f1) MB"
-if [ "$side" != etcd ]; then
-  awk '/Pause/ { ms = $NF + 0; all++; long += ms > 50; if (ms > most) most = ms }
-    END { printf "pauses: %d, of which %d above 50 ms; the longest %.0f ms\n", all, long, most }' "$work/gc.log"
-  ! grep ERROR "$work/log" || exit 1
+restart() { # NODE NAME
+  local began
+  began=$(now)
+  start "$1"
+  await "$1"
+  echo "$2: $(($(now) - began)) ms until a linearizable read"
+}
+
+endpoints() { for n in "${!pids[@]}"; do address "$n" 0; done | paste -sd,; }
+pauses() { find "$work" -name 'gc*' -exec cat {} + | awk '/Pause.*ms$/' | sort; }
+
+measure() { # LOAD FLAGS...
+  local cpu bytes
+  cpu=$(ticks) bytes=$(written)
+  pauses >"$work/pauses"
+  "$work/load" -at "$(endpoints)" -keys "$keys" -size "$size" -do "$@" >"$work/result"
+  jq -r --arg load "$1" "(if \$load == \"fill\" then $keys else .n end) as \$n |"'
+    "\($load): \($n) in \(.seconds | round) s, \($n / .seconds | round) a second, P99 \(.p99) ms, longest \(.max) ms, " +
+    "\($cpu * 10000 / $n | round) µs of CPU each, \($bytes / $n * 100 | round / 100) bytes written for one, " +
+    "\(.failed) failed \(.why // "")"' --argjson cpu $(($(ticks) - cpu)) \
+    --argjson bytes $((($(written) - bytes) / nodes / size)) "$work/result"
+  pauses | comm -13 "$work/pauses" - | awk '{ ms = $NF + 0; long += ms > 50; if (ms > most) most = ms }
+    END { if (NR) printf "  pauses: %d, of which %d above 50 ms; the longest %.0f ms\n", NR, long, most }'
+}
+
+for n in $(seq "$nodes"); do start "$n"; done
+for n in $(seq "$nodes"); do await "$n"; done
+term=$(status 1 .raftTerm)
+echo "empty: $(resident) MB resident"
+measure fill
+if [ -n "$rate" ]; then measure paced -seconds "$seconds" -rate "$rate"; else measure update -seconds "$seconds"; fi
+measure get -seconds 10
+echo "loaded: $(resident) MB resident, a folder of $(du -sm "$work/data1" | cut -f1) MiB," \
+  "$(($(status 1 .raftTerm) - term)) elections"
+[ "$side" = etcd ] || curl -sf "http://$(address 1 2)/metrics" | grep -E '^raftkv_(history_evicted|value_moved)' || true
+
+node=1
+[ "$nodes" = 1 ] || [ "$(status 1 '.leader == .header.member_id')" = false ] || node=2
+stop "$node"
+restart "$node" restart
+if [ "$nodes" != 1 ] && [ "${ABSENT:-60}" != 0 ]; then
+  stop "$node"
+  measure update -seconds "${ABSENT:-60}" >/dev/null
+  "$work/load" -at "$(endpoints)" -keys "$keys" -size "$size" -do paced -rate 200 -seconds 3600 &
+  restart "$node" "catch-up at 200 updates a second"
+  echo "in all: $(($(status "$node" .raftTerm) - term)) elections"
 fi
-kill -9 "$pid"
-wait "$pid" 2>/dev/null || true
-began=$(now)
-start
-echo "restart: $(($(now) - began)) ms"
+! grep -h ERROR "$work"/log*
