@@ -28,6 +28,7 @@ import io.raftkv.adapters.grpc.server.ReloadingSslContext;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.port.Scheduler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -68,9 +69,9 @@ public final class EtcdEndpoint {
   public static EtcdEndpoint start(
       EtcdOptions options, UseCases useCases, GrpcObserver observer, Executor scans)
       throws IOException {
+    Scheduler scheduler = useCases.admissionControl().scheduler();
     ResponseHeaders responseHeaders =
-        new ResponseHeaders(
-            useCases.cluster(), useCases.node(), useCases.admissionControl().scheduler());
+        new ResponseHeaders(useCases.cluster(), useCases.node(), scheduler);
     EtcdWatchService watches =
         new EtcdWatchService(responseHeaders, useCases.cluster(), System::nanoTime);
     RangeReads reads =
@@ -93,7 +94,7 @@ public final class EtcdEndpoint {
                 new EtcdMaintenanceService(
                     responseHeaders,
                     useCases,
-                    new FullScan(responseHeaders, useCases.storedValues(), scans)),
+                    new FullScan(responseHeaders, useCases.storedValues(), scans, scheduler)),
                 new EtcdLockService(responseHeaders),
                 new EtcdElectionService(responseHeaders, reads),
                 new EtcdAuthService(responseHeaders, useCases)),

@@ -16,6 +16,7 @@ import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.budget.ResponseValues;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.KeyEntry;
@@ -40,11 +41,14 @@ public final class FullScan {
   private final ResponseHeaders responseHeaders;
   private final StoredValues stored;
   private final Executor scans;
+  private final Scheduler scheduler;
 
-  public FullScan(ResponseHeaders responseHeaders, StoredValues stored, Executor scans) {
+  public FullScan(
+      ResponseHeaders responseHeaders, StoredValues stored, Executor scans, Scheduler scheduler) {
     this.stored = stored;
     this.responseHeaders = responseHeaders;
     this.scans = scans;
+    this.scheduler = scheduler;
   }
 
   /**
@@ -161,7 +165,7 @@ public final class FullScan {
   void send(StreamObserver<SnapshotResponse> observer) {
     ServerCallStreamObserver<SnapshotResponse> client =
         (ServerCallStreamObserver<SnapshotResponse>) observer;
-    SnapshotStream stream = new SnapshotStream(client, scans);
+    SnapshotStream stream = new SnapshotStream(client, scans, scheduler::after);
     client.setOnCancelHandler(stream::end);
     client.setOnReadyHandler(stream::ready);
     CallContext.CURRENT

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.grpc.etcd.admin;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
 import io.raftkv.adapters.grpc.etcd.call.EtcdVersion;
@@ -9,9 +10,11 @@ import io.raftkv.protocol.etcd.ResponseHeader;
 import io.raftkv.protocol.etcd.SnapshotResponse;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,18 +24,30 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotStream {
   private static final int PART_BYTES = 64 << 10;
 
+  /** The time for which a client may read nothing. Its values keep the disk from being freed. */
+  private static final Duration STALL = Duration.ofMinutes(1);
+
   private final ServerCallStreamObserver<SnapshotResponse> client;
   private final Executor scans;
+  private final Function<Duration, CompletableFuture<?>> timer;
   private final MessageDigest hash = sha256();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  /** The timeout while the stream waits for its client. */
+  private volatile @Nullable CompletableFuture<?> stall;
+
   // Guarded by this.
   private @Nullable Iterator<ByteString> parts;
   private ResponseHeader header = ResponseHeader.getDefaultInstance();
   private long remaining;
 
-  SnapshotStream(ServerCallStreamObserver<SnapshotResponse> client, Executor scans) {
+  SnapshotStream(
+      ServerCallStreamObserver<SnapshotResponse> client,
+      Executor scans,
+      Function<Duration, CompletableFuture<?>> timer) {
     this.client = client;
     this.scans = scans;
+    this.timer = timer;
   }
 
   private static MessageDigest sha256() {
@@ -60,6 +75,15 @@ final class SnapshotStream {
   /** Notes that the call has ended. */
   void end() {
     ended.complete(true);
+    cancelTimeout();
+  }
+
+  private void cancelTimeout() {
+    CompletableFuture<?> timeout = stall;
+    stall = null;
+    if (timeout != null) {
+      timeout.cancel(false);
+    }
   }
 
   /** Sends more, since the client has read most of what was sent. */
@@ -69,6 +93,7 @@ final class SnapshotStream {
 
   private synchronized void send() {
     while (parts != null && !ended.isDone() && client.isReady()) {
+      cancelTimeout();
       ByteString next = ByteString.EMPTY;
       try {
         while (parts.hasNext() && next.size() < PART_BYTES) {
@@ -98,6 +123,27 @@ final class SnapshotStream {
       if (isLast) {
         client.onCompleted();
       }
+    }
+    if (parts != null && !ended.isDone() && stall == null) {
+      CompletableFuture<?> timeout = timer.apply(STALL);
+      stall = timeout;
+      var _ = timeout.thenRun(() -> scans.execute(this::endIfStalled));
+    }
+  }
+
+  private synchronized void endIfStalled() {
+    send(); // the client may have read while this task waited for a thread
+    CompletableFuture<?> timeout = stall;
+    if (timeout != null && timeout.isDone() && !ended.isDone()) {
+      parts = null;
+      end();
+      client.onError(
+          Status.DEADLINE_EXCEEDED
+              .withDescription(
+                  "the client has read nothing of the snapshot for "
+                      + STALL.toSeconds()
+                      + " seconds; save it again")
+              .asRuntimeException());
     }
   }
 }
