@@ -43,6 +43,9 @@ import java.util.function.Supplier;
  * its connections.
  */
 public final class Group {
+  /** The number of snapshots that a node keeps. */
+  static final int SNAPSHOTS = 2;
+
   private final Environment environment;
   private final StateMachine stateMachine;
   private final Replication replication;
@@ -55,7 +58,7 @@ public final class Group {
   private final HistoryCompactor historyCompactor;
   private final Snapshots snapshots;
   private final WatchHub watches;
-  private final ValueLog values;
+  private final ValueEraser eraser;
   private volatile ReplicatedState state;
 
   /**
@@ -74,7 +77,7 @@ public final class Group {
       ScheduledExecutorService watching,
       WatchObserver observer) {
     this.environment = environment;
-    values = options.values();
+    ValueLog values = options.values();
     LongSupplier nanoTime = environment.scheduler()::nanoTime;
     ChangePublisher publisher = new ChangePublisher(cache);
     stateMachine =
@@ -106,7 +109,18 @@ public final class Group {
     watches = new WatchHub(stateMachine, readGate, store::isOpen, watching, observer, nanoTime);
     publisher.onPublished(watches::published);
     values.repairFrom(
-        this.replication.valueReplicas(stateMachine), stateMachine, this::takeNewSnapshot);
+        this.replication.valueReplicas(stateMachine), stateMachine, this::replaceSnapshots);
+    eraser = new ValueEraser(this, values);
+  }
+
+  /** Replaces all snapshots of this node by new ones, and returns whether that worked. Blocks. */
+  boolean replaceSnapshots() {
+    for (int i = 0; i < SNAPSHOTS; i++) {
+      if (!takeNewSnapshot().join()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** A snapshot of the same entry would be reused, so an entry that changes nothing comes first. */
@@ -172,7 +186,7 @@ public final class Group {
   }
 
   public ValueEraser eraser() {
-    return new ValueEraser(this, values);
+    return eraser;
   }
 
   /** Returns an image of the state as of now, which the caller closes. */

@@ -1,24 +1,26 @@
 package io.raftkv.application.group;
 
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.port.log.ReplicatedLog;
 import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes the compacted values of one group from this node's disk: from the value files, the
  * snapshots and the log. For one thread; the methods block.
  */
 public final class ValueEraser {
-  /** The number of snapshots that a node keeps. */
-  private static final int SNAPSHOTS = 2;
-
   /** The pause after each step, which leaves the disk to the clients. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -31,25 +33,72 @@ public final class ValueEraser {
   private final Group group;
   private final ValueLog values;
 
+  /** The contents at the beginning of the last erasure; null unless that was complete. */
+  private @Nullable Contents erased;
+
+  /** The end of an erasure. */
+  public enum Result {
+    COMPLETE,
+    /** Some value files have stayed, since they have a damaged value or a reader. */
+    FILES_LEFT,
+    /** A write or a snapshot has failed, so the erasure must be tried again. */
+    FAILED
+  }
+
+  /** A summary of keys and history. It has no log index, since other nodes pad the log too. */
+  private record Contents(long revision, StateDigest hash, long compacted, long floor) {}
+
   ValueEraser(Group group, ValueLog values) {
     this.group = group;
     this.values = values;
   }
 
-  /** Erases all values that are compacted by now. Returns false if it must be tried again. */
-  public boolean erase() throws IOException, InterruptedException {
+  /** Erases all values that are compacted by now. */
+  public Result erase() throws IOException, InterruptedException {
+    erased = null;
     // The first snapshot waits for the compaction to arrive here, and for a running snapshot.
-    return group.takeNewSnapshot().join()
-        && group.dropCompacted()
+    if (!group.takeNewSnapshot().join()) {
+      return Result.FAILED;
+    }
+    Contents before = contents();
+    if (!(group.dropCompacted()
         && rewriteFiles(() -> true)
         && padLog()
-        && replaceSnapshots();
+        && group.replaceSnapshots())) {
+      return Result.FAILED;
+    }
+    if (values.unerasedFiles() > 0) {
+      return Result.FILES_LEFT;
+    }
+    erased = before;
+    return Result.COMPLETE;
   }
 
-  /** Frees the room of compacted values, until the disk is no longer low. Works as above. */
+  /**
+   * Works as {@link #erase}, but writes nothing if the group is unchanged since a complete erasure
+   * by this process.
+   */
+  public Result eraseIfChanged() throws IOException, InterruptedException {
+    // A replica that lags would seem unchanged.
+    if (group.readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal() != null) {
+      return Result.FAILED;
+    }
+    return contents().equals(erased) ? Result.COMPLETE : erase();
+  }
+
+  private Contents contents() {
+    StateMachine state = group.stateMachine();
+    AppliedState view = state.view();
+    return new Contents(view.revision(), view.hash(), state.compacted(), state.keySpace().floor());
+  }
+
+  /**
+   * Frees the room of compacted values, until the disk is no longer low. Returns false if it must
+   * be tried again.
+   */
   public boolean freeRoom() throws IOException, InterruptedException {
     boolean isDropped = group.dropCompacted();
-    return rewriteFiles(values::isDiskLow) && replaceSnapshots() && isDropped;
+    return rewriteFiles(values::isDiskLow) && group.replaceSnapshots() && isDropped;
   }
 
   private boolean rewriteFiles(BooleanSupplier isWanted) throws IOException, InterruptedException {
@@ -63,7 +112,7 @@ public final class ValueEraser {
         }
         int now = values.markedFiles();
         stalls = now < left ? 0 : stalls + 1;
-        if (stalls > SNAPSHOTS) {
+        if (stalls > Group.SNAPSHOTS) {
           return false;
         }
         left = now;
@@ -93,15 +142,6 @@ public final class ValueEraser {
   private boolean append(Command command, long entries) {
     for (long i = 0; i < entries; i++) {
       if (!(group.commit().submit(command).join() instanceof WriteReply.Applied)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private boolean replaceSnapshots() {
-    for (int i = 0; i < SNAPSHOTS; i++) {
-      if (!group.takeNewSnapshot().join()) {
         return false;
       }
     }

@@ -5,6 +5,9 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.storage.value.ValueEnvironment;
 import io.raftkv.adapters.storage.value.ValueScrubber;
+import java.time.Instant;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** The metrics of a node's value files. */
@@ -43,6 +46,18 @@ public final class ValueMeters {
         environment -> environment.repairer().repairedValues());
     Gauge.builder("raftkv_value_scrub_damaged", values.scrubber(), ValueScrubber::damagedValues)
         .description("values that the latest scrub could not read")
+        .register(registry);
+  }
+
+  /** Adds the series of the disk's reserve and of erasures. The suppliers must not block. */
+  public static void bindMaintenance(
+      MeterRegistry registry, BooleanSupplier isDiskLow, Supplier<Instant> lastErasure) {
+    Gauge.builder("raftkv_disk_reserve_reached", () -> isDiskLow.getAsBoolean() ? 1 : 0)
+        .description("1 while only the disk's reserve is free, and writes may add no data")
+        .register(registry);
+    Gauge.builder(
+            "raftkv_value_erasure_timestamp_seconds", () -> lastErasure.get().getEpochSecond())
+        .description("beginning of the last complete erasure; 0 before the first")
         .register(registry);
   }
 

@@ -22,12 +22,15 @@ import io.raftkv.bootstrap.health.HeapTrimmer;
 import io.raftkv.bootstrap.join.JoinClient;
 import io.raftkv.bootstrap.metrics.DiskMeters;
 import io.raftkv.bootstrap.metrics.HistoryMeters;
+import io.raftkv.bootstrap.metrics.ValueMeters;
 import io.raftkv.bootstrap.startup.HeapGuard;
 import io.raftkv.bootstrap.tls.NodeTls;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The periodic tasks of a node. Tasks that do not block share one thread. Tasks that read files or
@@ -58,6 +62,7 @@ final class PeriodicTasks {
   private static final Duration BACKUPS = Duration.ofMillis(500);
   private static final Duration SHARDS = Duration.ofMillis(200);
   private static final Duration MEMBERS = Duration.ofSeconds(1);
+  private static final Duration ERASURE_REQUESTS = Duration.ofMillis(100);
   private static final Duration SCRUB = Duration.ofSeconds(1);
 
   private final Configuration configuration;
@@ -78,6 +83,8 @@ final class PeriodicTasks {
   private final Optional<BackupSchedule> schedule;
   private final NodeValues values;
   private final HistoryMaintenance history;
+  private final DiskReserve reserve;
+  private volatile @Nullable ErasureFile erasureFile; // once a node with values on disk serves
   private final ScheduledExecutorService executor = thread("raftkv-ticks");
   private final ScheduledExecutorService files = thread("raftkv-files");
   private final ScheduledExecutorService dataDisk = thread("raftkv-data-disk");
@@ -130,6 +137,13 @@ final class PeriodicTasks {
     this.values = values;
     this.history =
         new HistoryMaintenance(configuration.historyRetention(), new HistoryMeters(registry));
+    this.reserve =
+        new DiskReserve(
+            List.of(
+                configuration.value(Settings.DATA_DIR).toFile(),
+                configuration.logFolder().toFile()),
+            this::snapshotBytes,
+            values.environment());
   }
 
   private static ScheduledExecutorService thread(String name) {
@@ -153,6 +167,7 @@ final class PeriodicTasks {
     DiskMeters room = new DiskMeters(registry, List.copyOf(folders));
     alarms.setDiskMeters(room);
     every(FILES, dataDisk, room::tick);
+    ValueMeters.bindMaintenance(registry, reserve::isLow, this::lastErasure);
   }
 
   /** Starts the tasks of a node that serves. */
@@ -190,22 +205,43 @@ final class PeriodicTasks {
       ValueScrubber scrubber = values.environment().scrubber();
       every(SCRUB, scrubbing, () -> scrubber.tick(scrubBytes, System.nanoTime()));
     }
-    Path data = configuration.value(Settings.DATA_DIR);
-    DiskReserve reserve =
-        new DiskReserve(
-            List.of(data.toFile(), configuration.logFolder().toFile()),
-            this::snapshotBytes,
-            values.environment());
     every(DiskReserve.PERIOD, dataDisk, reserve::tick);
+    DiskReclaimer reclaimer = new DiskReclaimer(this::allGroups, reserve::isLow, System::nanoTime);
+    every(DiskReclaimer.PERIOD, erasing, reclaimer::tick);
+    startErasures();
+  }
+
+  private void startErasures() {
+    InstantSource clock = group.environment().clock();
+    ErasureFile file = new ErasureFile(configuration.value(Settings.DATA_DIR), clock.instant());
+    erasureFile = file;
+    // Another thread saves requests, since an erasure may keep its own busy for hours.
+    every(
+        ERASURE_REQUESTS,
+        dataDisk,
+        () -> {
+          if (values.takeErasureRequest()) {
+            file.request();
+          }
+        });
+    Duration interval = configuration.value(Settings.ERASE_INTERVAL);
     ErasureSchedule erasures =
         new ErasureSchedule(
-            configuration.value(Settings.ERASE_INTERVAL),
-            data,
-            this::allGroups,
-            values::takeErasureRequest,
-            reserve::isLow,
-            group.environment().clock());
-    every(ErasureSchedule.PERIOD, erasing, erasures::tick);
+            interval, file, this::allGroups, reserve::isLow, clock, System::nanoTime);
+    every(
+        ErasureSchedule.PERIOD,
+        erasing,
+        () -> {
+          // Until the node is ready, an erasure would miss the shards that are not open yet.
+          if (status.status().notReady() == null) {
+            erasures.tick();
+          }
+        });
+  }
+
+  private Instant lastErasure() {
+    ErasureFile file = erasureFile;
+    return file == null ? Instant.EPOCH : file.lastComplete();
   }
 
   private List<Group> allGroups() {

@@ -11,8 +11,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
@@ -29,14 +28,11 @@ final class GroupRepair {
   /** The most characters of a key in the log. */
   private static final int KEY_CHARS_MAX = 500;
 
-  /** The number of snapshots that a node keeps. */
-  private static final int SNAPSHOTS = 2;
-
   private final ValueFiles files;
   private final StateMachine state;
   private final ValueReplicas replicas;
-  private final Supplier<CompletableFuture<Boolean>> newSnapshot;
-  private int snapshotsDue;
+  private final BooleanSupplier replaceSnapshots;
+  private boolean isSaved = true;
 
   /** A version that has a damaged value. */
   private record Owner(Key key, VersionedValue.Stored version) {}
@@ -45,8 +41,8 @@ final class GroupRepair {
       ValueFiles files,
       StateMachine state,
       ValueReplicas replicas,
-      Supplier<CompletableFuture<Boolean>> newSnapshot) {
-    this.newSnapshot = newSnapshot;
+      BooleanSupplier replaceSnapshots) {
+    this.replaceSnapshots = replaceSnapshots;
     this.files = files;
     this.state = state;
     this.replicas = replicas;
@@ -96,7 +92,7 @@ final class GroupRepair {
     if (repaired > 0) {
       LOG.warn(
           "{} damaged values were replaced by copies from other nodes; check the disk", repaired);
-      snapshotsDue = SNAPSHOTS;
+      isSaved = false;
     }
     return repaired;
   }
@@ -106,10 +102,8 @@ final class GroupRepair {
    * a backup and another node would get the damaged record.
    */
   boolean save() {
-    while (snapshotsDue > 0 && newSnapshot.get().join()) {
-      snapshotsDue--;
-    }
-    return snapshotsDue == 0;
+    isSaved = isSaved || replaceSnapshots.getAsBoolean();
+    return isSaved;
   }
 
   private static boolean isSound(ValuePlace place) throws IOException {

@@ -14,12 +14,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -67,10 +66,8 @@ public final class GroupValues implements ValueLog {
 
   @Override
   public void repairFrom(
-      ValueReplicas replicas,
-      StateMachine state,
-      Supplier<CompletableFuture<Boolean>> newSnapshot) {
-    newRepair = files -> new GroupRepair(files, state, replicas, newSnapshot);
+      ValueReplicas replicas, StateMachine state, BooleanSupplier replaceSnapshots) {
+    newRepair = files -> new GroupRepair(files, state, replicas, replaceSnapshots);
   }
 
   /** Lets the node check and repair the values of the recovered state, until the files close. */
@@ -157,6 +154,11 @@ public final class GroupValues implements ValueLog {
   @Override
   public int markedFiles() {
     return parts().files().marked().size();
+  }
+
+  @Override
+  public int unerasedFiles() {
+    return parts().files().unerasedFiles();
   }
 
   @Override

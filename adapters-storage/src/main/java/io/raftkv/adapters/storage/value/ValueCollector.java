@@ -106,7 +106,7 @@ final class ValueCollector {
               || (excess > 0 && 2 * bytes <= file.bytes());
       boolean isMarked = marked.contains(file.number());
       if (isMarked && ValueFormat.HEADER_BYTES + bytes >= file.bytes()) {
-        files.unmark(file.number()); // it has no garbage
+        files.keep(file.number()); // it has no garbage
         isMarked = false;
       }
       if ((bytes <= left && (isSparse || isMarked)) || files.isDamaged(file.number())) {

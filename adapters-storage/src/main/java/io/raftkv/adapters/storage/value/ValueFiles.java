@@ -50,6 +50,7 @@ final class ValueFiles {
   private final Set<Long> created = new HashSet<>(); // by this process, and listed by no snapshot
   private final Set<Long> damaged = new HashSet<>();
   private final Set<Long> marked = new HashSet<>(); // to be emptied if they have any garbage
+  private final Set<Long> unerased = new HashSet<>(); // may have garbage from before the marking
   private long nextNumber = 1;
   private @Nullable ValueFile newest;
   private @Nullable DiskFile open; // the newest file
@@ -148,6 +149,8 @@ final class ValueFiles {
       seal();
     }
     marked.addAll(inUse.keySet());
+    unerased.addAll(inUse.keySet());
+    unerased.addAll(retired.keySet());
   }
 
   synchronized Set<Long> marked() {
@@ -156,6 +159,16 @@ final class ValueFiles {
 
   synchronized void unmark(long number) {
     marked.remove(number);
+  }
+
+  /** Notes that a marked file has no garbage. */
+  synchronized void keep(long number) {
+    marked.remove(number);
+    unerased.remove(number);
+  }
+
+  synchronized int unerasedFiles() {
+    return unerased.size();
   }
 
   /** Returns whether the value lies in one of these files, and not in those of another group. */
@@ -320,6 +333,7 @@ final class ValueFiles {
         folder.delete(ValueFormat.name(file.getKey()));
       }
       synchronized (this) {
+        unerased.remove(file.getKey());
         if (retired.remove(file.getKey()) != null) {
           environment.fileBytes.addAndGet(-file.getValue());
         }

@@ -53,14 +53,13 @@ final class ValueRepairerTest {
   private UnaryOperator<Value> onTheWay = value -> value;
   private LongPredicate isSilent = _ -> false;
   private boolean snapshotsFail;
-  private int snapshots;
+  private int replacements;
   private int fetches;
   private long nowNanos;
 
   @BeforeEach
   void writeSixVersions() throws IOException {
-    values.repairFrom(
-        this::fetch, machine, () -> CompletableFuture.completedFuture(takeSnapshot()));
+    values.repairFrom(this::fetch, machine, this::replaceSnapshots);
     values.open(folder, List.of());
     values.scrub(ReplicatedState.of(machine));
     for (int i = 1; i <= 6; i++) {
@@ -71,8 +70,8 @@ final class ValueRepairerTest {
     var _ = values.sync();
   }
 
-  private boolean takeSnapshot() {
-    snapshots += snapshotsFail ? 0 : 1;
+  private boolean replaceSnapshots() {
+    replacements += snapshotsFail ? 0 : 1;
     return !snapshotsFail;
   }
 
@@ -142,7 +141,7 @@ final class ValueRepairerTest {
     snapshotsFail = false;
     tick(Duration.ofMinutes(1));
     tick(Duration.ofMinutes(1));
-    assertEquals(2, snapshots);
+    assertEquals(1, replacements);
   }
 
   @Test

@@ -222,9 +222,33 @@ final class ValueFilesTest {
     assertEquals(0, values.markedFiles());
     var _ = snapshot();
     assertFalse(isInAFile(secret));
+    assertEquals(0, values.unerasedFiles());
     assertTrue(environment.movedBytes() <= FILE_BYTES, "files without garbage were rewritten");
     start();
     assertHasAll();
+  }
+
+  @Test
+  void aFileWithADamagedValueCountsAsUnerased() throws IOException {
+    fill(25);
+    var _ = List.of(snapshot(), snapshot());
+    change(
+        FIRST_FILE,
+        bytes -> {
+          bytes[100] ^= 1;
+          return bytes;
+        });
+    start();
+    deleteAndCompact("k3");
+    values.markFiles();
+    var _ = List.of(snapshot(), snapshot());
+    assertEquals(0, values.markedFiles());
+    assertEquals(1, values.unerasedFiles());
+
+    deleteAndCompact("k0");
+    values.markFiles();
+    var _ = List.of(snapshot(), snapshot());
+    assertEquals(0, values.unerasedFiles());
   }
 
   @Test

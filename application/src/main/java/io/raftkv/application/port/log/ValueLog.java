@@ -4,8 +4,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,16 +37,23 @@ public interface ValueLog extends ValueStore {
     return 0;
   }
 
+  /**
+   * Returns the number of files from before the last {@link #markFiles} that are still on disk with
+   * their garbage. A file stays while it has a damaged value or a reader.
+   */
+  default int unerasedFiles() {
+    return 0;
+  }
+
   /** Lets snapshots rewrite only the files that are mostly garbage again. */
   default void unmarkFiles() {}
 
   /**
    * Sets the state that has these values, and where damaged ones are replaced from.
    *
-   * @param newSnapshot takes a snapshot even if nothing was written, and says whether that worked
+   * @param replaceSnapshots replaces all snapshots by new ones, and says whether that worked;
+   *     blocks
    */
   default void repairFrom(
-      ValueReplicas replicas,
-      StateMachine state,
-      Supplier<CompletableFuture<Boolean>> newSnapshot) {}
+      ValueReplicas replicas, StateMachine state, BooleanSupplier replaceSnapshots) {}
 }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the metrics of a cluster with TLS and of a standalone server with access control, which a
- * real Prometheus evaluates.
+ * real Prometheus evaluates. Only the standalone server has values on disk.
  */
 @MayRunAgain
 final class MonitoringIT {
@@ -64,6 +64,9 @@ final class MonitoringIT {
           "raftkv_value_scrub_reads_total",
           "raftkv_value_scrub_damaged",
           "raftkv_value_repairs_total",
+          // ClusterValuesIT has an erasure, and DiskFullIT a low disk.
+          "raftkv_value_erasure_timestamp_seconds",
+          "raftkv_disk_reserve_reached",
           // These need a full history; CatchUpIT has one.
           "raftkv_history_evicted_revisions_total",
           "raftkv_history_evicted_age_seconds",
@@ -80,6 +83,7 @@ final class MonitoringIT {
   /** The alerts that depend on the disk and the speed of the tests' machine. */
   private static final Set<String> MACHINE_ALERTS =
       Set.of(
+          "DiskReserveReached",
           "DiskSpaceCritical",
           "DiskSpaceWarning",
           "HighReadLatency",
@@ -102,6 +106,7 @@ final class MonitoringIT {
             new Loopback(),
             tls,
             "--cache.max-size=5",
+            "--storage.disk-quota-bytes=0",
             "--encryption.key=file:" + keys,
             "--backup.to=" + backups);
     ClusterProcesses single =
@@ -112,6 +117,7 @@ final class MonitoringIT {
             "--auth.admin-key=" + ADMIN_KEY,
             "--observability.metrics-auth=true",
             "--cache.max-size=5",
+            "--storage.disk-quota-bytes=1000000000",
             "--wal.segment-size=" + SEGMENT_BYTES,
             "--wal.compaction-margin=0");
     alone = single.add("alone");
@@ -231,7 +237,7 @@ final class MonitoringIT {
     assertTrue(segments >= 2 && segments < 7, () -> segments + " segments");
     assertEquals(segments * SEGMENT_BYTES, now.sum("raftkv_wal_size_bytes"));
     assertEquals(2, now.sum("kvstore_storage_snapshots_total"));
-    assertTrue(now.sum("raftkv_snapshot_size_bytes") > 19 * VALUE.length());
+    assertTrue(now.sum("raftkv_value_files_bytes") > 19 * VALUE.length());
     assertEquals(5, now.sum("raftkv_cache_size"), 2); // the cache may exceed its limit for a moment
     assertEquals(21, now.sum("kvstore_storage_keys_total")); // k1 to k19, b and watched
   }
@@ -265,6 +271,7 @@ final class MonitoringIT {
     exceptions.addAll(UNCHANGED_IN_A_CLUSTER);
     exceptions.add("raftkv_auth_attempts_total"); // this cluster needs no credentials
     assertChanged(table.rows(all), nodes, exceptions);
+    assertTrue(leading.sum("raftkv_snapshot_size_bytes") > 19 * VALUE.length());
     assertEquals(List.of("peer"), leading.labels(lag));
     assertEquals(List.of(), nodes.getLast().labels(lag), "only a leader knows of followers");
     assertEquals(leading.sum("raftkv_raft_log_size_bytes"), leading.sum("raftkv_wal_size_bytes"));

@@ -7,6 +7,7 @@ import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ServerClient;
 import io.raftkv.system.harness.ServerClient.Reply;
 import io.raftkv.system.harness.ServerProcess;
+import io.raftkv.system.monitoring.Exposition;
 import io.raftkv.testkit.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,6 +109,10 @@ final class DiskFullIT {
     assertEquals(201, put().status());
   }
 
+  private double reserveReached() throws IOException {
+    return Exposition.of(client.get("/metrics").text()).sum("raftkv_disk_reserve_reached");
+  }
+
   private void checkKeys() throws IOException {
     for (String key : acknowledged) {
       assertEquals(value(key), client.get("/keys/" + key).text());
@@ -130,7 +135,9 @@ final class DiskFullIT {
     long spare = disk.folder().toFile().getUsableSpace() - (24 << 20); // below the reserve
     Files.write(disk.folder().resolve("more"), new byte[(int) spare]);
     Await.until(
-        Duration.ofMinutes(1), "the server notices", () -> server.out().contains("MiB left"));
+        Duration.ofMinutes(1),
+        "the server notices",
+        () -> server.out().contains("MiB left") && reserveReached() == 1);
     assertEquals("disk_full", put().code());
 
     Reply deleted = client.call("DELETE", "/keys?prefix=k", "");
@@ -140,6 +147,7 @@ final class DiskFullIT {
         200, client.call("POST", "/admin/compact", "{\"revision\":" + revision + "}").status());
     acknowledged.clear();
     Await.until(Duration.ofMinutes(1), "writes resume", () -> put().status() == 201);
+    assertEquals(0, reserveReached());
     checkKeys();
   }
 

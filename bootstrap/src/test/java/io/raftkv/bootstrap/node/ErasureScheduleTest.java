@@ -1,0 +1,148 @@
+package io.raftkv.bootstrap.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.domain.command.Command;
+import io.raftkv.testkit.LogLines;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests when a node erases which groups, and what it reports. */
+final class ErasureScheduleTest {
+  private static final Duration WEEK = Duration.ofDays(7);
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  @TempDir Path folder;
+  private final ErasableGroup first = new ErasableGroup();
+  private final ErasableGroup shard = new ErasableGroup();
+  private Instant now = Instant.parse("2030-01-01T00:00:00Z");
+  private Duration interval = WEEK;
+  private boolean isDiskLow;
+  private ErasureFile file;
+  private ErasureSchedule schedule;
+
+  @BeforeEach
+  void start() {
+    file = new ErasureFile(folder, now);
+    schedule =
+        new ErasureSchedule(
+            interval,
+            file,
+            () -> List.of(first.group, shard.group),
+            () -> isDiskLow,
+            () -> now,
+            () -> now.toEpochMilli() * 1_000_000);
+  }
+
+  private void assertErasuresAfter(Duration time, int ofFirst, int ofShard) {
+    now = now.plus(time);
+    schedule.tick();
+    assertEquals(List.of(ofFirst, ofShard), List.of(first.rewrites, shard.rewrites));
+  }
+
+  @Test
+  void theIntervalAndTheLastErasureOutlastRestarts() {
+    assertErasuresAfter(WEEK.minus(MINUTE), 0, 0);
+    start();
+    assertEquals(Instant.EPOCH, file.lastComplete());
+    assertErasuresAfter(MINUTE, 1, 1);
+    start();
+    assertEquals(now, file.lastComplete());
+    first.put();
+    assertErasuresAfter(WEEK.minus(MINUTE), 1, 1);
+  }
+
+  @Test
+  void aRequestOutlastsRestartsUntilItIsServed() {
+    interval = Duration.ZERO;
+    isDiskLow = true;
+    file.request();
+    assertErasuresAfter(MINUTE, 0, 0);
+    isDiskLow = false;
+    start();
+    assertErasuresAfter(MINUTE, 1, 1);
+    start();
+    first.put();
+    assertErasuresAfter(WEEK, 1, 1);
+  }
+
+  @Test
+  void aRequestDuringAnErasureGetsAnother() {
+    file.request();
+    shard.duringRewrite = file::request;
+    assertErasuresAfter(MINUTE, 1, 1);
+    assertErasuresAfter(MINUTE, 2, 2);
+    start();
+    assertErasuresAfter(MINUTE, 3, 3);
+  }
+
+  @Test
+  void onlyARequestErasesAnUnchangedGroup() {
+    assertErasuresAfter(WEEK, 1, 1);
+    shard.write(new Command.Expire(List.of())); // the erasure of another node
+    List<Integer> cost = List.of(shard.entries.size(), shard.snapshots);
+    first.put();
+    first.put();
+    assertErasuresAfter(WEEK, 2, 1);
+    first.compact();
+    assertErasuresAfter(WEEK, 3, 1);
+    assertErasuresAfter(WEEK, 3, 1);
+    assertEquals(now, file.lastComplete());
+    assertEquals(cost, List.of(shard.entries.size(), shard.snapshots));
+    file.request();
+    assertErasuresAfter(MINUTE, 4, 2);
+  }
+
+  @Test
+  void aCompactionDuringAnErasureCountsAsAChange() {
+    first.put();
+    first.put();
+    first.duringRewrite = first::compact;
+    assertErasuresAfter(WEEK, 1, 1);
+    assertErasuresAfter(WEEK, 2, 1);
+  }
+
+  @Test
+  void onlyTheFailedGroupIsTriedAgain() {
+    first.snapshotsFail = true;
+    file.request();
+    assertErasuresAfter(MINUTE, 0, 1);
+    Instant began = now;
+    first.snapshotsFail = false;
+    assertErasuresAfter(ErasureSchedule.PERIOD, 0, 1);
+    assertErasuresAfter(MINUTE, 1, 1);
+    assertEquals(began, file.lastComplete());
+  }
+
+  @Test
+  void anErasureThatLeavesAFileIsIncomplete() {
+    shard.damagedFiles = 1;
+    try (LogLines log = new LogLines(ErasureSchedule.class)) {
+      assertErasuresAfter(WEEK, 1, 1);
+      assertTrue(log.lines().getLast().startsWith("WARN the erasure has left"));
+      assertEquals(Instant.EPOCH, file.lastComplete());
+      assertErasuresAfter(MINUTE, 1, 1);
+      shard.damagedFiles = 0;
+      assertErasuresAfter(WEEK, 1, 2);
+      assertTrue(log.lines().getLast().endsWith("are erased"));
+    }
+  }
+
+  @Test
+  void aFileWithOneLineIsValidAndATornOneIsARequest() throws IOException {
+    Files.writeString(folder.resolve("last-erasure"), now + "\n");
+    start();
+    assertErasuresAfter(MINUTE, 0, 0);
+    Files.writeString(folder.resolve("last-erasure"), "");
+    start();
+    assertErasuresAfter(MINUTE, 1, 1);
+  }
+}
