@@ -303,6 +303,16 @@ groups:
           description: "The log is shortened after each snapshot: check whether snapshots are taken."
           runbook_url: docs/runbook.md#diskspacewarning
 
+      # A node that frees some room leaves its reserve for a moment, which must not end the alert.
+      - alert: DiskReserveReached
+        expr: max_over_time(raftkv_disk_reserve_reached[5m]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has reached the reserve of its disk"
+          description: "The node refuses writes that add data (disk_full), although it is ready. Make room, or delete keys and compact the history."
+          runbook_url: docs/runbook.md#diskreservereached
+
       - alert: ValuesDamaged
         expr: raftkv_value_scrub_damaged > 0
         labels:

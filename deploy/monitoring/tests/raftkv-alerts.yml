@@ -535,6 +535,24 @@ tests:
         eval_time: 8m
         exp_samples: []
 
+  - name: DiskReserveReached, also if the node leaves it for a moment
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_disk_reserve_reached{job="raftkv", instance="n1"}', values: "0x4 1 1 0 0 1"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DiskReserveReached", alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="DiskReserveReached", alertstate="firing", severity="critical", job="raftkv", instance="n1"}', value: 1}
+  - name: DiskReserveReached, not once the disk has room
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_disk_reserve_reached{job="raftkv", instance="n1"}', values: "1 1 0x8"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DiskReserveReached", alertstate="firing"}
+        eval_time: 8m
+        exp_samples: []
+
   - name: ValuesDamaged
     interval: 1m
     input_series:
