@@ -9,6 +9,7 @@ import io.raftkv.system.harness.ClusterProcesses;
 import io.raftkv.system.harness.Clusters;
 import io.raftkv.system.harness.ShardAdmin;
 import io.raftkv.system.monitoring.Exposition;
+import io.raftkv.system.network.Loopback;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -83,18 +84,38 @@ final class ClusterValuesIT {
   @Test
   void anErasureRemovesCompactedValuesFromAllFilesOfANode() throws IOException {
     ClusterProcesses cluster = clusters.form(3, "--storage.disk-quota-bytes=50000000");
-    ClusterNode node = cluster.without(cluster.awaitLeader()).getFirst();
+    assertErases(cluster.without(cluster.awaitLeader()).getFirst());
+  }
+
+  @Test
+  void anErasureRemovesCompactedValuesFromAllFilesOfAStandaloneServer() throws IOException {
+    ClusterProcesses single =
+        clusters.open(
+            new Loopback(), "--storage.disk-quota-bytes=50000000", "--wal.segment-size=1048576");
+    ClusterNode node = single.add("alone");
+    single.startAlone(node);
+    single.awaitReady(List.of(node));
+    assertErases(node);
+  }
+
+  private static void assertErases(ClusterNode node) throws IOException {
     String secret = "a leaked secret";
     assertEquals(201, node.client().put("kept", VALUE).status());
     assertEquals(201, node.client().put("large", secret + VALUE).status());
-    assertEquals(201, node.client().put("small", secret).status());
+    assertEquals(201, node.client().put("small", "only " + secret).status());
     assertEquals(200, node.client().post("/admin/snapshot", "").status());
     assertEquals(201, node.client().put("large", "new").status());
     String revision = "{\"revision\":" + node.client().put("small", "new").revision() + "}";
     assertEquals(200, node.client().post("/admin/compact", revision).status());
     assertTrue(filesWith(node, secret).size() >= 3, "the log, a snapshot and a value file");
+    List<Path> withSmall = filesWith(node, "only " + secret);
+    assertTrue(withSmall.size() >= 2, "the log and a snapshot");
+    assertTrue(withSmall.stream().noneMatch(files(node, ".val")::contains));
+    String erased = "raftkv_value_erasure_timestamp_seconds";
+    assertEquals(0, metrics(node).sum(erased));
 
     assertEquals(202, node.client().post("/admin/erase", "").status());
+    Await.until(ClusterProcesses.START, "a complete erasure", () -> metrics(node).sum(erased) > 0);
     Await.until(
         ClusterProcesses.START, "no file has the secret", () -> filesWith(node, secret).isEmpty());
     assertEquals(VALUE, node.client().readStale("kept").body());
