@@ -322,7 +322,23 @@ public final class ShardStatsCollector {
         .forEach(id -> all.add(ShardStats.unknown(id)));
     long left = groups.first().store().statistics().quotaBytes(); // what the shards leave
     long taken = all.stream().filter(group -> group.id() != 0).mapToLong(ShardStats::bytes).sum();
-    return new StatsResponse.Report(zone, Math.max(left, left + taken), replicasMax, all);
+    StoreStatistics node = ShardedStatistics.of(groups);
+    long quota = Math.max(left, left + taken);
+    if (node.heap().quotaBytes() < node.quotaBytes()) {
+      quota = reportedQuota(quota, node.memoryBytes(), node.heap());
+    }
+    return new StatsResponse.Report(zone, quota, replicasMax, all);
+  }
+
+  /**
+   * Returns the size at which a node is full. With values on disk, its heap may fill first. Other
+   * nodes know only one quota, so they get the size at which the present mix of values fills the
+   * heap. The mix in an almost empty heap predicts nothing.
+   */
+  static long reportedQuota(long quotaBytes, long usedBytes, StoreStatistics.Heap heap) {
+    return heap.bytes() <= heap.quotaBytes() / 4
+        ? quotaBytes
+        : Math.min(quotaBytes, (long) ((double) usedBytes / heap.bytes() * heap.quotaBytes()));
   }
 
   private ShardStats describe(long id, Group group) {

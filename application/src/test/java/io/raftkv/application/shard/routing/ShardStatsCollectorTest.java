@@ -2,6 +2,7 @@ package io.raftkv.application.shard.routing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.raftkv.application.api.admin.StoreStatistics.Heap;
 import io.raftkv.application.shard.rpc.StatsResponse.Report;
 import io.raftkv.application.shard.rpc.StatsResponse.ShardStats;
 import java.util.List;
@@ -16,6 +17,15 @@ final class ShardStatsCollectorTest {
 
   private static Report node(long quotaBytes, ShardStats... groups) {
     return new Report("", quotaBytes, 9, List.of(groups));
+  }
+
+  @Test
+  void nodeWithValuesOnDiskReportsTheQuotaThatItReachesFirst() {
+    assertEquals(9_000, ShardStatsCollector.reportedQuota(9_000, 10, new Heap(10, 100)));
+    assertEquals(100, ShardStatsCollector.reportedQuota(9_000, 50, new Heap(50, 100)));
+    assertEquals(4_000, ShardStatsCollector.reportedQuota(9_000, 2_000, new Heap(50, 100)));
+    assertEquals(2_000, ShardStatsCollector.reportedQuota(9_000, 2_000, new Heap(100, 100)));
+    assertEquals(9_000, ShardStatsCollector.reportedQuota(9_000, 8_000, new Heap(50, 100)));
   }
 
   @Test
