@@ -36,7 +36,7 @@ public final class Problems {
           new Problem(
               Kind.NO_ROOM,
               "store_full",
-              "the store is full; delete what nobody needs, or give its servers more memory");
+              "the store is full; delete what nobody needs, or give its servers more memory or disk quota");
       case OVER_QUOTA ->
           new Problem(
               Kind.NO_ROOM,

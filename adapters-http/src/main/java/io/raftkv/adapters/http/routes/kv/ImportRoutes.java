@@ -51,7 +51,12 @@ public final class ImportRoutes {
   }
 
   /** A limit for the memory of the caller's keys in the ranges, and its use, in bytes. */
-  private record Quota(String name, long bytes, long usedBytes, List<KeyRange> ranges) {}
+  private record Quota(
+      String name, long bytes, long usedBytes, List<KeyRange> ranges, boolean heapOnly) {
+    Quota(String name, long bytes, long usedBytes, List<KeyRange> ranges) {
+      this(name, bytes, usedBytes, ranges, false);
+    }
+  }
 
   public void addTo(Routes routes) {
     routes.add(
@@ -146,6 +151,9 @@ public final class ImportRoutes {
       json.writeStringField("name", quota.name());
       json.writeNumberField("quota_bytes", quota.bytes());
       json.writeNumberField("used_bytes", quota.usedBytes());
+      if (quota.heapOnly()) {
+        json.writeBooleanField("heap_only", true);
+      }
       writeRanges(json, "ranges", quota.ranges());
       json.writeEndObject();
     }
@@ -175,6 +183,13 @@ public final class ImportRoutes {
     }
     List<Shards.Host> hosts = map.live().isEmpty() ? List.of() : useCases.shards().hosts();
     members.forEach(member -> quotas.add(quotaOfNode(caller, member, hosts, own)));
+    StoreStatistics.Heap heap = own.heap();
+    // Nodes do not report their heaps to each other. Without shards, all have the same keys.
+    if (map.live().isEmpty() && heap.quotaBytes() < own.quotaBytes()) {
+      String name = "storage.quota_bytes (by default half of the heap)";
+      quotas.add(
+          new Quota(name, heap.quotaBytes(), heap.bytes(), caller.readable(KeyRange.ALL), true));
+    }
     return quotas;
   }
 
@@ -190,7 +205,7 @@ public final class ImportRoutes {
     }
     NodeCondition condition = node.condition();
     return new Quota(
-        "storage.quota_bytes of the node " + node.id() + " (by default half of its heap)",
+        "storage.disk_quota_bytes or storage.quota_bytes of the node " + node.id(),
         condition == null ? own.quotaBytes() : condition.quotaBytes(),
         hosts.stream()
             .filter(host -> host.id().equals(node.id()))

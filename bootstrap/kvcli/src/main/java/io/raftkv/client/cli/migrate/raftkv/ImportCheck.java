@@ -17,6 +17,8 @@ public final class ImportCheck {
   private static final int KEY_BYTES = 140;
 
   private static final int EXPIRY_BYTES = 80;
+  private static final int ON_DISK_FROM_BYTES = 1 << 10;
+  private static final int STORED_VALUE_BYTES = 72;
   private static final int SMALL_VALUE_BYTES = 1 << 20;
   private static final int REGION_BYTES = 8 << 20;
   private static final int ARRAY_HEADER_BYTES = 16;
@@ -107,11 +109,12 @@ public final class ImportCheck {
     return memory;
   }
 
-  private long memoryEstimate(KeyState key) {
+  private long memoryEstimate(KeyState key, boolean heapOnly) {
     long array = key.valueBytes() + (long) ARRAY_HEADER_BYTES;
     long inRegions =
         array <= REGION_BYTES ? REGION_BYTES / (REGION_BYTES / array) : 2L * REGION_BYTES;
-    return (key.valueBytes() <= SMALL_VALUE_BYTES ? key.valueBytes() : inRegions)
+    long whole = key.valueBytes() <= SMALL_VALUE_BYTES ? key.valueBytes() : inRegions;
+    return (heapOnly && whole >= ON_DISK_FROM_BYTES ? STORED_VALUE_BYTES : whole)
         + KEY_BYTES
         + limits.rootBytes()
         + key.key().size()
@@ -127,7 +130,9 @@ public final class ImportCheck {
 
     void count(KeyState key, int sign) {
       for (int i = 0; i < added.length; i++) {
-        added[i] += quotas.get(i).keys().contains(key.key()) ? sign * memoryEstimate(key) : 0;
+        ImportLimits.Quota quota = quotas.get(i);
+        added[i] +=
+            quota.keys().contains(key.key()) ? sign * memoryEstimate(key, quota.heapOnly()) : 0;
       }
     }
 

@@ -44,8 +44,12 @@ public record ImportLimits(
   private static final Pattern LIMIT =
       Pattern.compile("(?:longer than|at most) ([0-9]{1,9}) bytes");
 
-  /** A limit for the memory of the keys in some ranges. */
-  record Quota(String name, long bytes, long usedBytes, Ranges keys) {}
+  /**
+   * A limit for the memory of the keys in some ranges.
+   *
+   * @param heapOnly whether the limit leaves out the values on disk
+   */
+  record Quota(String name, long bytes, long usedBytes, Ranges keys, boolean heapOnly) {}
 
   /**
    * A set of keys.
@@ -102,7 +106,8 @@ public record ImportLimits(
         TerminalText.printable(name),
         json.path("quota_bytes").asLong(),
         json.path(usedField).asLong(),
-        Ranges.of(json.path("ranges")));
+        Ranges.of(json.path("ranges")),
+        json.path("heap_only").asBoolean());
   }
 
   /** Learns the limits of an older server from its refusals of requests that write nothing. */

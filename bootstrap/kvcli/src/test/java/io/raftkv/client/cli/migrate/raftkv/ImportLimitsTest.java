@@ -93,6 +93,17 @@ final class ImportLimitsTest {
     }
   }
 
+  @Test
+  void valuesOnDiskDoNotFillTheQuotaOfTheHeap() throws IOException {
+    String state =
+        "{\"quotas\":[{\"name\":\"heap\",\"quota_bytes\":300,\"heap_only\":true}],\"entries\":[]}";
+    try (CannedServer server = CannedServer.http("127.0.0.1", state)) {
+      String err = importing(server, line("a", "v".repeat(1_023))).err();
+      assertTrue(err.contains("heap leaves 300 of 300"), err);
+      assertEquals(0, importing(server, line("a", "v".repeat(1_024))).code());
+    }
+  }
+
   private static Reply ofOlderServer(String request) {
     if (request.startsWith("POST /batch ") && request.length() > 1_012) {
       return new Reply(413, "{\"error\":\"the request body is longer than 1000 bytes\"}");
