@@ -15,11 +15,11 @@
 #storage:
 #  data_dir: ./data
 #  sync_on_write: true
-#  history_retention: 0s
-#  history_revisions: 100000
+#  history_retention: auto
+#  history_revisions: auto
 #  history_bytes: 67108864
 #  quota_bytes: 0
-#  disk_quota_bytes: 0
+#  disk_quota_bytes: auto
 #  erase_interval: 168h
 #  scrub_bytes_per_second: 4194304
 #  snapshot_every: 10000

@@ -171,7 +171,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             new HostOptions(
                 configuration.value(Settings.NODE_ID),
                 retention(),
-                heap.storeBytes(configuration),
+                nodeValues.budget().quotaBytes(),
                 nodeValues.heapQuotaBytes(),
                 shardsMax(),
                 shardEntryBytes()),
@@ -282,7 +282,9 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   /** Returns the memory that all groups together may use for history. */
   private Retention retention() {
     return new Retention(
-        configuration.historyRevisions(), heap.historyBytes(configuration), heap.imageBytes());
+        configuration.historyRevisions(nodeValues.hasFiles()),
+        nodeValues.budget().historyBytes(),
+        heap.imageBytes());
   }
 
   private GroupOptions options(Retention retention, long batchBytes, GroupValues values) {
@@ -296,7 +298,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             QUEUE_COMMANDS_MAX,
             heap.queueBytes(),
             configuration.value(Settings.WRITE_TIMEOUT)),
-        heap.storeBytes(configuration),
+        nodeValues.budget().quotaBytes(),
         values,
         nodeValues.heapQuotaBytes());
   }

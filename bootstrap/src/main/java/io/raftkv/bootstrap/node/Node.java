@@ -36,6 +36,7 @@ public final class Node implements LocalServer {
   private final Endpoints endpoints;
   private final AuthMaintenance authMaintenance;
   private final NodeEncryption encryption;
+  private final NodeValues values;
   private final Group group;
   private final GroupFactory groups;
   private final ReplicaHost shards;
@@ -62,6 +63,7 @@ public final class Node implements LocalServer {
       Endpoints endpoints,
       AuthMaintenance authMaintenance,
       NodeEncryption encryption,
+      NodeValues values,
       Group group,
       GroupFactory groups,
       ReplicaHost shards,
@@ -76,6 +78,7 @@ public final class Node implements LocalServer {
     this.endpoints = endpoints;
     this.authMaintenance = authMaintenance;
     this.encryption = encryption;
+    this.values = values;
     this.group = group;
     this.groups = groups;
     this.shards = shards;
@@ -119,10 +122,12 @@ public final class Node implements LocalServer {
       if (unreadable != null) {
         return unreadable;
       }
+      values.prepare();
       return switch (group.start()) {
         case LogStart.Refused(String reason) -> reason;
         case LogStart.Ready ready -> {
           encryption.started();
+          values.started();
           if (group.readGate().hasCaughtUp()) {
             authMaintenance.createFirstAdmin();
           }

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.node;
 
+import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.value.ValueEnvironment;
 import io.raftkv.adapters.storage.value.ValueOptions;
@@ -7,14 +8,17 @@ import io.raftkv.application.api.admin.StoredValues;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.StoreBudget;
 import io.raftkv.bootstrap.time.SystemScheduler;
 import io.raftkv.domain.key.StoredValue;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The place of this node's large values, as the settings say. */
+/** The place of this node's large values, as the settings and the data folder say. */
 @Singleton
 public final class NodeValues implements StoredValues {
   /** Below this size, the place of a value on disk would save too little memory. */
@@ -27,31 +31,54 @@ public final class NodeValues implements StoredValues {
   private static final int FILES_MIN = 64;
 
   private final ValueEnvironment environment;
-  private final long heapQuotaBytes;
+  private final Path dataFolder;
+  private final boolean isFolderNew;
+  private final StoreBudget budget;
   private final AtomicBoolean isErasureRequested = new AtomicBoolean();
 
   @Inject
   NodeValues(Configuration configuration, HeapBudget heap) {
-    long quota = configuration.value(Settings.DISK_QUOTA_BYTES);
-    heapQuotaBytes = quota == 0 ? Long.MAX_VALUE : heap.quotaBytes(configuration);
-    // One limit bounds the history in the heap and on disk, where it may take half of the quota.
-    double historyDivisor =
-        Math.max(1, quota / 2.0 / Math.max(1, heap.historyBytes(configuration)));
+    dataFolder = configuration.value(Settings.DATA_DIR);
+    FolderUsage usage = FolderUsage.of(dataFolder, configuration.raftFolder());
+    isFolderNew = usage.isNew();
+    budget =
+        StoreBudget.of(
+            configuration, heap, isFolderNew, usage.hadValuesOnDisk(), usage.roomBytes());
     environment =
-        quota == 0
+        !budget.isOnDisk()
             ? ValueEnvironment.off()
             : new ValueEnvironment(
                 new ValueOptions(
                     THRESHOLD_BYTES,
-                    Math.clamp(quota / FILES_MIN, FILE_BYTES_MIN, FILE_BYTES_MAX),
-                    historyDivisor,
+                    Math.clamp(budget.diskShareBytes() / FILES_MIN, FILE_BYTES_MIN, FILE_BYTES_MAX),
+                    budget.historyDivisor(),
                     heap.valueBufferBytes(),
                     heap.valueBufferBytes()),
                 SystemScheduler.threadsOnDemand("raftkv-value-writer", 1));
   }
 
   boolean hasFiles() {
-    return heapQuotaBytes < Long.MAX_VALUE;
+    return budget.isOnDisk();
+  }
+
+  StoreBudget budget() {
+    return budget;
+  }
+
+  /**
+   * Marks a new folder before it gets a log. After a crash it would otherwise count as an old one.
+   */
+  void prepare() throws IOException {
+    if (hasFiles() && isFolderNew) {
+      FolderUsage.markValuesOnDisk(dataFolder);
+    }
+  }
+
+  /** Marks a used folder only once its log is open, since a refused start must not change it. */
+  void started() throws IOException {
+    if (hasFiles() && !isFolderNew) {
+      FolderUsage.markValuesOnDisk(dataFolder);
+    }
   }
 
   @Override
@@ -77,7 +104,7 @@ public final class NodeValues implements StoredValues {
 
   /** Returns the part of the store's size that may lie in the heap. */
   long heapQuotaBytes() {
-    return heapQuotaBytes;
+    return hasFiles() ? budget.heapQuotaBytes() : Long.MAX_VALUE;
   }
 
   ValueEnvironment environment() {

@@ -136,7 +136,8 @@ final class PeriodicTasks {
     this.schedule = schedule;
     this.values = values;
     this.history =
-        new HistoryMaintenance(configuration.historyRetention(), new HistoryMeters(registry));
+        new HistoryMaintenance(
+            configuration.historyRetention(values.hasFiles()), new HistoryMeters(registry));
     this.reserve =
         new DiskReserve(
             List.of(

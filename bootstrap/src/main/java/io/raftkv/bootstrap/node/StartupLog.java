@@ -6,6 +6,7 @@ import io.raftkv.application.port.log.LogStart;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.StoreBudget;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.startup.StartupErrors;
 import io.raftkv.domain.hash.AppliedState;
@@ -24,6 +25,7 @@ final class StartupLog {
   private final Endpoints endpoints;
   private final Group group;
   private final NodeState status;
+  private final StoreBudget budget;
 
   @Inject
   StartupLog(
@@ -31,12 +33,14 @@ final class StartupLog {
       AccessControl access,
       Endpoints endpoints,
       Group group,
-      NodeState status) {
+      NodeState status,
+      NodeValues values) {
     this.configuration = configuration;
     this.access = access;
     this.endpoints = endpoints;
     this.group = group;
     this.status = status;
+    this.budget = values.budget();
   }
 
   /** Logs the line of a node that began to start this many milliseconds ago. */
@@ -44,7 +48,7 @@ final class StartupLog {
     AppliedState view = group.stateMachine().view();
     LOG.info(
         "RaftKV {} {} in {} ms: mode={} {} data={} keys={} revision={}"
-            + " snapshot={} replayed={} insecure=[{}]",
+            + " snapshot={} replayed={} values={} quota={}MiB insecure=[{}]",
         NodeVersion.current(),
         group.readGate().hasCaughtUp() ? "ready" : "listening to peers",
         millis,
@@ -55,7 +59,15 @@ final class StartupLog {
         view.revision(),
         ready.snapshotIndex(),
         ready.replayed(),
+        budget.isOnDisk() ? "disk" : "heap",
+        budget.quotaBytes() >> 20,
         String.join(", ", insecure()));
+    if (budget.mode() == StoreBudget.Mode.HEAP_BY_FOLDER) {
+      LOG.info(
+          "all values stay in the heap, as in this folder's earlier runs; set"
+              + " storage.disk_quota_bytes to keep large values on disk, in a format that"
+              + " versions before 1.0.0 cannot read");
+    }
     if (TransitionSettings.allowsPlain(configuration)) {
       LOG.warn(
           "tls.allow_plain is set: all ports also accept plain connections, even from nodes without"

@@ -72,7 +72,7 @@ class Facts {
 
   constructor() {
     const names = {
-      keys: 'Keys', memory: 'Memory for keys', revision: 'Revision',
+      keys: 'Keys', memory: 'Size of the store', revision: 'Revision',
       leader: 'Leader', term: 'Term', changes: 'Changes of leader',
     };
     for (const [name, words] of Object.entries(names)) {

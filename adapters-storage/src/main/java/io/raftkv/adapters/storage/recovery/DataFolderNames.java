@@ -26,5 +26,8 @@ public final class DataFolderNames {
   /** The folder with the wrapped data keys of an encrypted node. */
   public static final String KEYRING = "keyring";
 
+  /** The empty file in a folder that has run with values on disk. */
+  public static final String VALUES_ON_DISK = "values-on-disk";
+
   private DataFolderNames() {}
 }

@@ -34,6 +34,26 @@ final class ClusterValuesIT {
   @RegisterExtension final Clusters clusters = Clusters.inProcess();
 
   @Test
+  void aNodeWithAllValuesInItsHeapLimitsTheOthers() throws IOException {
+    ClusterProcesses cluster = clusters.form(3);
+    ClusterNode leader = cluster.awaitLeader();
+    ClusterNode small = cluster.without(leader).getFirst();
+    List<String> flags = new ArrayList<>(small.flags());
+    flags.addAll(List.of("--storage.disk-quota-bytes=0", "--storage.quota-bytes=150000"));
+    small.kill();
+    small.start(flags);
+    cluster.awaitReady(cluster.nodes());
+    assertEquals(201, leader.client().put("first", VALUE).status());
+    Await.until(
+        ClusterProcesses.AGREEMENT,
+        "a node with values on disk refuses a second value",
+        () -> {
+          var _ = leader.client().put("second", "");
+          return leader.client().put("second", VALUE).status() == 507;
+        });
+  }
+
+  @Test
   void aNodeRepairsItsValuesInAllGroups() throws IOException {
     ClusterProcesses cluster =
         clusters.form(3, "--storage.disk-quota-bytes=50000000", "--storage.snapshot-every=2");

@@ -129,7 +129,7 @@ final class ConsoleIT {
     browser.awaitText("1 MiB of 1 GiB");
     browser.stubResponses(
         FakeClusterResponses.of("", ",\"quota_bytes\":0", "follower", "leader", "follower"));
-    browser.awaitNoText("Memory for keys");
+    browser.awaitNoText("Size of the store");
   }
 
   @Test

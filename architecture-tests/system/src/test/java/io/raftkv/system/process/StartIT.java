@@ -55,7 +55,7 @@ final class StartIT {
 
   @Test
   void aHeapTooSmallForTheLogEndsTheStartWithOneLine() throws Exception {
-    try (ServerProcess server = ServerProcess.start(folder);
+    try (ServerProcess server = ServerProcess.start(folder, "--storage.disk-quota-bytes=0");
         HttpClient client = HttpClient.newHttpClient()) {
       URI uri = server.awaitReady();
       HttpRequest.BodyPublisher value =

@@ -43,6 +43,7 @@ final class StoreFullIT {
         List.of(
             "--server.http-addr=127.0.0.1:0",
             "--server.grpc-addr=127.0.0.1:0",
+            "--storage.disk-quota-bytes=0",
             "--storage.data-dir=" + folder));
     server = ServerProcess.run(command, Map.of());
   }

@@ -10,6 +10,7 @@ public final class Configuration {
   private static final int SYNCS_IN_TIMEOUT = 10;
 
   private static final Duration RETENTION_ON_DISK = Duration.ofDays(1);
+  private static final long REVISIONS_IN_HEAP = 100_000;
 
   /** Each snapshot writes small old values again, and a start applies as many bytes of the log. */
   private static final long HISTORY_BYTES_ON_DISK = 256L << 20;
@@ -88,23 +89,22 @@ public final class Configuration {
   }
 
   /** Returns the age at which history is compacted; zero if it never is. */
-  public Duration historyRetention() {
-    return withValuesOnDisk(Settings.HISTORY_RETENTION, RETENTION_ON_DISK);
+  public Duration historyRetention(boolean valuesOnDisk) {
+    return value(Settings.HISTORY_RETENTION)
+        .orElse(valuesOnDisk ? RETENTION_ON_DISK : Duration.ZERO);
   }
 
   /** Returns the largest number of revisions in the history. */
-  public long historyRevisions() {
-    return withValuesOnDisk(Settings.HISTORY_REVISIONS, Long.MAX_VALUE);
+  public long historyRevisions(boolean valuesOnDisk) {
+    return value(Settings.HISTORY_REVISIONS)
+        .orElse(valuesOnDisk ? Long.MAX_VALUE : REVISIONS_IN_HEAP);
   }
 
   /** Returns the most memory for the history, if the heap is large enough. */
   long historyBytes() {
-    return withValuesOnDisk(Settings.HISTORY_BYTES, HISTORY_BYTES_ON_DISK);
-  }
-
-  /** Returns the value of a setting that has another default if values lie on disk. */
-  private <T> T withValuesOnDisk(Setting<T> setting, T otherDefault) {
-    return isSet(setting) || value(Settings.DISK_QUOTA_BYTES) == 0 ? value(setting) : otherDefault;
+    return isSet(Settings.HISTORY_BYTES) || value(Settings.DISK_QUOTA_BYTES).orElse(0L) == 0
+        ? value(Settings.HISTORY_BYTES)
+        : HISTORY_BYTES_ON_DISK;
   }
 
   /** Returns whether the setting has a value other than by default. */
@@ -124,12 +124,6 @@ public final class Configuration {
   private Assigned inEffect(Setting<?> setting) {
     if (setting.equals(Settings.RAFT_DIR)) {
       return derived(setting, Settings.DATA_DIR, raftFolder().toString());
-    }
-    if (setting.equals(Settings.HISTORY_RETENTION)) {
-      return derived(setting, Settings.DISK_QUOTA_BYTES, GoDuration.format(historyRetention()));
-    }
-    if (setting.equals(Settings.HISTORY_REVISIONS)) {
-      return derived(setting, Settings.DISK_QUOTA_BYTES, Long.toString(historyRevisions()));
     }
     if (setting.equals(Settings.HISTORY_BYTES)) {
       return derived(setting, Settings.DISK_QUOTA_BYTES, Long.toString(historyBytes()));

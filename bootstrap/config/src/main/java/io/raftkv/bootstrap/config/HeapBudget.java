@@ -87,12 +87,6 @@ public record HeapBudget(long heapBytes) {
         - Runtime.getRuntime().maxMemory();
   }
 
-  /** Returns the limit for keys and values, wherever they lie. */
-  public long storeBytes(Configuration configuration) {
-    long onDisk = configuration.value(Settings.DISK_QUOTA_BYTES);
-    return onDisk == 0 ? quotaBytes(configuration) : onDisk;
-  }
-
   /** Returns the limit for values that wait for their files, and also that for their cache. */
   public long valueBufferBytes() {
     return Math.min(VALUE_BUFFER_BYTES_MAX, heapBytes / 32);

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -24,6 +25,8 @@ import java.util.stream.Collectors;
  * @param writer writes a value as text
  */
 record SettingType<T>(String name, Reader<T> reader, Function<T, String> writer) {
+  static final String AUTO = "auto";
+
   static final SettingType<Boolean> BOOL =
       new SettingType<>("bool", SettingType::bool, value -> value.toString());
   static final SettingType<String> TEXT = new SettingType<>("string", text -> text, text -> text);
@@ -91,6 +94,20 @@ record SettingType<T>(String name, Reader<T> reader, Function<T, String> writer)
           throw new BadValueException("a whole number from " + least + " to " + most);
         },
         value -> value.toString());
+  }
+
+  /** Returns a type that also takes {@code auto}, which it reads as an empty value. */
+  SettingType<Optional<T>> orAuto() {
+    return new SettingType<>(
+        name,
+        text -> {
+          try {
+            return text.equalsIgnoreCase(AUTO) ? Optional.empty() : Optional.of(reader.read(text));
+          } catch (BadValueException e) {
+            throw new BadValueException(e.getMessage() + ", or " + AUTO);
+          }
+        },
+        value -> value.map(writer).orElse(AUTO));
   }
 
   static SettingType<String> oneOf(String... choices) {

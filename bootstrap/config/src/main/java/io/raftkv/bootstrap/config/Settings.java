@@ -130,19 +130,21 @@ public final class Settings {
           "sync each write to disk before it is acknowledged; with false, a power cut loses"
               + " writes");
 
-  public static final Setting<Duration> HISTORY_RETENTION =
+  public static final Setting<Optional<Duration>> HISTORY_RETENTION =
       plain(
           "storage.history_retention",
-          SettingType.DURATION,
-          "0s",
-          "the age at which history is compacted; 0 means never; with values on disk, the default is 24h");
+          SettingType.DURATION.orAuto(),
+          SettingType.AUTO,
+          "the age at which history is compacted; 0 means never; auto means 24h with values on disk,"
+              + " and else never");
 
-  public static final Setting<Long> HISTORY_REVISIONS =
+  public static final Setting<Optional<Long>> HISTORY_REVISIONS =
       plain(
           "storage.history_revisions",
-          SettingType.number("revisions", 0, Long.MAX_VALUE),
-          "100000",
-          "how many past revisions can still be read; with values on disk, the default is no limit");
+          SettingType.number("revisions", 0, Long.MAX_VALUE).orAuto(),
+          SettingType.AUTO,
+          "how many past revisions can still be read; auto means no limit with values on disk, and"
+              + " else 100000");
 
   public static final Setting<Long> HISTORY_BYTES =
       plain(
@@ -150,7 +152,7 @@ public final class Settings {
           SettingType.number("bytes", 0, Long.MAX_VALUE),
           "67108864",
           "the most memory for superseded values, in bytes; never more than an eighth of the heap;"
-              + " with values on disk, the default is 256 MiB");
+              + " if storage.disk_quota_bytes is a number above 0, the default is 256 MiB");
 
   public static final Setting<Long> QUOTA_BYTES =
       plain(
@@ -160,13 +162,15 @@ public final class Settings {
           "the most memory for keys and values, in bytes, with 140 bytes added for each key; beyond"
               + " it, writes that add data are refused; 0 means as much as the heap allows");
 
-  public static final Setting<Long> DISK_QUOTA_BYTES =
+  public static final Setting<Optional<Long>> DISK_QUOTA_BYTES =
       plain(
           "storage.disk_quota_bytes",
-          SettingType.number("bytes", 0, 1L << 50),
-          "0",
+          SettingType.number("bytes", 0, 1L << 50).orAuto(),
+          SettingType.AUTO,
           "keeps values of 1 KiB and more on disk, and limits all keys and values to so many bytes;"
-              + " 0 keeps all values in memory");
+              + " 0 keeps all values in memory; auto means a quarter of the room on the disk, at most"
+              + " 20 GiB, for a new folder without storage.quota_bytes and for a folder that has had"
+              + " values on disk, and else 0");
 
   public static final Setting<Duration> ERASE_INTERVAL =
       plain(

@@ -37,7 +37,9 @@ final class ExistingData {
     for (String name : names(dataFolder)) {
       Path entry = dataFolder.resolve(name);
       if (!Files.isDirectory(entry)) {
-        found.add(name);
+        if (!name.equals(DataFolderNames.VALUES_ON_DISK)) { // a refused start may leave the mark
+          found.add(name);
+        }
         continue;
       }
       switch (name) {

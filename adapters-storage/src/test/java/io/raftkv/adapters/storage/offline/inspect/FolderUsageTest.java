@@ -1,0 +1,52 @@
+package io.raftkv.adapters.storage.offline.inspect;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.adapters.storage.offline.restore.Restorer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class FolderUsageTest {
+  @TempDir Path folder;
+
+  private FolderUsage with(String... files) throws IOException {
+    Path data = Files.createTempDirectory(folder, "data");
+    for (String file : files) {
+      Files.createDirectories(data.resolve(file + "/..").normalize());
+      Files.createFile(data.resolve(file));
+    }
+    return FolderUsage.of(data, data.resolve("raft"));
+  }
+
+  @Test
+  void folderIsNewUntilAServerHasRunWithIt() throws IOException {
+    assertTrue(
+        with("lost+found/1", "wal/LOCK", "snapshots/snapshot-00000000000000000001.rkv").isNew());
+    assertFalse(with("wal/wal-00000000000000000001.log").isNew());
+    assertFalse(with("member.properties").isNew());
+    assertFalse(with("member.properties.recovered-1").isNew());
+    assertFalse(with("wal.migrated-20260101T000000Z/LOCK").isNew());
+  }
+
+  @Test
+  void valueFilesCountWithoutTheMark() throws IOException {
+    assertFalse(with("member.properties").hadValuesOnDisk());
+    assertTrue(with("shards/3/snapshots/values-00000000000000000001.val").hadValuesOnDisk());
+  }
+
+  @Test
+  void missingFolderCanBeMarkedAndStillRestoredInto() throws IOException {
+    Path data = folder.resolve("a/b");
+    assertTrue(FolderUsage.of(data, folder).roomBytes() > 0);
+    assertFalse(Files.exists(data));
+    FolderUsage.markValuesOnDisk(data);
+    FolderUsage.markValuesOnDisk(data);
+    assertTrue(FolderUsage.of(data, folder).hadValuesOnDisk());
+    assertNull(Restorer.rejectionReason(data));
+  }
+}
