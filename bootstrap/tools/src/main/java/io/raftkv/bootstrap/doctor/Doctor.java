@@ -27,6 +27,7 @@ public final class Doctor {
     RunningNodes runningNodes = new HttpRunningNodes(configuration, clock);
     checks.add(new SettingsCheck(configuration));
     checks.add(new MachineCheck(configuration, Machine.here(), () -> ServerJvm.by(environment)));
+    checks.add(new ValuesCheck(configuration, () -> ServerJvm.by(environment)));
     Duration slow = configuration.slowSync();
     folders(configuration)
         .forEach((setting, folder) -> checks.add(new DiskCheck(setting, folder, slow)));

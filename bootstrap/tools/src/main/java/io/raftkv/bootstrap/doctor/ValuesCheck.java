@@ -1,0 +1,76 @@
+package io.raftkv.bootstrap.doctor;
+
+import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.HeapBudget;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.StoreBudget;
+import java.io.IOException;
+import java.util.List;
+
+/** The check of where a start would keep large values, and that the disk can hold a full store. */
+final class ValuesCheck implements Check {
+  private static final String SUBJECT = "values";
+  private static final long MIB = 1 << 20;
+
+  /** History and garbage can triple the store. */
+  private static final int COPIES = 3;
+
+  /** The room for the log and the snapshots of a large store. */
+  private static final long LOG_BYTES_MAX = 2_000_000_000;
+
+  private final Configuration configuration;
+  private final ServerJvm.Source jvm;
+
+  ValuesCheck(Configuration configuration, ServerJvm.Source jvm) {
+    this.configuration = configuration;
+    this.jvm = jvm;
+  }
+
+  @Override
+  public List<Finding> check() {
+    try {
+      ServerJvm server = jvm.query();
+      return List.of(
+          evaluate(
+              HeapBudget.of(server.heapBytes(), server.regionBytes(), configuration),
+              FolderUsage.of(configuration.value(Settings.DATA_DIR), configuration.raftFolder())));
+    } catch (IOException e) {
+      return List.of(); // the check of the memory reports that the JVM does not start
+    }
+  }
+
+  Finding evaluate(HeapBudget heap, FolderUsage folder) {
+    StoreBudget budget =
+        StoreBudget.of(
+            configuration, heap, folder.isNew(), folder.hadValuesOnDisk(), folder.roomBytes());
+    long quota = budget.quotaBytes();
+    String place =
+        switch (budget.mode()) {
+          case DISK_BY_DEFAULT -> "on disk, with an automatic quota";
+          case DISK_BY_SETTING -> "on disk, as the settings say";
+          case HEAP_BY_SETTING -> "in the heap, as the settings say";
+          case HEAP_BY_FOLDER -> "in the heap as before, until you set storage.disk_quota_bytes";
+        };
+    String text = place + "; the store may take " + quota / MIB + " MiB";
+    if (!budget.isOnDisk()) {
+      return Finding.ok(SUBJECT, text);
+    }
+    long needed = COPIES * quota + Math.min(quota, LOG_BYTES_MAX);
+    text +=
+        ", and "
+            + Math.min(quota, budget.heapQuotaBytes()) / MIB
+            + " MiB of that in the heap; a full store needs "
+            + needed / MIB
+            + " MiB of disk, and has "
+            + folder.roomBytes() / MIB
+            + " MiB";
+    return needed <= folder.roomBytes()
+        ? Finding.ok(SUBJECT, text)
+        : Finding.warn(
+            SUBJECT,
+            text + ": the disk may fill before the store does",
+            "use a larger disk, or set storage.disk_quota_bytes to "
+                + folder.roomBytes() / (COPIES + 1));
+  }
+}
