@@ -17,14 +17,15 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The memory limit should be 3.5 times the size of the data, plus 110Mi. The heap takes 60 % of the limit, and keys
-# and values may take half of the heap. Request as much as the limit, because Kubernetes first evicts pods that use
-# more than they requested.
+# The memory limit should be 3.5 times the size of the keys and the values below 1 KiB, plus 110Mi. The heap takes 60 %
+# of the limit, and these may take half of the heap. Request as much as the limit, because Kubernetes first evicts pods
+# that use more than they requested.
 resources:
   requests: {cpu: 250m, memory: 1Gi}
   limits: {memory: 1Gi}
 
 storage:
+  # A new store may take a quarter of this size, at most 20Gi. storage.disk_quota_bytes in config sets another quota.
   size: 8Gi
   storageClass: ""   # the cluster's default
   # With Retain, all data are still there after the nodes were scaled to 0 for a while. If a node was removed from the
