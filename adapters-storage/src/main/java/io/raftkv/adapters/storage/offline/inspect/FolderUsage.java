@@ -43,7 +43,9 @@ public record FolderUsage(boolean isNew, boolean hadValuesOnDisk, long roomBytes
             .distinct()
             .toList();
     boolean hasRun =
-        entries(log.toFile()).anyMatch(file -> file.getName().endsWith(".log"))
+        entries(log.toFile())
+                .filter(File::isFile)
+                .anyMatch(file -> !file.getName().equals(DataFolderNames.LOCK))
             || entries(data.toFile()).map(File::getName).anyMatch(FolderUsage::isLeftByRun);
     return new FolderUsage(
         !hasRun,

@@ -28,6 +28,7 @@ final class FolderUsageTest {
     assertTrue(
         with("lost+found/1", "wal/LOCK", "snapshots/snapshot-00000000000000000001.rkv").isNew());
     assertFalse(with("wal/wal-00000000000000000001.log").isNew());
+    assertFalse(with("wal/durable.mark").isNew());
     assertFalse(with("member.properties").isNew());
     assertFalse(with("member.properties.recovered-1").isNew());
     assertFalse(with("wal.migrated-20260101T000000Z/LOCK").isNew());
