@@ -4,6 +4,7 @@ import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -178,6 +179,14 @@ public final class KeySpace {
   void put(Key key, VersionedValue versioned) {
     newest.put(key, versioned);
     longestKeyBytes = Math.max(longestKeyBytes, key.size());
+  }
+
+  /** Adds the next keys of a snapshot, which fit into one leaf. */
+  void append(List<KeyEntry> entries) {
+    newest.append(TreeNode.Leaf.of(entries));
+    for (KeyEntry entry : entries) {
+      longestKeyBytes = Math.max(longestKeyBytes, entry.key().size());
+    }
   }
 
   /** Counts what a version from a snapshot has superseded. The oldest version must come first. */

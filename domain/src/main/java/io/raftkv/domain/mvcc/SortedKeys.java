@@ -1,6 +1,7 @@
 package io.raftkv.domain.mvcc;
 
 import io.raftkv.domain.key.Key;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,11 @@ final class SortedKeys {
     return key.size() > PACKED_BYTES_MAX
         ? new SortedKeys(NONE.bytes, new char[2], new @Nullable Key[] {key})
         : new SortedKeys(key.toByteArray(), new char[] {size, size}, null);
+  }
+
+  /** Packs the keys of entries that ascend. */
+  static SortedKeys of(List<KeyEntry> entries) {
+    return join(entries.stream().map(entry -> new Run(of(entry.key()), 0, 1)).toArray(Run[]::new));
   }
 
   int size() {

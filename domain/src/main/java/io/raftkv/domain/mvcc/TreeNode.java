@@ -4,6 +4,7 @@ import io.raftkv.domain.key.Key;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +64,7 @@ abstract sealed class TreeNode {
   static final class Leaf extends TreeNode {
     static final Leaf EMPTY = new Leaf(SortedKeys.NONE, new VersionedValue[0]);
 
-    private static final int WIDTH_MAX = 32;
+    static final int WIDTH_MAX = 32;
 
     // Read with acquire and replaced with release, so that a reader sees a version completely.
     private static final VarHandle SLOT =
@@ -92,6 +93,12 @@ abstract sealed class TreeNode {
     @Override
     long sharedKeyBytes() {
       return Math.max(0L, livePackedKeys - 1L) * keys.prefixBytes();
+    }
+
+    static Leaf of(List<KeyEntry> entries) {
+      return new Leaf(
+          SortedKeys.of(entries),
+          entries.stream().map(KeyEntry::versioned).toArray(VersionedValue[]::new));
     }
 
     SortedKeys keys() {
@@ -224,6 +231,14 @@ abstract sealed class TreeNode {
     static Branch of(Halves halves) {
       return new Branch(
           SortedKeys.of(halves.separator()), new TreeNode[] {halves.left(), halves.right()});
+    }
+
+    /** Returns a copy that ends with the leaf, whose keys are greater than all others. */
+    Branch followedBy(Leaf leaf) {
+      int last = children.length - 1;
+      return children[last] instanceof Branch child
+          ? with(last, child.followedBy(leaf))
+          : new Branch(separators.with(last, leaf.keys.get(0)), replaced(last + 1, 0, leaf));
     }
 
     TreeNode child(int position) {

@@ -81,8 +81,25 @@ final class VersionTree {
     TreeNode before = root;
     TreeNode after = before.with(key, version);
     if (after != before) {
-      root = after.isTooWide() ? TreeNode.Branch.of(after.split(true)) : after;
+      grow(after);
     }
+  }
+
+  /** Adds a leaf whose keys are greater than all that the tree has had. Writing thread only. */
+  void append(TreeNode.Leaf leaf) {
+    TreeNode before = root;
+    if (before instanceof TreeNode.Branch branch) {
+      grow(branch.followedBy(leaf));
+    } else {
+      grow(
+          before.width() == 0
+              ? leaf
+              : TreeNode.Branch.of(new TreeNode.Halves(before, leaf.keys().get(0), leaf)));
+    }
+  }
+
+  private void grow(TreeNode next) {
+    root = next.isTooWide() ? TreeNode.Branch.of(next.split(true)) : next;
   }
 
   /** Removes the key if this is its newest version. Writing thread only. */

@@ -12,9 +12,11 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.lease.LeaseTable;
+import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.DeadlineIndex;
 import io.raftkv.domain.mvcc.HistoryEntry;
 import io.raftkv.domain.mvcc.HistoryLoader;
+import io.raftkv.domain.mvcc.KeyLoader;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.Retention;
@@ -36,7 +38,8 @@ public final class StateLoader implements StateSink {
   @DomainOnly public final ClientTable clientTable;
   @DomainOnly public final LeaseTable leases;
   @DomainOnly public final ShardOwnership ownership;
-  @DomainOnly public final HistoryLoader history;
+  private final KeyLoader keys;
+  private final HistoryLoader history;
   private final ValueStore values;
   private long bytes;
   private long savedBytes;
@@ -46,6 +49,7 @@ public final class StateLoader implements StateSink {
   public StateLoader(Supplier<Retention> retention, RequestLimits limits, ValueStore values) {
     this.values = values;
     keySpace = new KeySpace(retention);
+    keys = new KeyLoader(keySpace);
     history = new HistoryLoader(keySpace, retention, values);
     check = new StateCheck(limits);
     hash = check.hash;
@@ -105,7 +109,7 @@ public final class StateLoader implements StateSink {
 
   private void load(Key key, VersionedValue versioned) {
     check.check(key, versioned);
-    keySpace.add(key, versioned);
+    keys.add(key, versioned);
     deadlines.add(key, versioned);
     leases.attach(key, versioned);
     bytes += MemoryEstimate.of(key, versioned);
@@ -130,8 +134,16 @@ public final class StateLoader implements StateSink {
   @Override
   public void add(HistoryEntry entry) {
     if (values.keepsHistory()) {
+      keys.flush();
       history.add(entry);
     }
+  }
+
+  /** Completes the key space at this revision, and returns its history. */
+  @DomainOnly
+  public ChangeHistory finish(long revision) {
+    keys.flush();
+    return history.finish(revision, compacted());
   }
 
   /** Returns the {@link MemoryEstimate} of the keys. */

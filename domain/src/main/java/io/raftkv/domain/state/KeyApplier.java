@@ -81,7 +81,7 @@ final class KeyApplier {
     this.indexes = new LiveKeyIndexes(loaded);
     this.hash = loaded.hash;
     this.listener = listener;
-    this.history = loaded.history.finish(at.revision(), loaded.compacted());
+    this.history = loaded.finish(at.revision());
     this.transfer = new TransferApplier(keySpace, history, indexes, ownership, values, listener);
     this.counter = new KeyCounter(keySpace, history);
     keySpace.publishCounts(at.revision());

@@ -206,4 +206,26 @@ final class VersionTreeTest {
     model.keySet().forEach(key -> tree.put(key, VersionedValue.tombstone(++revision, null)));
     assertEquals(0, tree.root().sharedKeyBytes());
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 65, 4_000})
+  void aTreeOfAppendedLeavesTakesChanges(int leaves) {
+    SplittableRandom random = new SplittableRandom(leaves);
+    for (int i = 0; i < leaves; i++) {
+      List<KeyEntry> entries = new ArrayList<>();
+      for (int left = random.nextInt(1, 25); left > 0; left--) {
+        entries.add(new KeyEntry(key(2 * model.size()), version()));
+        model.put(entries.getLast().key(), entries.getLast().versioned());
+      }
+      tree.append(TreeNode.Leaf.of(entries));
+    }
+    assertEqualsModel();
+    int range = 3 * model.size();
+    for (int i = 0; i < 5_000; i++) {
+      put(key(random.nextInt(range)));
+      remove(key(random.nextInt(range)));
+    }
+    assertEqualsModel();
+    assertEquals(model.size(), tree.root().liveKeys());
+  }
 }

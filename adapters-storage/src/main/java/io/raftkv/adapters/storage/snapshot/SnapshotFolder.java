@@ -271,15 +271,20 @@ public final class SnapshotFolder {
   }
 
   /**
-   * Returns whether a load of the snapshot gives all the history since an older one. Reads only
-   * their beginnings.
+   * Returns whether a load of the snapshot gives all the history that a replay from an older one
+   * would. Reads only their beginnings.
    *
    * @param older null for the empty store
    */
   public boolean loadsHistorySince(Stored stored, @Nullable Stored older)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    return values.keepsHistory()
-        && beginning(stored).contents().historyFloor()
+    if (!values.keepsHistory()) {
+      return false;
+    }
+    Contents contents = beginning(stored).contents();
+    // Without moves of keys, only a compaction or a limit ends the history, and would do so again.
+    return (contents.hasHistory() && contents.wholeVersion() < SnapshotFormat.VERSION_WITH_SHARDS)
+        || contents.historyFloor()
             <= (older == null ? 0 : beginning(older).header().view().revision());
   }
 

@@ -395,6 +395,18 @@ final class ValueFilesTest {
   }
 
   @Test
+  void aStartWithAFullHistoryRepeatsNoWriteBeforeItsSnapshot() throws IOException {
+    fill(20);
+    var _ = snapshot();
+    fill(20);
+    var _ = snapshot();
+    start();
+    assertEquals(0, values.addedBytes());
+    assertEquals(model.view().revision() - HISTORY, machine.keySpace().floor());
+    assertHasAll();
+  }
+
+  @Test
   void restartsLeaveNoFilesBehind() throws IOException {
     fill(30);
     var _ = snapshot();
@@ -541,8 +553,7 @@ final class ValueFilesTest {
 
   @Test
   void damageThatOnlyTheHistoryNeedsPreventsNoStart() throws IOException {
-    history = 1; // so that the start applies the log to the older snapshot
-    start();
+
     write(put("k", VALUE_BYTES));
     var _ = snapshot();
     write(new Command.SetDeadline(Key.of("k"), 9));
@@ -551,7 +562,7 @@ final class ValueFilesTest {
     for (String name : valueFiles().keySet()) {
       change(name, bytes -> new byte[bytes.length]);
     }
-    start();
+    start(false); // so that the start tries the older snapshot and the log
     assertHasAll();
   }
 
