@@ -16,6 +16,10 @@ public final class ImportCheck {
   /** The memory by which a server counts a key, besides its bytes; as in its MemoryEstimate. */
   private static final int KEY_BYTES = 140;
 
+  /** The least memory of a packed key. How much it shares with its neighbours is not known here. */
+  private static final int PACKED_KEY_BYTES = 80;
+
+  private static final int PACKED_BYTES_MAX = 128;
   private static final int EXPIRY_BYTES = 80;
   private static final int ON_DISK_FROM_BYTES = 1 << 10;
   private static final int STORED_VALUE_BYTES = 72;
@@ -114,10 +118,10 @@ public final class ImportCheck {
     long inRegions =
         array <= REGION_BYTES ? REGION_BYTES / (REGION_BYTES / array) : 2L * REGION_BYTES;
     long whole = key.valueBytes() <= SMALL_VALUE_BYTES ? key.valueBytes() : inRegions;
+    long keyBytes = (long) limits.rootBytes() + key.key().size();
+    boolean isPacked = heapOnly && !key.isTemporary() && keyBytes <= PACKED_BYTES_MAX;
     return (heapOnly && whole >= ON_DISK_FROM_BYTES ? STORED_VALUE_BYTES : whole)
-        + KEY_BYTES
-        + limits.rootBytes()
-        + key.key().size()
+        + (isPacked ? PACKED_KEY_BYTES : KEY_BYTES + keyBytes)
         + (key.isTemporary() ? EXPIRY_BYTES : 0);
   }
 

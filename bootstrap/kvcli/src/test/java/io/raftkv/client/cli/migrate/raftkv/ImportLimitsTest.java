@@ -101,6 +101,7 @@ final class ImportLimitsTest {
       String err = importing(server, line("a", "v".repeat(1_023))).err();
       assertTrue(err.contains("heap leaves 300 of 300"), err);
       assertEquals(0, importing(server, line("a", "v".repeat(1_024))).code());
+      assertEquals(0, importing(server, line("a", "v".repeat(200))).code(), "keys are packed");
     }
   }
 
