@@ -32,10 +32,10 @@ import org.apache.ratis.util.function.CheckedSupplier;
  * Thread-safe.
  */
 final class GuardedReplica implements GroupsService.Replica {
-  /** Polls the flush index again. Only entries that a leader has repeated ever wait for this. */
+  /** Polls the flush index again. Only repeated entries and a full backlog wait for this. */
   private static final Executor SOON = CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS);
 
-  /** The longest wait of repeated entries for the disk. The leader then sends them once more. */
+  /** The longest wait of entries for their response. The leader then sends them once more. */
   private static final long FLUSH_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
   /** The longest wait of the closing for the notice of a snapshot, in case the disk hangs. */
@@ -47,6 +47,7 @@ final class GuardedReplica implements GroupsService.Replica {
   private final LongSupplier flushIndex;
   private final PeerHandler handler;
   private final SafetyCheck safety;
+  private final ApplyBacklog backlog = new ApplyBacklog();
 
   /** Ends the appends that have no response yet. */
   private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
@@ -198,6 +199,7 @@ final class GuardedReplica implements GroupsService.Replica {
         response -> {
           if (response.getResult() == AppendResult.SUCCESS) {
             safety.accepted(term, leader, votedTerm);
+            backlog.add(request.getEntriesList());
           }
           return response;
         });
@@ -222,13 +224,26 @@ final class GuardedReplica implements GroupsService.Replica {
     long term = division.getInfo().getCurrentTerm();
     if (term > leaderTerm) {
       reply.complete(notLeader(response, term));
-    } else if (isOnDisk) {
+    } else if (isOnDisk && !mustApplyFirst()) {
       reply.complete(response);
     } else if (System.nanoTime() - sinceNanos > FLUSH_NANOS_MAX) {
-      reply.completeExceptionally(new IOException("the disk has not taken the entries yet"));
+      reply.completeExceptionally(
+          new IOException(
+              isOnDisk
+                  ? "earlier entries are not applied yet"
+                  : "the disk has not taken the entries yet"));
     } else if (!reply.isDone()) {
       SOON.execute(() -> confirm(response, leaderTerm, sinceNanos, reply));
     }
+  }
+
+  /**
+   * Returns whether responses must wait, so that the leader sends no more entries. Uncommitted
+   * entries alone hold up nothing, since their commit may need a response.
+   */
+  private boolean mustApplyFirst() {
+    long applied = division.getInfo().getLastAppliedIndex();
+    return backlog.isFull(applied) && applied < division.getRaftLog().getLastCommittedIndex();
   }
 
   private static AppendEntriesReplyProto notLeader(AppendEntriesReplyProto response, long term) {

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -37,13 +38,16 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -65,6 +69,8 @@ final class RaftRpcHandlerTest {
   private final AtomicLong term = new AtomicLong(TERM);
   private final AtomicLong flushIndex = new AtomicLong(ENTRY);
   private final AtomicInteger flushIndexReads = new AtomicInteger();
+  private final AtomicLong appliedIndex = new AtomicLong();
+  private final AtomicLong commitIndex = new AtomicLong();
   private final AtomicInteger calls = new AtomicInteger();
   private final AtomicInteger callsAtOnce = new AtomicInteger();
   private final AtomicInteger mostAtOnce = new AtomicInteger();
@@ -84,7 +90,11 @@ final class RaftRpcHandlerTest {
             withSettings().extraInterfaces(RaftServerAsynchronousProtocol.class));
     DivisionInfo info = mock(DivisionInfo.class);
     when(info.getCurrentTerm()).thenAnswer(_ -> term.get());
+    when(info.getLastAppliedIndex()).thenAnswer(_ -> appliedIndex.get());
     when(division.getInfo()).thenReturn(info);
+    RaftLog log = mock(RaftLog.class);
+    when(log.getLastCommittedIndex()).thenAnswer(_ -> commitIndex.get());
+    when(division.getRaftLog()).thenReturn(log);
     when(((RaftServerAsynchronousProtocol) division).appendEntriesAsync(any()))
         .thenAnswer(call -> take(CompletableFuture.completedFuture(success(call.getArgument(0)))));
     when(server.requestVote(any()))
@@ -265,5 +275,31 @@ final class RaftRpcHandlerTest {
     var repeated = repeatUnflushedEntry(connect(transport));
     groups.close(server);
     assertThrows(ExecutionException.class, () -> repeated.get(SECONDS, TimeUnit.SECONDS));
+  }
+
+  @Test
+  void aFollowerThatLoadsASnapshotStopsTheFlowOfEntries() throws Exception {
+    GuardedReplica replica = (GuardedReplica) Objects.requireNonNull(groups.replica(GROUP));
+    var data =
+        StateMachineLogEntryProto.newBuilder()
+            .setLogData(ByteString.copyFrom(new byte[ApplyBacklog.BYTES_MAX / 2]));
+    LongFunction<CompletableFuture<?>> append =
+        index ->
+            replica.appendEntriesAsync(
+                AppendEntriesRequestProto.newBuilder()
+                    .setServerRequest(header().setRequestorId(ByteString.copyFromUtf8("n1")))
+                    .setLeaderTerm(TERM)
+                    .addEntries(
+                        LogEntryProto.newBuilder().setIndex(index).setStateMachineLogEntry(data))
+                    .build());
+    commitIndex.set(2);
+    assertTrue(append.apply(1).isDone());
+    assertTrue(append.apply(1).isDone(), "a repeated entry counts once");
+    CompletableFuture<?> second = append.apply(2);
+    assertFalse(second.isDone());
+    appliedIndex.set(2);
+    second.get(SECONDS, TimeUnit.SECONDS);
+    assertTrue(append.apply(3).isDone());
+    assertTrue(append.apply(4).isDone(), "nothing can be applied before the next commit");
   }
 }
