@@ -10,6 +10,7 @@ import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.dedup.DedupRules;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.mvcc.MemoryEstimate;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.StateMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,12 @@ import org.jspecify.annotations.Nullable;
  * disk, the part in the heap has a limit of its own. Thread-safe.
  */
 final class Quota {
+  /**
+   * The memory for the keys that the largest deletion unpacks. Packing saves nothing before it has
+   * saved this much, which protects small heaps.
+   */
+  private static final long UNPACKED_BYTES_MAX = 24 << 20;
+
   private final StateMachine state;
   private final ValueLog values;
   private volatile long bytes;
@@ -53,7 +60,9 @@ final class Quota {
   }
 
   private long usedHeap() {
-    return state.heapBytes() + state.requestBytes();
+    long saved = MemoryEstimate.mostSavedByPacking(state.keySpace(), state.view().keys());
+    return Math.min(state.bytes(), state.heapBytes() + Math.min(saved, UNPACKED_BYTES_MAX))
+        + state.requestBytes();
   }
 
   /** Sets what the store may use on the fullest of the other nodes that have a replica. */
@@ -81,9 +90,21 @@ final class Quota {
    * otherwise nobody could free memory in a full store.
    */
   boolean hasRoomFor(Command command) {
+    if (command instanceof Command.SetDeadline set && isFirstDeadline(set)) {
+      // A deadline helps to empty a full store, but can triple the memory of a packed key.
+      return heapRoom() >= -heapBytes / 4;
+    }
     long most = MemoryEstimate.mostAdded(command);
     return fits(command, most, room(), Integer.MAX_VALUE)
         && fits(command, most, heapRoom(), values.thresholdBytes());
+  }
+
+  private boolean isFirstDeadline(Command.SetDeadline set) {
+    VersionedValue now = state.keySpace().newest(set.key());
+    return set.deadlineMillis() != Command.NO_DEADLINE
+        && now != null
+        && !now.isTombstone()
+        && !now.hasDeadline();
   }
 
   private boolean fits(Command command, long mostAdded, long room, int threshold) {

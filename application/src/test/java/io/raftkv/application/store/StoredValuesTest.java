@@ -173,4 +173,28 @@ final class StoredValuesTest {
         new OrderedTxnReply.Failed(new WriteReply.Refused(Refusal.TOO_LARGE)),
         store.txn(new OrderedTransaction(List.of(condition), List.of(), List.of()), ID).join());
   }
+
+  @Test
+  void packingLetsNoMoreKeysIntoASmallHeap() {
+    store.limitHeap(HEAP_BYTES);
+    for (int i = 0; !put("p".repeat(100) + i, 0).equals(FULL); i++) {
+      assertTrue(machine.bytes() < HEAP_BYTES + 100);
+    }
+  }
+
+  @Test
+  void timesToLiveOverfillTheHeapByAQuarterAtMost() {
+    fillHeap();
+    int keys = 0;
+    while (!store
+        .setTimeToLive(Key.of("k" + keys), Duration.ofHours(1), null)
+        .join()
+        .equals(FULL)) {
+      assertTrue(++keys < machine.view().keys());
+    }
+    assertTrue(keys > 0);
+    assertInstanceOf(
+        WriteReply.Applied.class,
+        store.setTimeToLive(Key.of("k0"), Duration.ofHours(2), null).join());
+  }
 }

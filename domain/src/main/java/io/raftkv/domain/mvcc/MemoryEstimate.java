@@ -102,14 +102,15 @@ public final class MemoryEstimate {
         + savedByDisk(put.value(), threshold);
   }
 
-  /** The result is negative if the index of deadlines or of leases has another copy of the key. */
   private static long savedByPacking(Key key, long deadlineMillis, long lease) {
-    if (key.size() > SortedKeys.PACKED_BYTES_MAX) {
-      return 0;
-    }
-    return deadlineMillis == Command.NO_DEADLINE && lease == Command.NO_LEASE
+    return SortedKeys.packs(key, deadlineMillis, lease)
         ? KEY_OVERHEAD_BYTES - PACKED_KEY_OVERHEAD_BYTES
-        : -key.size();
+        : 0;
+  }
+
+  /** Returns the most memory that packing saves for so many keys of the key space. */
+  public static long mostSavedByPacking(KeySpace keys, long count) {
+    return count * (KEY_OVERHEAD_BYTES - PACKED_KEY_OVERHEAD_BYTES) + keys.sharedKeyBytes();
   }
 
   private static long savedByDisk(Value value, int threshold) {

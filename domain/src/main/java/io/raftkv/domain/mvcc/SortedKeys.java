@@ -1,5 +1,6 @@
 package io.raftkv.domain.mvcc;
 
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,32 +15,56 @@ final class SortedKeys {
   static final SortedKeys NONE = new SortedKeys(new byte[0], new char[1], null);
 
   /** The longest key to pack. A longer key stays an object, which no change or scan must copy. */
-  static final int PACKED_BYTES_MAX = 128;
+  private static final int PACKED_BYTES_MAX = 128;
 
   private final byte[] bytes;
 
-  /** The start of each suffix, and then the end of the last. A long key has an empty suffix. */
+  /** The start of each suffix, and then the end of the last. An unpacked key has none. */
   private final char[] starts;
 
-  /** The long keys at their positions; null if all keys are packed. */
-  private final @Nullable Key @Nullable [] longKeys;
+  /** The unpacked keys at their positions; null if all keys are packed. */
+  private final @Nullable Key @Nullable [] wholeKeys;
 
-  private SortedKeys(byte[] bytes, char[] starts, @Nullable Key @Nullable [] longKeys) {
+  private SortedKeys(byte[] bytes, char[] starts, @Nullable Key @Nullable [] wholeKeys) {
     this.bytes = bytes;
     this.starts = starts;
-    this.longKeys = longKeys;
+    this.wholeKeys = wholeKeys;
+  }
+
+  /**
+   * Returns whether a key is packed. The indexes of deadlines and leases need its object anyway.
+   */
+  static boolean packs(Key key, long deadlineMillis, long lease) {
+    return key.size() <= PACKED_BYTES_MAX
+        && deadlineMillis == Command.NO_DEADLINE
+        && lease == Command.NO_LEASE;
+  }
+
+  static boolean packs(Key key, VersionedValue version) {
+    return packs(key, version.deadlineMillis(), version.lease());
   }
 
   static SortedKeys of(Key key) {
+    return of(key, key.size() <= PACKED_BYTES_MAX);
+  }
+
+  static SortedKeys of(Key key, VersionedValue version) {
+    return of(key, packs(key, version));
+  }
+
+  private static SortedKeys of(Key key, boolean isPacked) {
     char size = (char) key.size();
-    return key.size() > PACKED_BYTES_MAX
+    return !isPacked
         ? new SortedKeys(NONE.bytes, new char[2], new @Nullable Key[] {key})
         : new SortedKeys(key.toByteArray(), new char[] {size, size}, null);
   }
 
   /** Packs the keys of entries that ascend. */
   static SortedKeys of(List<KeyEntry> entries) {
-    return join(entries.stream().map(entry -> new Run(of(entry.key()), 0, 1)).toArray(Run[]::new));
+    return join(
+        entries.stream()
+            .map(entry -> new Run(of(entry.key(), entry.versioned()), 0, 1))
+            .toArray(Run[]::new));
   }
 
   int size() {
@@ -52,20 +77,20 @@ final class SortedKeys {
   }
 
   boolean isPacked(int position) {
-    return longKey(position) == null;
+    return wholeKey(position) == null;
   }
 
-  private @Nullable Key longKey(int position) {
-    return longKeys == null ? null : longKeys[position];
+  private @Nullable Key wholeKey(int position) {
+    return wholeKeys == null ? null : wholeKeys[position];
   }
 
   private int packedSize(int position) {
     return prefixBytes() + starts[position + 1] - starts[position];
   }
 
-  /** Returns the key, which is a new object unless the key is long. */
+  /** Returns the key, which is a new object if the key is packed. */
   Key get(int position) {
-    Key whole = longKey(position);
+    Key whole = wholeKey(position);
     if (whole != null) {
       return whole;
     }
@@ -94,7 +119,7 @@ final class SortedKeys {
     int high = size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      Key whole = longKey(middle);
+      Key whole = wholeKey(middle);
       order =
           whole == null
               ? key.comparePart(prefix, key.size(), bytes, starts[middle], starts[middle + 1])
@@ -113,13 +138,18 @@ final class SortedKeys {
 
   /** Returns the keys with one more at the position. */
   SortedKeys with(int position, Key key) {
+    return replaced(position, position, of(key));
+  }
+
+  /** Returns the keys with others in place of the positions {@code from} to {@code to - 1}. */
+  SortedKeys replaced(int from, int to, SortedKeys others) {
     return join(
-        new Run(this, 0, position), new Run(of(key), 0, 1), new Run(this, position, size()));
+        new Run(this, 0, from), new Run(others, 0, others.size()), new Run(this, to, size()));
   }
 
   /** Returns the keys without the one at the position. */
   SortedKeys without(int position) {
-    return join(new Run(this, 0, position), new Run(this, position + 1, size()));
+    return replaced(position, position + 1, NONE);
   }
 
   /** Returns the keys at the positions {@code from} to {@code to - 1}. */
@@ -176,8 +206,8 @@ final class SortedKeys {
   private void fill(int position, Run run) {
     SortedKeys source = run.keys;
     int count = run.to - run.from;
-    if (longKeys != null && source.longKeys != null) {
-      System.arraycopy(source.longKeys, run.from, longKeys, position, count);
+    if (wholeKeys != null && source.wholeKeys != null) {
+      System.arraycopy(source.wholeKeys, run.from, wholeKeys, position, count);
     }
     int at = starts[position];
     if (source.prefixBytes() == prefixBytes()) {

@@ -44,8 +44,8 @@ abstract sealed class TreeNode {
   abstract @Nullable TreeNode joined(Key separator, TreeNode next);
 
   /**
-   * Returns a copy with the version, or changes and returns this node if the key lives on, or stays
-   * removed.
+   * Returns a copy with the version, or changes and returns this node if the key lives on in its
+   * form, or stays removed.
    */
   abstract TreeNode with(Key key, VersionedValue version);
 
@@ -124,10 +124,14 @@ abstract sealed class TreeNode {
     Leaf with(Key key, VersionedValue version) {
       int found = find(key);
       if (found >= 0) {
-        if (newest[found].isTombstone() != version.isTombstone()) {
+        boolean changesForm =
+            !version.isTombstone() && keys.isPacked(found) != SortedKeys.packs(key, version);
+        if (changesForm || newest[found].isTombstone() != version.isTombstone()) {
           VersionedValue[] others = newest.clone();
           others[found] = version;
-          return new Leaf(keys, others);
+          return new Leaf(
+              changesForm ? keys.replaced(found, found + 1, SortedKeys.of(key, version)) : keys,
+              others);
         }
         SLOT.setRelease(newest, found, version);
         return this;
@@ -136,7 +140,7 @@ abstract sealed class TreeNode {
       VersionedValue[] more = Arrays.copyOf(newest, newest.length + 1);
       more[at] = version;
       System.arraycopy(newest, at, more, at + 1, newest.length - at);
-      return new Leaf(keys.with(at, key), more);
+      return new Leaf(keys.replaced(at, at, SortedKeys.of(key, version)), more);
     }
 
     @Override

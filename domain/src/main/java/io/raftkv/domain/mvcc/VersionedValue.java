@@ -229,6 +229,7 @@ public sealed class VersionedValue {
   }
 
   /** Returns whether both versions hold one copy of a value. Reads no bytes. */
+  @SuppressWarnings("ReferenceEquality") // an equal value takes memory of its own
   boolean sharesValueWith(VersionedValue other) {
     return value != null && value == other.value;
   }

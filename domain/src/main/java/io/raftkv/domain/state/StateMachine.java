@@ -296,7 +296,7 @@ public final class StateMachine {
   private void publishSizes() {
     long all = keys.bytes() + leases.bytes();
     bytes = all;
-    heapBytes = storesValues() ? all - Math.max(0, keys.savedBytes()) : all;
+    heapBytes = storesValues() ? all - keys.savedBytes() : all;
     requestBytes = clientTable.bytes();
   }
 

@@ -228,4 +228,18 @@ final class VersionTreeTest {
     assertEqualsModel();
     assertEquals(model.size(), tree.root().liveKeys());
   }
+
+  @Test
+  void aKeyIsAnObjectOnlyWhileItExpires() {
+    Key key = key(1);
+    for (long deadline : new long[] {5, 0, 5}) {
+      put(key(0));
+      put(key(2));
+      model.put(key, VersionedValue.copy(Value.EMPTY, 1, 1, ++revision, deadline, 0));
+      model.forEach(tree::put);
+      assertEqualsModel();
+      assertEquals(deadline == 0 ? 12 : 6, tree.root().sharedKeyBytes());
+    }
+    assertSame(key, scan(tree, KeyRange.of(key), false, 1).getFirst());
+  }
 }
