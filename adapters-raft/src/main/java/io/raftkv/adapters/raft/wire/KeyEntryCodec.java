@@ -4,6 +4,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The codec of a {@link KeyEntry}, which travels as a record. */
@@ -11,7 +12,11 @@ final class KeyEntryCodec implements TypeCodec {
   private final TypeCodec components = new RecordTypeCodec(Components.class);
 
   /** The record in place of an entry. */
-  public record Components(Key key, VersionedValue versioned) {}
+  public record Components(Key key, VersionedValue versioned) {
+    public Components {
+      Objects.requireNonNull(key, "an entry without a key");
+    }
+  }
 
   @Override
   public void write(@Nullable Object value, GrowableBuffer out) {
