@@ -5,8 +5,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a method on a thread of its own after each signal. Signals that arrive during a run cause
- * only one further run. Thread-safe.
+ * Runs a method on a thread of its own after each signal. Signals that arrive during a run count as
+ * one. Thread-safe.
  *
  * <p>This class replaces Ratis's class of the same name, with which the Raft log drops cached
  * segments. The log closes that object while holding the log's lock. Ratis's {@code close} then
@@ -15,6 +15,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class AwaitToRun implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AwaitToRun.class);
+
+  /**
+   * The runs for one signal. A run drops a single segment while a follower is absent, often one
+   * that is read again at once. With one run, the cache would grow with the log (ADR 1, hole 36).
+   */
+  private static final int RUNS = 8;
 
   private final Runnable method;
   private final Thread thread;
@@ -51,7 +57,9 @@ public final class AwaitToRun implements AutoCloseable {
         return; // closed
       }
       signals.drainPermits();
-      runOnce();
+      for (int i = 0; i < RUNS && !closed; i++) {
+        runOnce();
+      }
     }
   }
 

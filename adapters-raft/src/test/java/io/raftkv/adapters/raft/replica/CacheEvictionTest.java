@@ -38,4 +38,13 @@ final class CacheEvictionTest {
     }
     assertTrue(evicted.await(30, TimeUnit.SECONDS), "the eviction ends once it has the lock");
   }
+
+  @Test
+  void oneSignalEvictsMoreSegmentsThanItsCauseAdds() throws InterruptedException {
+    CountDownLatch cached = new CountDownLatch(4);
+    try (AwaitToRun eviction = new AwaitToRun("log", cached::countDown).start()) {
+      eviction.signal();
+      assertTrue(cached.await(30, TimeUnit.SECONDS));
+    }
+  }
 }
