@@ -9,8 +9,14 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  * heap. Thread-safe.
  */
 final class ApplyBacklog {
-  /** Twice what a leader sends without a response, so a follower that keeps up stays below it. */
-  static final int BYTES_MAX = 16 << 20;
+  /**
+   * The size above which responses wait. It is twice what a leader sends without a response, so a
+   * follower that keeps up stays below it.
+   */
+  static final int SOFT_BYTES_MAX = 16 << 20;
+
+  /** The size above which no entries are taken. A leader goes on once a response is overdue. */
+  static final int HARD_BYTES_MAX = 24 << 20;
 
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
   private long bytes;
@@ -27,11 +33,11 @@ final class ApplyBacklog {
     }
   }
 
-  /** Forgets the applied entries, and returns whether the others exceed the limit. */
-  synchronized boolean isFull(long appliedIndex) {
+  /** Forgets the applied entries, and returns the size of the others. */
+  synchronized long bytesAfter(long appliedIndex) {
     while (!entries.isEmpty() && entries.getFirst().index() <= appliedIndex) {
       bytes -= entries.remove().bytes();
     }
-    return bytes > BYTES_MAX;
+    return bytes;
   }
 }

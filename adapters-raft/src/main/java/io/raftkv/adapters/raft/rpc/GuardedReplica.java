@@ -41,6 +41,8 @@ final class GuardedReplica implements GroupsService.Replica {
   /** The longest wait of the closing for the notice of a snapshot, in case the disk hangs. */
   private static final long NOTICE_SECONDS_MAX = 10;
 
+  private static final String NOT_APPLIED = "earlier entries are not applied yet";
+
   private final RaftServer server;
   private final RaftServer.Division division;
   private final StoredEntries stored;
@@ -159,6 +161,10 @@ final class GuardedReplica implements GroupsService.Replica {
       end.run();
       return reply;
     }
+    if (request.getEntriesCount() > 0 && mustApplyFirst(ApplyBacklog.HARD_BYTES_MAX)) {
+      refuseOnceApplied(System.nanoTime(), reply);
+      return reply;
+    }
     long term = request.getLeaderTerm();
     try {
       AppendEntriesRequestProto toStore = stored.toStore(withProvenCommit(request));
@@ -224,26 +230,34 @@ final class GuardedReplica implements GroupsService.Replica {
     long term = division.getInfo().getCurrentTerm();
     if (term > leaderTerm) {
       reply.complete(notLeader(response, term));
-    } else if (isOnDisk && !mustApplyFirst()) {
+    } else if (isOnDisk && !mustApplyFirst(ApplyBacklog.SOFT_BYTES_MAX)) {
       reply.complete(response);
     } else if (System.nanoTime() - sinceNanos > FLUSH_NANOS_MAX) {
       reply.completeExceptionally(
-          new IOException(
-              isOnDisk
-                  ? "earlier entries are not applied yet"
-                  : "the disk has not taken the entries yet"));
+          new IOException(isOnDisk ? NOT_APPLIED : "the disk has not taken the entries yet"));
     } else if (!reply.isDone()) {
       SOON.execute(() -> confirm(response, leaderTerm, sinceNanos, reply));
     }
   }
 
+  /** Refuses entries late, so that the leader sends heartbeats meanwhile instead of the entries. */
+  private void refuseOnceApplied(long sinceNanos, CompletableFuture<?> reply) {
+    if (!mustApplyFirst(ApplyBacklog.SOFT_BYTES_MAX)
+        || System.nanoTime() - sinceNanos > FLUSH_NANOS_MAX) {
+      reply.completeExceptionally(new IOException(NOT_APPLIED));
+    } else if (!reply.isDone()) {
+      SOON.execute(() -> refuseOnceApplied(sinceNanos, reply));
+    }
+  }
+
   /**
-   * Returns whether responses must wait, so that the leader sends no more entries. Uncommitted
-   * entries alone hold up nothing, since their commit may need a response.
+   * Returns whether the unapplied entries exceed the limit. Uncommitted entries alone hold up
+   * nothing, since their commit may need a response.
    */
-  private boolean mustApplyFirst() {
+  private boolean mustApplyFirst(int bytesMax) {
     long applied = division.getInfo().getLastAppliedIndex();
-    return backlog.isFull(applied) && applied < division.getRaftLog().getLastCommittedIndex();
+    return backlog.bytesAfter(applied) > bytesMax
+        && applied < division.getRaftLog().getLastCommittedIndex();
   }
 
   private static AppendEntriesReplyProto notLeader(AppendEntriesReplyProto response, long term) {

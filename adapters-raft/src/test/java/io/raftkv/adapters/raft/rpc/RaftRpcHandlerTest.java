@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -277,29 +277,47 @@ final class RaftRpcHandlerTest {
     assertThrows(ExecutionException.class, () -> repeated.get(SECONDS, TimeUnit.SECONDS));
   }
 
-  @Test
-  void aFollowerThatLoadsASnapshotStopsTheFlowOfEntries() throws Exception {
-    GuardedReplica replica = (GuardedReplica) Objects.requireNonNull(groups.replica(GROUP));
+  private CompletableFuture<?> appendLarge(long index) {
     var data =
         StateMachineLogEntryProto.newBuilder()
-            .setLogData(ByteString.copyFrom(new byte[ApplyBacklog.BYTES_MAX / 2]));
-    LongFunction<CompletableFuture<?>> append =
-        index ->
-            replica.appendEntriesAsync(
-                AppendEntriesRequestProto.newBuilder()
-                    .setServerRequest(header().setRequestorId(ByteString.copyFromUtf8("n1")))
-                    .setLeaderTerm(TERM)
-                    .addEntries(
-                        LogEntryProto.newBuilder().setIndex(index).setStateMachineLogEntry(data))
-                    .build());
+            .setLogData(ByteString.copyFrom(new byte[ApplyBacklog.SOFT_BYTES_MAX / 2]));
+    return ((GuardedReplica) Objects.requireNonNull(groups.replica(GROUP)))
+        .appendEntriesAsync(
+            AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(header().setRequestorId(ByteString.copyFromUtf8("n1")))
+                .setLeaderTerm(TERM)
+                .addEntries(
+                    LogEntryProto.newBuilder().setIndex(index).setStateMachineLogEntry(data))
+                .build());
+  }
+
+  @Test
+  void aFollowerThatLoadsASnapshotStopsTheFlowOfEntries() throws Exception {
     commitIndex.set(2);
-    assertTrue(append.apply(1).isDone());
-    assertTrue(append.apply(1).isDone(), "a repeated entry counts once");
-    CompletableFuture<?> second = append.apply(2);
+    assertTrue(appendLarge(1).isDone());
+    assertTrue(appendLarge(1).isDone(), "a repeated entry counts once");
+    CompletableFuture<?> second = appendLarge(2);
     assertFalse(second.isDone());
+
     appliedIndex.set(2);
     second.get(SECONDS, TimeUnit.SECONDS);
-    assertTrue(append.apply(3).isDone());
-    assertTrue(append.apply(4).isDone(), "nothing can be applied before the next commit");
+    assertTrue(appendLarge(3).isDone());
+    assertTrue(appendLarge(4).isDone(), "nothing can be applied before the next commit");
+  }
+
+  @Test
+  void aLeaderThatWaitsForNoResponseFillsNoHeap() throws Exception {
+    commitIndex.set(1);
+    var responses = LongStream.rangeClosed(1, 5).mapToObj(this::appendLarge).toList();
+
+    assertEquals(3, calls.get());
+    assertFalse(responses.getLast().isDone(), "the leader would repeat the entry at once");
+    var heartbeat = append(connect(Transport.FRAMES), false);
+    assertEquals(AppendResult.SUCCESS, heartbeat.get(SECONDS, TimeUnit.SECONDS).getResult());
+
+    appliedIndex.set(3);
+    assertThrows(
+        ExecutionException.class, () -> responses.getLast().get(SECONDS, TimeUnit.SECONDS));
+    appendLarge(4).get(SECONDS, TimeUnit.SECONDS);
   }
 }
