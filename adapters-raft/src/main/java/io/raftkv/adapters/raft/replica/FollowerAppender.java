@@ -4,8 +4,10 @@ import io.raftkv.adapters.raft.log.StoredEntries;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
@@ -19,8 +21,10 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.Followers;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -28,6 +32,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -62,12 +67,13 @@ final class FollowerAppender extends LogAppenderBase {
   private static final long QUICK_PAUSE_MILLIS = 1;
   private static final long PAUSE_MILLIS = 200;
 
-  /** The pause between two checks whether the follower has installed its snapshot. */
+  /** The first pause between two checks whether the follower has installed its snapshot. */
   private static final long INSTALLING_MILLIS = 20;
 
   private final Transport transport;
   private final StoredEntries stored;
   private final Consumer<LogAppender> acknowledged;
+  private final long requestBytes; // the largest size of a request with several entries
   private final AtomicLong callIds = new AtomicLong();
   private final Semaphore wakeUps; // for the appender's own thread
   private final Object lock = new Object(); // also guards changes of the follower's next index
@@ -79,6 +85,7 @@ final class FollowerAppender extends LogAppenderBase {
   /** The time since which entries have been under way without any response. Guarded by lock. */
   private Timestamp unansweredSince = Timestamp.currentTime();
 
+  private long installingMillis = INSTALLING_MILLIS; // only used by the appender's own thread
   private volatile boolean keepsUp;
   private volatile boolean sleeping;
 
@@ -137,6 +144,9 @@ final class FollowerAppender extends LogAppenderBase {
     this.stored = stored;
     this.acknowledged = acknowledged;
     this.wakeUps = wakeUps;
+    var limit =
+        RaftServerConfigKeys.Log.Appender.bufferByteLimit(server.getRaftServer().getProperties());
+    requestBytes = Math.min(BYTES_MAX / 2, limit.getSize());
   }
 
   @Override
@@ -251,6 +261,50 @@ final class FollowerAppender extends LogAppenderBase {
           }
         });
     return true;
+  }
+
+  /**
+   * Returns the next request, or null if there is none. The caller holds the lock.
+   *
+   * <p>Ratis's own method drops the entries if the disk took until the next heartbeat to give them.
+   * It also reads beyond the follower's next index, where the cache keeps no segment (ADR 1, hole
+   * 37).
+   */
+  @Override
+  public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+      throws RaftLogIOException {
+    if (heartbeat || getHeartbeatWaitTimeMs() <= 0) {
+      return super.newAppendEntriesRequest(callId, true);
+    }
+    FollowerInfo follower = getFollower();
+    long first = follower.getNextIndex();
+    TermIndex previous = getPrevious(first);
+    if (previous == null
+        && first > RaftLog.LEAST_VALID_LOG_INDEX
+        && first != follower.getSnapshotIndex() + 1) {
+      return null; // the follower needs a snapshot
+    }
+    List<LogEntryProto> entries = readFrom(first);
+    return entries.isEmpty()
+        ? null
+        : getLeaderState().newAppendEntriesRequestProto(follower, entries, previous, callId);
+  }
+
+  /** Returns the entries for one request, and moves the follower's next index along. */
+  private List<LogEntryProto> readFrom(long first) throws RaftLogIOException {
+    List<LogEntryProto> entries = new ArrayList<>();
+    long end = getRaftLog().getNextIndex();
+    long bytes = 0;
+    for (long index = first; index < end; index++) {
+      getFollower().increaseNextIndex(index);
+      LogEntryProto entry = getRaftLog().get(index);
+      bytes += entry == null ? 0 : entry.getSerializedSize();
+      if (entry == null || (bytes > requestBytes && index > first)) {
+        break;
+      }
+      entries.add(entry);
+    }
+    return entries;
   }
 
   /** Makes the entries of all requests under way be sent again. The caller holds the lock. */
@@ -428,6 +482,7 @@ final class FollowerAppender extends LogAppenderBase {
   private boolean notifyIfSnapshotNeeded() throws IOException, InterruptedException {
     TermIndex first = shouldNotifyToInstallSnapshot();
     if (first == null) {
+      installingMillis = INSTALLING_MILLIS;
       return false;
     }
     try {
@@ -468,7 +523,12 @@ final class FollowerAppender extends LogAppenderBase {
         }
         follower.setAttemptedToInstallSnapshot();
       }
-      case IN_PROGRESS -> rest(INSTALLING_MILLIS);
+      case IN_PROGRESS -> { // each check costs the follower two syncs, but also holds off its
+        // election
+        rest(installingMillis);
+        long longest = getServer().properties().minRpcTimeoutMs() / 4;
+        installingMillis = Math.min(2 * installingMillis, longest);
+      }
       case NOT_LEADER -> {
         var _ = onFollowerTerm(reply.getTerm());
       }

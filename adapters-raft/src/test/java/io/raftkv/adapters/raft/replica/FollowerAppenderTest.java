@@ -8,6 +8,7 @@ import static org.mockito.ArgumentMatchers.anyBoolean;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.doCallRealMethod;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
@@ -22,9 +23,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -33,6 +36,7 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +51,7 @@ final class FollowerAppenderTest {
   private final List<BiConsumer<AppendEntriesReplyProto, Throwable>> responses = new ArrayList<>();
   private final FollowerAppender sender;
   private long nextIndex = ENTRY;
+  private long heartbeatMillis = 100;
 
   FollowerAppenderTest() {
     RaftServer.Division division = mock(RaftServer.Division.class, RETURNS_DEEP_STUBS);
@@ -185,5 +190,50 @@ final class FollowerAppenderTest {
     when(channel.isFlowing()).thenReturn(true);
     runOnce();
     assertEquals(List.of(ENTRY, ENTRY), sent);
+  }
+
+  /** Lets the appender make its own requests, from a log of entries of this size. */
+  private List<LogEntryProto> request(int entryBytes, LongConsumer onRead) throws IOException {
+    var batch =
+        StateMachineLogEntryProto.newBuilder()
+            .setLogData(ByteString.copyFrom(new byte[entryBytes]));
+    RaftLog log = sender.getRaftLog();
+    FollowerInfo follower = sender.getFollower();
+    LeaderState leader = sender.getLeaderState();
+    when(follower.getNextIndex()).thenAnswer(_ -> nextIndex);
+    when(log.getNextIndex()).thenReturn(100L);
+    when(log.get(anyLong()))
+        .thenAnswer(
+            call -> {
+              long index = call.getArgument(0);
+              onRead.accept(index);
+              return LogEntryProto.newBuilder()
+                  .setIndex(index)
+                  .setStateMachineLogEntry(batch)
+                  .build();
+            });
+    when(leader.newAppendEntriesRequestProto(any(), any(), any(), anyLong()))
+        .thenAnswer(
+            call ->
+                AppendEntriesRequestProto.newBuilder().addAllEntries(call.getArgument(1)).build());
+    doAnswer(_ -> heartbeatMillis).when(sender).getHeartbeatWaitTimeMs();
+    doCallRealMethod().when(sender).newAppendEntriesRequest(anyLong(), anyBoolean());
+    return Objects.requireNonNull(sender.newAppendEntriesRequest(1, false)).getEntriesList();
+  }
+
+  @Test
+  void entriesAreSentAlthoughTheDiskTookUntilTheNextHeartbeat() throws IOException {
+    assertEquals(4, request(1_000_000, _ -> heartbeatMillis = -1).size());
+  }
+
+  /** Ratis evicts all other segments, and would read a whole one again for each entry. */
+  @Test
+  void onlyTheFollowersNextEntryIsRead() throws IOException {
+    assertEquals(100 - ENTRY, request(10, index -> assertEquals(nextIndex, index)).size());
+  }
+
+  @Test
+  void aLargeEntryIsSentAlone() throws IOException {
+    assertEquals(1, request(9_000_000, _ -> {}).size());
   }
 }
