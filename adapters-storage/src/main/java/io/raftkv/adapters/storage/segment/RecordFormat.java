@@ -26,6 +26,11 @@ public final class RecordFormat {
   private static final int SEGMENT_COVERED_BYTES = 28;
   private static final int COVERED_BYTES = 24;
 
+  /** The bytes that {@link #isZero} compares at once, which is fast even before its compilation. */
+  static final int ZEROS_BYTES = 16 << 10;
+
+  private static final ByteBuffer ZEROS = ByteBuffer.allocate(ZEROS_BYTES).asReadOnlyBuffer();
+
   private RecordFormat() {}
 
   static ByteBuffer segmentHeader(long sizeBytes, long firstIndex, int salt) {
@@ -165,16 +170,12 @@ public final class RecordFormat {
   }
 
   static boolean isZero(ByteBuffer segment, int from, int to) {
-    int at = from;
-    for (; at + Long.BYTES <= to; at += Long.BYTES) {
-      if (segment.getLong(at) != 0) {
+    for (int at = from; at < to; ) {
+      int bytes = Math.min(ZEROS_BYTES, to - at);
+      if (!segment.slice(at, bytes).equals(ZEROS.slice(0, bytes))) {
         return false;
       }
-    }
-    for (; at < to; at++) {
-      if (segment.get(at) != 0) {
-        return false;
-      }
+      at += bytes;
     }
     return true;
   }

@@ -145,10 +145,14 @@ public final class Segment implements AutoCloseable {
    */
   public void erase(long bytes) throws IOException {
     long end = Math.min(size, position + bytes);
-    ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(PART_BYTES, bytes));
-    for (long at = position; at < end; at += zeros.limit()) {
-      zeros.clear().limit((int) Math.min(zeros.capacity(), end - at));
-      file.write(zeros, at);
+    ByteBuffer part = ByteBuffer.allocate((int) Math.min(PART_BYTES, bytes));
+    for (long at = position; at < end; at += part.limit()) {
+      part.clear().limit((int) Math.min(part.capacity(), end - at));
+      // The zeros after a failed write may be a hole, which a full disk cannot fill.
+      int dirty = SegmentReader.dirtyEnd(part.slice(0, file.read(part, at)), 0);
+      if (dirty > 0) {
+        file.write(ByteBuffer.allocate(dirty), at);
+      }
     }
     sync(file);
   }

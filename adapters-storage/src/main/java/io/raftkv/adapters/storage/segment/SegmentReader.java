@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads one segment from the first record to the end, and decides whether the end is sound. */
 public final class SegmentReader {
+
   private final Folder folder;
   private final SegmentFile file;
   private final boolean last;
@@ -229,10 +230,12 @@ public final class SegmentReader {
     return at + RecordFormat.RECORD_HEADER_BYTES + RecordFormat.length(segment, at);
   }
 
-  private static int dirtyEnd(ByteBuffer segment, int from) {
+  /** Returns the offset after the last byte that is not zero, but at least {@code from}. */
+  static int dirtyEnd(ByteBuffer segment, int from) {
     int end = segment.capacity();
-    while (end - Long.BYTES >= from && segment.getLong(end - Long.BYTES) == 0) {
-      end -= Long.BYTES;
+    while (end - RecordFormat.ZEROS_BYTES >= from
+        && RecordFormat.isZero(segment, end - RecordFormat.ZEROS_BYTES, end)) {
+      end -= RecordFormat.ZEROS_BYTES;
     }
     while (end > from && segment.get(end - 1) == 0) {
       end--;
