@@ -17,9 +17,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes the compaction of history that is older than its retention. Only the leader proposes,
- * and the command goes through the log, so the history of all replicas begins at the same revision.
- * One thread calls the methods at regular intervals; they do not block.
+ * Proposes the compaction of history that is older than its retention, or that a full history has
+ * dropped. Only the leader proposes, and the command goes through the log, so the history of all
+ * replicas begins at the same revision. One thread calls the methods at regular intervals; they do
+ * not block.
  */
 public final class HistoryCompactor {
   public static final Duration PERIOD = Duration.ofSeconds(1);
@@ -44,8 +45,8 @@ public final class HistoryCompactor {
   private long evicted;
 
   /**
-   * The ages of revisions that a full history has dropped. Old versions of keys, and replicas with
-   * more room, may still have those revisions.
+   * The ages of revisions that this replica never had, as after a snapshot without history. Other
+   * replicas may have those revisions.
    */
   private final Deque<Mark> marks = new ArrayDeque<>();
 
@@ -93,6 +94,9 @@ public final class HistoryCompactor {
           history.revisionAt(horizon - slack, published) > history.floor() + 1
               ? history.revisionAt(horizon, published)
               : Math.min(marked, history.floor());
+      if (history.evicted() > 0) {
+        due = Math.max(due, history.floor());
+      }
       if (due > Math.max(0, state.compacted())) {
         underWay =
             groupCommit.submit(

@@ -12,6 +12,7 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.CommandPolicy;
+import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -85,17 +86,32 @@ final class HistoryCompactorTest {
 
   /** New keys fill the changes, and supersede no version. */
   @Test
-  void anOldValueLeavesInTimeAlthoughItsChangeWasEvicted() {
+  void allReplicasBeginWhereTheFullHistoryOfTheLeaderDoes() {
     machine.retain(new Retention(Long.MAX_VALUE, 2_000));
-    write(2);
-    for (int i = 0; i < 300; i++) {
-      seconds++;
+    for (int i = 0; i < 50; i++) {
       apply(new Command.Put(Key.of("new" + i), Value.EMPTY, 0, Precondition.NONE));
-      var _ = compacts();
-      long age = seconds - machine.keySpace().floor();
-      assertTrue(age >= Math.min(seconds, 100) && age <= 111 + 2, "an age of " + age);
     }
-    assertTrue(log.appended.size() < 302 + 25, log.appended.size() + " entries");
+    assertTrue(compacts());
+    assertFalse(compacts());
+
+    StateMachine larger = new StateMachine(new Retention(1_000, 1 << 20), ChangeListener.NONE);
+    for (CommandBatch batch : log.appended) {
+      var _ = larger.apply(new LogEntry(larger.view().appliedIndex() + 1, batch));
+    }
+    assertTrue(machine.history().floor() > 30);
+    assertEquals(machine.history().floor(), machine.keySpace().floor());
+    assertEquals(machine.keySpace().floor(), larger.keySpace().floor());
+  }
+
+  @Test
+  void revisionsThatOnlyOtherReplicasHaveLeaveInTime() {
+    write(5);
+    machine.history().beginAt(5); // as a snapshot without history does
+    assertFalse(compacts());
+
+    seconds += RETENTION.toSeconds();
+    assertTrue(compacts());
+    assertEquals(5, machine.compacted());
   }
 
   @Test
