@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.node;
 
 import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
 import io.raftkv.adapters.storage.value.GroupValues;
+import io.raftkv.adapters.storage.value.ReadAhead;
 import io.raftkv.adapters.storage.value.ValueEnvironment;
 import io.raftkv.adapters.storage.value.ValueOptions;
 import io.raftkv.application.api.admin.StoredValues;
@@ -54,7 +55,10 @@ public final class NodeValues implements StoredValues {
                     budget.historyDivisor(),
                     heap.valueBufferBytes(),
                     heap.valueBufferBytes()),
-                SystemScheduler.threadsOnDemand("raftkv-value-writer", 1));
+                SystemScheduler.threadsOnDemand("raftkv-value-writer", 1),
+                new ReadAhead(
+                    SystemScheduler.threadsOnDemand("raftkv-read-ahead", ReadAhead.DEPTH),
+                    (int) heap.valueBufferBytes() / 2));
   }
 
   boolean hasFiles() {

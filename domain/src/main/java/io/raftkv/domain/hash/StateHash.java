@@ -70,6 +70,11 @@ public final class StateHash implements AuthStateListener {
     addDigest();
   }
 
+  /** Sets the version's own digest, and leaves the hash as it is. */
+  public void setDigest(Key key, VersionedValue.Stored stored) {
+    digest(key, stored);
+  }
+
   public void remove(Key key, VersionedValue versioned) {
     digest(key, versioned);
     subtractDigest();

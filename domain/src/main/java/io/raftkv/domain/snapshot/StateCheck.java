@@ -105,6 +105,11 @@ public final class StateCheck implements StateSink {
     return authState;
   }
 
+  /** Sets the version's part of the state hash from its value, and adds nothing to the state. */
+  public void setDigest(Key key, VersionedValue.Stored stored) {
+    hash.setDigest(key, stored);
+  }
+
   /** Checks, hashes and counts the key. */
   void check(Key key, VersionedValue versioned) {
     if (last != null && last.compareTo(key) >= 0) {

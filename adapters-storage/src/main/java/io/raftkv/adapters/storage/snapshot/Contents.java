@@ -26,6 +26,19 @@ record Contents(int wholeVersion, long historyFloor, List<FileExtent> files) {
     return hasHistory() ? SnapshotFormat.VERSION : SnapshotFormat.VERSION_WITH_FILES;
   }
 
+  /** Returns the header and the first blocks of a snapshot with these contents. */
+  ByteBuffer beginning(SnapshotHeader header) {
+    if (files.isEmpty() && !hasHistory()) {
+      return SnapshotFormat.beginning(header, wholeVersion);
+    }
+    ByteBuffer first = SnapshotFormat.beginning(header, version());
+    ByteBuffer second = block();
+    return ByteBuffer.allocate(first.remaining() + second.remaining())
+        .put(first)
+        .put(second)
+        .flip();
+  }
+
   /** Returns the encoded block. */
   ByteBuffer block() {
     int length =

@@ -55,6 +55,13 @@ final class HistoryFormat {
     }
   }
 
+  /** Returns the encoded entry. {@code place} is as in {@link #size}. */
+  static ByteBuffer encode(HistoryEntry entry, @Nullable ValuePlace place) {
+    ByteBuffer out = ByteBuffer.allocate(size(entry, place));
+    encode(entry, place, out);
+    return out.flip();
+  }
+
   private static void encodeRevision(HistoryEntry.Revision revision, ByteBuffer out) {
     UUID author = revision.author();
     out.put((byte) REVISION)

@@ -10,6 +10,7 @@ import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.IncrementalDelete;
 import io.raftkv.adapters.storage.value.FileExtent;
 import io.raftkv.adapters.storage.value.GroupValues;
+import io.raftkv.adapters.storage.value.IncomingValues;
 import io.raftkv.adapters.storage.value.ListedValues;
 import io.raftkv.adapters.storage.value.ValueFormat;
 import io.raftkv.adapters.storage.value.ValueRewrite;
@@ -56,6 +57,7 @@ public final class SnapshotFolder {
   private static final String TEMPORARY = ".tmp";
   private static final String BAD = ".bad";
   private static final String REWRITTEN = PREFIX + "rewritten" + SUFFIX + TEMPORARY;
+  private static final String BLOCKS = PREFIX + "blocks" + TEMPORARY;
   private static final String INDEX_MAX = String.format("%020d", Long.MAX_VALUE);
 
   private final Folder folder;
@@ -161,7 +163,8 @@ public final class SnapshotFolder {
               in.close();
             }
           };
-      return new WholeSnapshot(reader, header, reader.open(this::valuesIn), withHistory, opened);
+      return new WholeSnapshot(
+          reader, header, reader.open(this::valuesIn), withHistory, values.readAhead(), opened);
     } catch (IOException | MalformedSnapshotException | UnreadableBytesException e) {
       opened.close();
       throw e;
@@ -469,7 +472,8 @@ public final class SnapshotFolder {
 
   /**
    * Stores a snapshot from elsewhere. The bytes are checked while they are written, and the file
-   * gets its final name only if all are sound. The name is durable on return.
+   * gets its final name only if all are sound. The name is durable on return. With values on disk,
+   * the large ones go to value files.
    *
    * @throws UnreadableBytesException if a key is missing, or a later version wrote the snapshot;
    *     the unfinished file is removed
@@ -480,7 +484,26 @@ public final class SnapshotFolder {
    */
   public Adopted adopt(SnapshotReader.Source from)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    return adopt(from, sink -> sink, true);
+    if (!values.keepsHistory()) {
+      return adopt(from, sink -> sink, SnapshotReader::withoutFiles, () -> {});
+    }
+    removeUnusedValues(); // those of a transfer that a crash has ended
+    folder.delete(BLOCKS);
+    try (IncomingValues files = values.incoming();
+        Closeable _ = () -> folder.delete(BLOCKS)) {
+      ValueExtraction extraction = new ValueExtraction(from, files);
+      try (DiskFile file = folder.create(BLOCKS);
+          OutputStream out = writing(file)) {
+        extraction.writeBlocks(out);
+      }
+      try (InputStream blocks = read(BLOCKS)) {
+        return adopt(
+            extraction.result(blocks),
+            sink -> sink,
+            this::valuesIn,
+            () -> files.keep(extraction.index()));
+      }
+    }
   }
 
   /**
@@ -492,11 +515,14 @@ public final class SnapshotFolder {
    */
   public Adopted adoptSeed(SnapshotReader.Source from, boolean restored)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    return adopt(from, sink -> new SeedCopy(sink, restored), false);
+    return adopt(from, sink -> new SeedCopy(sink, restored), SnapshotReader::refuse, () -> {});
   }
 
   private Adopted adopt(
-      SnapshotReader.Source from, UnaryOperator<SnapshotWriter.Sink> through, boolean takesHistory)
+      SnapshotReader.Source from,
+      UnaryOperator<SnapshotWriter.Sink> through,
+      SnapshotReader.ValueSource valueSource,
+      Runnable beforeNamed)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
     String temporary = PREFIX + "adopted" + SUFFIX + TEMPORARY;
     folder.delete(temporary);
@@ -512,10 +538,7 @@ public final class SnapshotFolder {
               from.read(into);
               copy.write(into.duplicate().flip().position(start));
             };
-        header =
-            takesHistory
-                ? SnapshotReader.loadWithHistory(copied, state)
-                : SnapshotReader.load(copied, state);
+        header = SnapshotReader.load(copied, _ -> state, valueSource);
       }
       bytes = file.size();
       file.sync();
@@ -524,6 +547,7 @@ public final class SnapshotFolder {
       throw e;
     }
     Stored stored = new Stored(name(header.view().appliedIndex()), header.view().appliedIndex());
+    beforeNamed.run();
     folder.rename(temporary, stored.name());
     folder.sync();
     return new Adopted(stored, header, bytes, state.authState());

@@ -1,10 +1,13 @@
 package io.raftkv.adapters.storage.snapshot;
 
+import io.raftkv.adapters.storage.value.ValuePlace;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.mvcc.VersionedValue;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /** The layout of snapshots; the package description specifies it. */
@@ -164,6 +167,21 @@ final class SnapshotFormat {
 
   static boolean hasMagic(ByteBuffer header) {
     return header.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC));
+  }
+
+  /** Returns the block whose payload has these parts. */
+  static ByteBuffer block(byte type, List<ByteBuffer> parts) {
+    int length = parts.stream().mapToInt(ByteBuffer::remaining).sum();
+    ByteBuffer out = ByteBuffer.allocate(BLOCK_HEADER_BYTES + length).position(BLOCK_HEADER_BYTES);
+    parts.forEach(out::put);
+    putBlockHeader(out, 0, type, length);
+    return out.flip();
+  }
+
+  /** Writes the reference to a key's value. */
+  static void putReference(ByteBuffer out, VersionedValue.Stored stored, ValuePlace place) {
+    out.putInt(REFERENCE | stored.value().size()).putLong(place.file()).putInt(place.offset());
+    out.putLong(stored.digestHigh()).putLong(stored.digestLow());
   }
 
   /** Writes the header of a block whose payload is already in the buffer. */

@@ -48,6 +48,7 @@ public final class SnapshotReader {
   private final Source source;
   private final MessageDigest sha256 = SnapshotFormat.sha256();
   private long offset;
+  private int wholeVersion = SnapshotFormat.VERSION_WITHOUT_STORE;
   private Contents contents = Contents.WHOLE;
   private byte last = SnapshotFormat.KEYS; // the type of the previous block
 
@@ -113,10 +114,16 @@ public final class SnapshotReader {
   /** Works as {@link #load(Source, StateSink)}, for a snapshot that may have history. */
   public static SnapshotHeader loadWithHistory(Source source, StateSink into)
       throws IOException, MalformedSnapshotException, NewerFormatException {
-    return load(source, _ -> into, files -> files.isEmpty() ? NO_VALUES : refuse(files));
+    return load(source, _ -> into, SnapshotReader::withoutFiles);
   }
 
-  private static Values refuse(List<FileExtent> files) throws MalformedBytesException {
+  /** The {@link ValueSource} of a snapshot that may have history, but must hold all its values. */
+  static Values withoutFiles(List<FileExtent> files) throws MalformedBytesException {
+    return files.isEmpty() ? NO_VALUES : refuse(files);
+  }
+
+  /** The {@link ValueSource} of a snapshot that must have the form of a backup. */
+  static Values refuse(List<FileExtent> files) throws MalformedBytesException {
     throw new MalformedBytesException(
         files.isEmpty()
             ? "it has history, which no backup has; name it by its path instead"
@@ -168,6 +175,11 @@ public final class SnapshotReader {
   /** Returns the snapshot's value files and the extent of its history, once the header is read. */
   Contents contents() {
     return contents;
+  }
+
+  /** Returns the {@link Contents#wholeVersion} of any snapshot, once the header is read. */
+  int wholeVersion() {
+    return wholeVersion;
   }
 
   /** Opens the value files. A snapshot that has the form of a backup refers to no value. */
@@ -249,6 +261,9 @@ public final class SnapshotReader {
     Store store = store(version);
     if (version >= SnapshotFormat.VERSION_WITH_FILES) {
       contents = Contents.of(nextBlock(), version);
+      wholeVersion = contents.wholeVersion();
+    } else if (version >= SnapshotFormat.VERSION_WITH_LEASES) {
+      wholeVersion = version;
     }
     return new SnapshotHeader(
         new AppliedState(

@@ -269,8 +269,7 @@ public final class SnapshotWriter {
             + (place == null ? size : SnapshotFormat.REFERENCE_BYTES));
     KeyCodec.encode(entry.key(), block);
     if (place != null && versioned instanceof VersionedValue.Stored stored) {
-      block.putInt(SnapshotFormat.REFERENCE | size).putLong(place.file()).putInt(place.offset());
-      block.putLong(stored.digestHigh()).putLong(stored.digestLow());
+      SnapshotFormat.putReference(block, stored, place);
       referredInBlock += size - SnapshotFormat.REFERENCE_BYTES;
       referred += size - SnapshotFormat.REFERENCE_BYTES;
     } else {

@@ -38,6 +38,7 @@ public final class GroupValues implements ValueLog {
   private volatile @Nullable Function<ValueFiles, GroupRepair> newRepair;
   private volatile @Nullable GroupRepair repair;
 
+  private volatile long adoptedIndex = -1; // of the last snapshot from another node
   private long addedAtCollection; // only used by the thread of the snapshots
 
   private record Parts(ValueFiles files, ValueQueue queue, ValueCollector collector) {}
@@ -182,6 +183,22 @@ public final class GroupValues implements ValueLog {
     return new ListedValues(folder, extents, environment);
   }
 
+  /** Returns new files for the values in another node's snapshot. */
+  public IncomingValues incoming() {
+    return new IncomingValues(this, parts().files().newIncoming());
+  }
+
+  void takeOver(ValueFiles incoming, long index) {
+    adoptedIndex = Math.max(adoptedIndex, index);
+    // The snapshot that this makes due frees the files of the replaced state.
+    incoming.inUse().forEach(extent -> addedBytes.addAndGet(extent.bytes()));
+    parts().files().takeOver(incoming);
+  }
+
+  public ReadAhead readAhead() {
+    return environment.readAhead;
+  }
+
   /** Keeps the files until the result is closed, which must happen once. */
   public Closeable pin(List<FileExtent> extents) {
     Parts open = parts;
@@ -198,6 +215,9 @@ public final class GroupValues implements ValueLog {
    * most as many bytes as were added since the last call, or those of one file.
    */
   public void collect(ReplicatedState state) {
+    if (state.view().appliedIndex() < adoptedIndex) {
+      return; // the files of that snapshot look like garbage until it is installed
+    }
     Parts open = parts();
     long added = addedBytes.get();
     long budget = Math.max(environment.options.fileBytes(), added - addedAtCollection);

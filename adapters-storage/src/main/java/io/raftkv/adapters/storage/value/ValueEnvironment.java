@@ -22,6 +22,7 @@ public final class ValueEnvironment {
 
   final ValueOptions options;
   final Executor writer;
+  final ReadAhead readAhead;
 
   /** Null if nothing is cached. Places are equal only to themselves. */
   final @Nullable Cache<Object, byte[]> cache;
@@ -39,12 +40,18 @@ public final class ValueEnvironment {
   private final ValueScrubber scrubber = new ValueScrubber();
   private final ValueRepairer repairer = new ValueRepairer();
 
+  /** Creates an environment that reads nothing ahead. */
+  public ValueEnvironment(ValueOptions options, Executor writer) {
+    this(options, writer, ReadAhead.NONE);
+  }
+
   /**
    * Creates the environment of a node.
    *
    * @param writer writes the files; it must outlive them
    */
-  public ValueEnvironment(ValueOptions options, Executor writer) {
+  public ValueEnvironment(ValueOptions options, Executor writer, ReadAhead readAhead) {
+    this.readAhead = readAhead;
     this.options = options;
     this.writer = writer;
     this.cache =

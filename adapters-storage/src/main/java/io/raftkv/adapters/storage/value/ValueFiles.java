@@ -15,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ final class ValueFiles {
 
   private final Folder folder;
   private final ValueEnvironment environment;
+  private final AtomicLong lastNumber; // shared with the files of incoming snapshots
 
   // Guarded by this.
   private final NavigableMap<Long, Integer> inUse = new TreeMap<>(); // with their lengths
@@ -51,7 +53,7 @@ final class ValueFiles {
   private final Set<Long> damaged = new HashSet<>();
   private final Set<Long> marked = new HashSet<>(); // to be emptied if they have any garbage
   private final Set<Long> unerased = new HashSet<>(); // may have garbage from before the marking
-  private long nextNumber = 1;
+  private long nextNumber; // drawn for a file that could not be created yet; else 0
   private @Nullable ValueFile newest;
   private @Nullable DiskFile open; // the newest file
   private long unsyncedBytes;
@@ -68,23 +70,42 @@ final class ValueFiles {
    */
   ValueFiles(Folder folder, List<FileExtent> listed, ValueEnvironment environment)
       throws IOException {
-    this.folder = folder;
-    this.environment = environment;
+    this(folder, environment, new AtomicLong());
     Map<Long, Integer> needed = new HashMap<>();
     for (FileExtent extent : listed) {
       needed.merge(extent.number(), extent.bytes(), Math::max);
-      nextNumber = Math.max(nextNumber, extent.number() + 1);
+      lastNumber.accumulateAndGet(extent.number(), Math::max);
     }
     for (String name : folder.list()) {
       long number = ValueFormat.number(name);
       if (number >= 0) {
-        nextNumber = Math.max(nextNumber, number + 1);
+        lastNumber.accumulateAndGet(number, Math::max);
         try (DiskFile file = folder.openToRead(name)) {
           int bytes = (int) Math.min(file.size(), needed.getOrDefault(number, Integer.MAX_VALUE));
           (needed.containsKey(number) ? inUse : retired).put(number, bytes);
           environment.fileBytes.addAndGet(bytes);
         }
       }
+    }
+  }
+
+  private ValueFiles(Folder folder, ValueEnvironment environment, AtomicLong lastNumber) {
+    this.folder = folder;
+    this.environment = environment;
+    this.lastNumber = lastNumber;
+  }
+
+  /** Returns an empty set of files in the same folder, for {@link #takeOver}. */
+  ValueFiles newIncoming() {
+    return new ValueFiles(folder, environment, lastNumber);
+  }
+
+  /** Moves the synced files of the other set, which gets no more values, into this one. */
+  synchronized void takeOver(ValueFiles incoming) {
+    synchronized (incoming) {
+      inUse.putAll(incoming.inUse);
+      incoming.inUse.clear();
+      incoming.created.clear();
     }
   }
 
@@ -208,17 +229,18 @@ final class ValueFiles {
   }
 
   private ValueFile create() throws IOException {
+    nextNumber = nextNumber == 0 ? lastNumber.incrementAndGet() : nextNumber;
     ValueFile file = new ValueFile(folder, nextNumber, environment);
     folder.delete(file.name); // an attempt on a full disk may have left it
     DiskFile opened = folder.create(file.name);
+    created.add(file.number);
     try {
       opened.write(ValueFormat.header(), 0);
     } catch (IOException e) {
       opened.close();
       throw e;
     }
-    nextNumber++;
-    created.add(file.number);
+    nextNumber = 0;
     hasUnsyncedName = true;
     open = opened;
     newest = file;
@@ -252,19 +274,27 @@ final class ValueFiles {
 
   /** Makes all appended values durable, for a snapshot that will list the files. */
   synchronized List<FileExtent> sync() throws IOException {
+    List<FileExtent> extents = flush();
+    created.clear();
+    return extents;
+  }
+
+  /** Works as {@link #sync}, but {@link #close} can still discard the files. */
+  synchronized List<FileExtent> flush() throws IOException {
     syncNewest();
     if (hasUnsyncedName) {
       folder.sync();
       hasUnsyncedName = false;
     }
-    created.clear();
     return inUse();
   }
 
   /** Returns the files in use that get no further values. */
   synchronized List<FileExtent> sealed() {
     List<FileExtent> all = inUse();
-    return newest == null ? all : all.subList(0, all.size() - 1);
+    long growing = newest == null ? 0 : newest.number;
+    all.removeIf(extent -> extent.number() == growing);
+    return all;
   }
 
   /** Returns whether the state may have values in the file, and the files are open. */

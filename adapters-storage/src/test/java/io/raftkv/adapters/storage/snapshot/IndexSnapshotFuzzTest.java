@@ -8,6 +8,7 @@ import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.value.FileExtent;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.value.ListedValues;
+import io.raftkv.adapters.storage.value.ReadAhead;
 import io.raftkv.adapters.storage.value.ValueEnvironment;
 import io.raftkv.adapters.storage.value.ValueOptions;
 import io.raftkv.application.port.MalformedBytesException;
@@ -162,7 +163,8 @@ final class IndexSnapshotFuzzTest implements FuzzTarget<byte[]> {
       throw new MalformedBytesException("not an index");
     }
     try (InputStream in =
-        new WholeSnapshot(reader, header, reader.open(this::valuesIn), true, () -> {})) {
+        new WholeSnapshot(
+            reader, header, reader.open(this::valuesIn), true, ReadAhead.NONE, () -> {})) {
       return in.readAllBytes();
     }
   }
