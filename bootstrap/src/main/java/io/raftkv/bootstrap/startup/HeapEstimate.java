@@ -43,6 +43,9 @@ final class HeapEstimate {
             .filter(file -> file.getName().endsWith(".rkv"))
             .max(Comparator.comparing(File::getName))
             .orElse(null);
+    if (files(new File(data, "snapshots")).anyMatch(file -> file.getName().endsWith(".val"))) {
+      return snapshot == null ? 0 : snapshot.length(); // the log's values may need no heap
+    }
     long since = snapshot == null ? 0 : snapshot.lastModified();
     Stream<File> ofRaft = files(log).flatMap(cluster -> files(new File(cluster, "current")));
     return (snapshot == null ? 0 : snapshot.length())

@@ -40,5 +40,8 @@ final class HeapEstimateTest {
     file("raft/shards/7/cluster/current/log_inprogress_6", 32, 6);
     assertEquals(320, mebibytes(0, 0));
     assertEquals(576, mebibytes(1_000, 64_000), "small keys take twice as much in memory");
+
+    file("shards/7/snapshots/values-1.val", 64, 6);
+    assertEquals(256, mebibytes(0, 0), "the log of a group with value files does not count");
   }
 }
