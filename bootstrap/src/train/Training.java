@@ -93,6 +93,7 @@ final class Training {
             cluster.recordKvCli(
                 KVCLI_LINES.formatted("kvcli" + System.nanoTime(), first.http().getPort())));
     load(first, "leading", time);
+    repeat("administering n1", 1, Duration.ZERO, (_, _) -> administer(first));
     repeat("making n2 the leader", 1, Duration.ZERO, (_, _) -> makeLeader("n2"));
     load(first, "following", time.dividedBy(2));
     load(cluster.nodes().get(1), "replicating", time.dividedBy(2));
@@ -159,22 +160,37 @@ final class Training {
     }
   }
 
-  /** Puts load on a node for the given time: first over HTTP, and then over gRPC. */
+  /** Puts load on a node for the given time: over HTTP, gRPC, and etcd's API. */
   private void load(TrainingCluster.Node node, String name, Duration time)
       throws InterruptedException {
     repeat(
         "the load over HTTP on " + node.id(),
         CONNECTIONS,
-        time.dividedBy(2),
+        time.dividedBy(3),
         (caller, i) ->
             sendRound(node.http(), "training-" + name + "-" + caller + "-" + i % 500, i));
     try (RaftKvClient client = RaftKvClient.connect(node.grpc())) {
       repeat(
           "the load over gRPC on " + node.id(),
           GRPC_CALLERS,
-          time.dividedBy(2),
+          time.dividedBy(3),
           (caller, i) -> callRound(client, "training-grpc-" + name + "-" + caller + "-", i));
     }
+    try (EtcdLoad etcd = new EtcdLoad(node.etcd())) {
+      repeat(
+          "the load over etcd's API on " + node.id(),
+          GRPC_CALLERS,
+          time.dividedBy(3),
+          (_, i) -> etcd.round(i));
+    }
+  }
+
+  /** Makes the requests of probes, and takes a snapshot. */
+  private void administer(TrainingCluster.Node node) throws IOException, InterruptedException {
+    URI etcd = URI.create("http://" + node.etcd());
+    sendSuccessfully(etcd, "GET", "/health", "");
+    sendSuccessfully(etcd, "POST", "/v3/kv/range", "{\"key\":\"AA==\"}");
+    sendSuccessfully(node.http(), "POST", "/admin/snapshot", "");
   }
 
   private static void callRound(RaftKvClient client, String keys, int round) {

@@ -32,7 +32,7 @@ final class TrainingCluster {
   private final List<Process> processes = new CopyOnWriteArrayList<>();
 
   /** A running server with its addresses. */
-  record Node(String id, URI http, String grpc, Process process) {}
+  record Node(String id, URI http, String grpc, String etcd, Process process) {}
 
   /** A failure of the training run, whose message names the cause. */
   static final class Fault extends RuntimeException {
@@ -46,7 +46,7 @@ final class TrainingCluster {
     this.dist = dist;
     this.work = work;
     Runtime.getRuntime().addShutdownHook(new Thread(this::kill));
-    List<String> free = freeAddresses(9);
+    List<String> free = freeAddresses(12);
     String members = "n1=%s,n2=%s,n3=%s".formatted(free.get(0), free.get(1), free.get(2));
     for (int n = 0; n < 3; n++) {
       String id = "n" + (n + 1);
@@ -57,13 +57,20 @@ final class TrainingCluster {
               "kvstore",
               "--server.http-addr=" + free.get(3 + n),
               "--server.grpc-addr=" + free.get(6 + n),
+              "--etcd.addr=" + free.get(9 + n),
               "--storage.data-dir=" + work.resolve(id),
               "--raft.enabled",
               "--raft.node-id=" + id,
               "--raft.raft-addr=" + free.get(n),
               "--raft.raft-dir=" + work.resolve(id).resolve("raft"),
               "--raft.initial-cluster=" + members);
-      nodes.add(new Node(id, URI.create("http://" + free.get(3 + n)), free.get(6 + n), process));
+      nodes.add(
+          new Node(
+              id,
+              URI.create("http://" + free.get(3 + n)),
+              free.get(6 + n),
+              free.get(9 + n),
+              process));
     }
   }
 

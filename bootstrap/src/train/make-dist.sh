@@ -17,7 +17,7 @@ export JAVA_HOME=${JAVA%/bin/java}
 
 rm -f "$dist/lib/raftkv.aot" "$dist/lib/kvcli.aot" "$dist.tar.gz"
 "${TRAINING_JAVA:-$JAVA}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow \
-  --enable-native-access=ALL-UNNAMED -cp "$dist/lib/*" "$here/Training.java" "$dist" "$work" "${TRAINING_SECONDS:-10}"
+  --enable-native-access=ALL-UNNAMED -cp "$dist/lib/*" "$here/Training.java" "$dist" "$work" "${TRAINING_SECONDS:-15}"
 
 # Runs PROGRAM --version with these flags for the JVM. If it fails, prints its output and what it was for.
 run() { # PURPOSE PROGRAM FLAGS
