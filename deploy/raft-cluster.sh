@@ -82,7 +82,7 @@ launch() {
   fi
   if [ "$tls" = mutual ]; then flags+=(--tls.enable-mtls=true); fi
   # shellcheck disable=SC2086 # CLUSTER_OPTS is a list of flags
-  nohup "$JAVA" -XX:+UseG1GC -XX:G1HeapRegionSize=8m -XX:MaxGCPauseMillis=50 -XX:+ExitOnOutOfMemoryError \
+  nohup "$JAVA" -XX:+UseG1GC -XX:G1HeapRegionSize=8m -XX:MaxGCPauseMillis=25 -XX:+ExitOnOutOfMemoryError \
     --sun-misc-unsafe-memory-access=allow ${CLUSTER_OPTS:-} -jar "$jar" \
     "${flags[@]}" >>"$folder/n$node.log" 2>&1 </dev/null &
   echo $! >"$(pid_file "$node")"
