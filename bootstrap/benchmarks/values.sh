@@ -6,8 +6,9 @@
 #   values.sh disk|heap|etcd NODES KEYS VALUE_BYTES HEAP SECONDS [UPDATES_A_SECOND]
 #
 # DIST names another distribution. ABSENT is the follower's absence in seconds; 0 leaves that step out.
+# STEADY adds a minute of so many updates a second, and another one after a restart with the collector Shenandoah.
 set -euo pipefail
-[ $# -ge 6 ] || { sed -n '2,8s/^# \?//p' "$0" >&2; exit 2; }
+[ $# -ge 6 ] || { sed -n '2,9s/^# \?//p' "$0" >&2; exit 2; }
 side=$1 nodes=$2 keys=$3 size=$4 heap=$5 seconds=$6 rate=${7:-}
 here=$(cd "$(dirname "$0")" && pwd)
 dist=${DIST:-$(echo "$here"/../target/dist/raftkv-*/)}
@@ -93,6 +94,7 @@ term=$(status 1 .raftTerm)
 echo "empty: $(resident) MB resident"
 measure fill
 if [ -n "$rate" ]; then measure paced -seconds "$seconds" -rate "$rate"; else measure update -seconds "$seconds"; fi
+[ -z "${STEADY:-}" ] || measure paced -seconds 60 -rate "$STEADY"
 measure get -seconds 10
 echo "loaded: $(resident) MB resident, a folder of $(du -sm "$work/data1" | cut -f1) MiB," \
   "$(($(status 1 .raftTerm) - term)) elections"
@@ -106,7 +108,17 @@ if [ "$nodes" != 1 ] && [ "${ABSENT:-60}" != 0 ]; then
   stop "$node"
   measure update -seconds "${ABSENT:-60}" >/dev/null
   "$work/load" -at "$(endpoints)" -keys "$keys" -size "$size" -do paced -rate 200 -seconds 3600 &
+  load=$!
   restart "$node" "catch-up at 200 updates a second"
+  kill "$load"
   echo "in all: $(($(status "$node" .raftTerm) - term)) elections"
+fi
+if [ -n "${STEADY:-}" ] && [ "$side" != etcd ]; then
+  for n in $(seq "$nodes"); do stop "$n"; done
+  for n in $(seq "$nodes"); do KVSTORE_GC=-XX:+UseShenandoahGC start "$n"; done
+  for n in $(seq "$nodes"); do await "$n"; done
+  term=$(status 1 .raftTerm)
+  measure paced -seconds 60 -rate "$STEADY"
+  echo "with Shenandoah: $(resident) MB resident, $(($(status 1 .raftTerm) - term)) elections"
 fi
 ! grep -h ERROR "$work"/log*
