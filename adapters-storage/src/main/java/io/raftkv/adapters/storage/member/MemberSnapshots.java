@@ -343,7 +343,10 @@ public final class MemberSnapshots implements SnapshotStore {
     }
     executor.shutdownNow();
     try {
-      var _ = executor.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
+      if (executor.awaitTermination(END_SECONDS, TimeUnit.SECONDS)
+          && writing.tryLock(END_SECONDS, TimeUnit.SECONDS)) {
+        writing.unlock(); // an interrupted fetch has removed its files by now
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

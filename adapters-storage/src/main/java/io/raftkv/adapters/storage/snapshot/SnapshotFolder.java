@@ -10,7 +10,6 @@ import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.IncrementalDelete;
 import io.raftkv.adapters.storage.value.FileExtent;
 import io.raftkv.adapters.storage.value.GroupValues;
-import io.raftkv.adapters.storage.value.IncomingValues;
 import io.raftkv.adapters.storage.value.ListedValues;
 import io.raftkv.adapters.storage.value.ValueFormat;
 import io.raftkv.adapters.storage.value.ValueRewrite;
@@ -40,7 +39,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BiPredicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +54,7 @@ public final class SnapshotFolder {
   private static final String SUFFIX = ".rkv";
   private static final String TEMPORARY = ".tmp";
   private static final String BAD = ".bad";
-  private static final String REWRITTEN = PREFIX + "rewritten" + SUFFIX + TEMPORARY;
-  private static final String BLOCKS = PREFIX + "blocks" + TEMPORARY;
+  private static final String REWRITTEN = temporaryName("rewritten");
   private static final String INDEX_MAX = String.format("%020d", Long.MAX_VALUE);
 
   private final Folder folder;
@@ -171,13 +168,13 @@ public final class SnapshotFolder {
     }
   }
 
-  private SnapshotReader.Values valuesIn(List<FileExtent> files)
+  SnapshotReader.Values valuesIn(List<FileExtent> files)
       throws IOException, MalformedBytesException {
     ListedValues listed = values.listed(folder, files);
     return (_, file, offset, size) -> listed.at(file, offset, size);
   }
 
-  private InputStream read(String name) throws IOException, MissingKeyException {
+  InputStream read(String name) throws IOException, MissingKeyException {
     return folder.keys().decrypt(new DiskInputStream(refCounts.open(name)), folder.describe(name));
   }
 
@@ -459,7 +456,7 @@ public final class SnapshotFolder {
         new Stored(name, index), size.bytes(), size.wholeBytes(), size.historyBytes());
   }
 
-  private static String name(long index) {
+  static String name(long index) {
     return String.format(Locale.ROOT, "%s%020d%s", PREFIX, index, SUFFIX);
   }
 
@@ -484,26 +481,7 @@ public final class SnapshotFolder {
    */
   public Adopted adopt(SnapshotReader.Source from)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    if (!values.keepsHistory()) {
-      return adopt(from, sink -> sink, SnapshotReader::withoutFiles, () -> {});
-    }
-    removeUnusedValues(); // those of a transfer that a crash has ended
-    folder.delete(BLOCKS);
-    try (IncomingValues files = values.incoming();
-        Closeable _ = () -> folder.delete(BLOCKS)) {
-      ValueExtraction extraction = new ValueExtraction(from, files);
-      try (DiskFile file = folder.create(BLOCKS);
-          OutputStream out = writing(file)) {
-        extraction.writeBlocks(out);
-      }
-      try (InputStream blocks = read(BLOCKS)) {
-        return adopt(
-            extraction.result(blocks),
-            sink -> sink,
-            this::valuesIn,
-            () -> files.keep(extraction.index()));
-      }
-    }
+    return new SnapshotAdoption(this, folder).ofPeer(from);
   }
 
   /**
@@ -515,42 +493,12 @@ public final class SnapshotFolder {
    */
   public Adopted adoptSeed(SnapshotReader.Source from, boolean restored)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    return adopt(from, sink -> new SeedCopy(sink, restored), SnapshotReader::refuse, () -> {});
+    return new SnapshotAdoption(this, folder).ofSeed(from, restored);
   }
 
-  private Adopted adopt(
-      SnapshotReader.Source from,
-      UnaryOperator<SnapshotWriter.Sink> through,
-      SnapshotReader.ValueSource valueSource,
-      Runnable beforeNamed)
-      throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    String temporary = PREFIX + "adopted" + SUFFIX + TEMPORARY;
-    folder.delete(temporary);
-    StateCheck state = new StateCheck();
-    SnapshotHeader header;
-    long bytes;
-    try (DiskFile file = folder.create(temporary)) {
-      try (OutputStream out = writing(file)) {
-        SnapshotWriter.Sink copy = through.apply(SnapshotWriter.Sink.of(out));
-        SnapshotReader.Source copied =
-            into -> {
-              int start = into.position();
-              from.read(into);
-              copy.write(into.duplicate().flip().position(start));
-            };
-        header = SnapshotReader.load(copied, _ -> state, valueSource);
-      }
-      bytes = file.size();
-      file.sync();
-    } catch (IOException | MalformedBytesException e) {
-      discard(temporary, e);
-      throw e;
-    }
-    Stored stored = new Stored(name(header.view().appliedIndex()), header.view().appliedIndex());
-    beforeNamed.run();
-    folder.rename(temporary, stored.name());
-    folder.sync();
-    return new Adopted(stored, header, bytes, state.authState());
+  /** Returns the name of a file that the next start removes. */
+  static String temporaryName(String purpose) {
+    return PREFIX + purpose + SUFFIX + TEMPORARY;
   }
 
   /** Returns whether the name belongs to an unfinished snapshot. */
@@ -563,7 +511,7 @@ public final class SnapshotFolder {
     return name.startsWith(PREFIX) && name.endsWith(BAD);
   }
 
-  private void discard(String temporary, Exception cause) {
+  void discard(String temporary, Exception cause) {
     try {
       folder.delete(temporary);
     } catch (IOException e) {
@@ -572,7 +520,7 @@ public final class SnapshotFolder {
   }
 
   /** Returns a stream that fills the file, encrypted if the folder's keys say so. */
-  private OutputStream writing(DiskFile file) throws IOException {
+  OutputStream writing(DiskFile file) throws IOException {
     return folder.keys().encrypt(DiskOutputStream.to(file));
   }
 

@@ -48,11 +48,6 @@ final class ValueExtraction {
     noValues = reader.open(SnapshotReader::withoutFiles);
   }
 
-  /** Returns the last entry of the log that the snapshot holds. */
-  long index() {
-    return header.view().appliedIndex();
-  }
-
   /** Reads the rest of the snapshot, and writes its blocks with references for large values. */
   void writeBlocks(OutputStream out) throws IOException, MalformedSnapshotException {
     try {

@@ -208,13 +208,9 @@ final class WholeSnapshot extends InputStream {
   public synchronized void close() throws IOException {
     if (!closed) {
       closed = true;
-      try (files) { // last, since a read without its file would report damage
-        for (var block = blocks.poll(); block != null; block = blocks.poll()) {
-          if (block.hasBegun()) {
-            var _ = block.finish();
-          }
-        }
-      }
+      blocks.forEach(ReadAhead.Read::abandon);
+      blocks.clear();
+      files.close(); // last, since a read without its file would report damage
     }
   }
 }

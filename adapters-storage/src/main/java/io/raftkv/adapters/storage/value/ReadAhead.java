@@ -1,9 +1,12 @@
 package io.raftkv.adapters.storage.value;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 
 /**
  * The threads and the memory with which a node reads values before a stream needs them. Values lie
@@ -11,6 +14,8 @@ import java.util.function.Supplier;
  * one. Thread-safe.
  */
 public final class ReadAhead {
+  private static final Logger LOG = LogManager.getLogger(ReadAhead.class);
+
   /** Reads nothing ahead. */
   public static final ReadAhead NONE = new ReadAhead(Runnable::run, 0);
 
@@ -45,9 +50,20 @@ public final class ReadAhead {
       this.reservedBytes = reservedBytes;
     }
 
-    /** Returns whether the read holds memory. Then {@link #finish} must be called. */
+    /** Returns whether the read holds memory. Then it must be finished or abandoned. */
     public boolean hasBegun() {
       return reservedBytes > 0;
+    }
+
+    /** Waits for the read if it has begun, and drops its result. Call this instead of finishing. */
+    public void abandon() {
+      try {
+        if (hasBegun()) {
+          var _ = finish();
+        }
+      } catch (CompletionException e) {
+        LOG.warn("a read that nobody needs has failed", e);
+      }
     }
 
     /** Waits for the read, or makes it now. Call this only once. */

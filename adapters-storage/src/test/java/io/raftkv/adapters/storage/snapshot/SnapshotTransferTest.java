@@ -2,9 +2,11 @@ package io.raftkv.adapters.storage.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKey;
 import io.raftkv.adapters.storage.disk.NoSpaceException;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.value.GroupValues;
@@ -28,11 +30,13 @@ import io.raftkv.domain.state.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -129,6 +133,9 @@ final class SnapshotTransferTest {
           new Member().write(random.nextInt(1, 30), random.nextInt(1, 4 * THRESHOLD_BYTES));
       byte[] sent = leader.send(random.nextBoolean());
       Member follower = new Member();
+      if (round % 2 == 0) {
+        follower.disk.keys().use(DataKey.random());
+      }
       follower.adopt(sent);
       follower.install();
 
@@ -241,5 +248,38 @@ final class SnapshotTransferTest {
         assertArrayEquals(expected, leader.send(true));
       }
     }
+  }
+
+  @Test
+  void closingWaitsForReadsThatStillNeedTheirFiles() throws Exception {
+    Member leader = new Member().write(200, 20_000);
+    List<Runnable> held = new ArrayList<>();
+    AtomicInteger begun = new AtomicInteger();
+    Executor holding =
+        read -> {
+          if (begun.incrementAndGet() <= 2) {
+            read.run();
+          } else {
+            held.add(read);
+          }
+        };
+    leader.start(new ReadAhead(holding, 1 << 24));
+    InputStream in = leader.open(true);
+    in.skipNBytes(1_000);
+
+    FutureTask<Boolean> closed =
+        new FutureTask<>(
+            () -> {
+              in.close();
+              return true;
+            });
+    Thread closing = Thread.ofPlatform().start(closed);
+    while (closing.isAlive() && closing.getState() != Thread.State.WAITING) {
+      Thread.onSpinWait();
+    }
+    assertFalse(closed.isDone());
+    held.forEach(Runnable::run);
+    assertTrue(closed.get());
+    assertThrows(IOException.class, in::read);
   }
 }
