@@ -233,11 +233,18 @@ final class FollowerAppender extends LogAppenderBase {
       channel = present;
     }
     long callId = callIds.getAndIncrement();
-    AppendEntriesRequestProto request = newAppendEntriesRequest(callId, heartbeat);
-    if (request == null) {
-      return false;
+    long next = getFollower().getNextIndex();
+    AppendEntriesRequestProto request;
+    try {
+      request = newAppendEntriesRequest(callId, heartbeat);
+      if (request == null) {
+        return false;
+      }
+      request = stored.toSend(request);
+    } catch (IOException | RuntimeException e) {
+      getFollower().setNextIndex(next); // the reading has moved it
+      throw e;
     }
-    request = stored.toSend(request);
     resetHeartbeatTrigger();
     int entries = request.getEntriesCount();
     long first = entries == 0 ? RaftLog.INVALID_LOG_INDEX : request.getEntries(0).getIndex();
