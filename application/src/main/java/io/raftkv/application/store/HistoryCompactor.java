@@ -52,6 +52,13 @@ public final class HistoryCompactor {
 
   private long markedRevision;
 
+  // The history and its evictions at the last call of compact.
+  private @Nullable ChangeHistory seen;
+  private long seenEvicted;
+
+  /** The floor of the history after its last eviction under this node's leadership. */
+  private long evictedFloor;
+
   /** The revision that was the newest at a time. */
   private record Mark(long millis, long revision) {}
 
@@ -88,15 +95,14 @@ public final class HistoryCompactor {
     long horizon = now - retention.toMillis();
     long slack = Math.min(retention.toMillis() / SLACK_SHARE, SLACK_MILLIS_MAX);
     long marked = updateMarks(new Mark(now, published), slack, horizon);
+    noteEvictions();
     if (underWay.isDone() && leads.getAsBoolean()) {
       ChangeHistory history = state.history();
       long due =
           history.revisionAt(horizon - slack, published) > history.floor() + 1
               ? history.revisionAt(horizon, published)
               : Math.min(marked, history.floor());
-      if (history.evicted() > 0) {
-        due = Math.max(due, history.floor());
-      }
+      due = Math.max(due, evictedFloor);
       if (due > Math.max(0, state.compacted())) {
         underWay =
             groupCommit.submit(
@@ -106,6 +112,17 @@ public final class HistoryCompactor {
       }
     }
     return CompletableFuture.completedFuture(null);
+  }
+
+  /** Ignores what a start has left out: the limits of a new replica of a shard are provisional. */
+  private void noteEvictions() {
+    ChangeHistory history = state.history();
+    long now = history.evicted();
+    if (history.equals(seen) && now > seenEvicted && leads.getAsBoolean()) {
+      evictedFloor = history.floor();
+    }
+    seen = history;
+    seenEvicted = now;
   }
 
   /** Adds the mark if one is due, and returns the revision of the last mark before the horizon. */

@@ -88,6 +88,7 @@ final class HistoryCompactorTest {
   @Test
   void allReplicasBeginWhereTheFullHistoryOfTheLeaderDoes() {
     machine.retain(new Retention(Long.MAX_VALUE, 2_000));
+    assertFalse(compacts());
     for (int i = 0; i < 50; i++) {
       apply(new Command.Put(Key.of("new" + i), Value.EMPTY, 0, Precondition.NONE));
     }
@@ -105,8 +106,9 @@ final class HistoryCompactorTest {
 
   @Test
   void revisionsThatOnlyOtherReplicasHaveLeaveInTime() {
-    write(5);
-    machine.history().beginAt(5); // as a snapshot without history does
+    machine.retain(new Retention(1, 1 << 20));
+    write(6); // as a start with little room does, before the compactor runs
+    assertFalse(compacts());
     assertFalse(compacts());
 
     seconds += RETENTION.toSeconds();
