@@ -82,7 +82,7 @@ measure() { # LOAD FLAGS...
   jq -r --arg load "$1" "(if \$load == \"fill\" then $keys else .n end) as \$n |"'
     "\($load): \($n) in \(.seconds | round) s, \($n / .seconds | round) a second, P99 \(.p99) ms, longest \(.max) ms, " +
     "\($cpu * 10000 / $n | round) µs of CPU each, \($bytes / $n * 100 | round / 100) bytes written for one, " +
-    "\(.failed) failed \(.why // "")"' --argjson cpu $(($(ticks) - cpu)) \
+    "\(.events) events, \(.failed) failed \(.why // "")"' --argjson cpu $(($(ticks) - cpu)) \
     --argjson bytes $((($(written) - bytes) / nodes / size)) "$work/result"
   pauses | comm -13 "$work/pauses" - | awk '{ ms = $NF + 0; long += ms > 50; if (ms > most) most = ms }
     END { if (NR) printf "  pauses: %d, of which %d above 50 ms; the longest %.0f ms\n", NR, long, most }'

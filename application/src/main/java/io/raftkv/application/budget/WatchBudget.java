@@ -78,6 +78,15 @@ final class WatchBudget {
     return false;
   }
 
+  /** Takes memory for an event that could also be sent later, if half of the budget stays free. */
+  synchronized boolean takeSpare(WatchBuffer buffer, long bytes) {
+    boolean isSpare = waiting.isEmpty() && taken + bytes <= limit / 2;
+    if (isSpare) {
+      force(buffer, bytes);
+    }
+    return isSpare;
+  }
+
   /** Counts an event that must not wait any more, even beyond the budget. */
   synchronized void force(WatchBuffer buffer, long bytes) {
     if (!buffer.isClosed) {

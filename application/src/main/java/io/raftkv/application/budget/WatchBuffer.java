@@ -40,6 +40,15 @@ public final class WatchBuffer {
   /** The bytes of values on disk from which a revision is divided, if its watcher allows that. */
   private static final int PART_BYTES = 2 << 20;
 
+  /**
+   * The size up to which the signals of one turn are loaded and sent together. A watch that waited
+   * for the disk and its transport at each revision would fall behind concurrent writers.
+   */
+  private static final int BATCH_BYTES = 2 << 20;
+
+  /** The most signals in such a batch. Other readers of the disk wait behind them. */
+  private static final int BATCH_SIGNALS = 128;
+
   private final WatchBudget budget;
   private final Executor disk;
   private final ResponseBudget responses;
@@ -161,6 +170,13 @@ public final class WatchBuffer {
     /** The values of the next signal, once that signal has its memory; null if none are on disk. */
     private @Nullable CompletableFuture<LoadedValues> loading;
 
+    /** The values of the signals after that one, which are passed along with it. */
+    private final Deque<CompletableFuture<LoadedValues>> following = new ArrayDeque<>(0);
+
+    private long loadingBytes; // of all these signals
+    private long collectedBytes; // of the batch that this turn collects; 0 if it collects none
+    private boolean isResumeDue; // whether held signals have made the watch wait
+
     CountedWatcher(Watcher watcher, long previousBytes) {
       this.previousBytes = previousBytes;
       this.watcher = watcher;
@@ -168,7 +184,13 @@ public final class WatchBuffer {
 
     @Override
     public boolean isReady() {
-      return held.isEmpty() && hasRoom();
+      if (held.isEmpty()) {
+        return hasRoom();
+      }
+      boolean collects =
+          collectedBytes > 0 && collectedBytes < BATCH_BYTES && held.size() < BATCH_SIGNALS;
+      isResumeDue |= !collects;
+      return collects;
     }
 
     private boolean hasRoom() {
@@ -210,8 +232,12 @@ public final class WatchBuffer {
     }
 
     private void passOrHold(Held next, boolean hasRoom) {
-      if (hasRoom && held.isEmpty() && take(next.signal())) {
-        pass(next);
+      boolean isFirst = hasRoom && held.isEmpty();
+      if (collectedBytes > 0
+          || (isFirst && !ResponseValues.of(next.signal(), previousBytes).isEmpty())) {
+        collectedBytes += bytes(next.signal(), previousBytes);
+      } else if (isFirst && reserve(next.signal())) {
+        deliver(next);
         return;
       }
       if (next.signal() instanceof WatchSignal.Progress
@@ -237,18 +263,18 @@ public final class WatchBuffer {
         held.clear();
       }
       loading = null;
+      following.clear();
       hasEnded = true;
       watcher.next(signal);
       startSending();
     }
 
-    /** Returns whether the signal, which is the next one, can be passed now. */
+    /** Returns whether the signal, which is the first held one, can be passed now. */
     private boolean take(WatchSignal signal) {
       if (loading != null) {
         boolean isLoaded = loading.isDone();
-        long needed = bytes(signal, previousBytes);
-        if (isLoaded && needed > SMALL_BYTES) {
-          budget.force(WatchBuffer.this, needed);
+        if (isLoaded && loadingBytes > SMALL_BYTES) {
+          budget.force(WatchBuffer.this, loadingBytes);
           hasTaken = true;
         }
         return isLoaded;
@@ -260,7 +286,7 @@ public final class WatchBuffer {
       if (!reserve(signal)) {
         return false;
       }
-      loading = load(stored);
+      loading = loadBatch(signal, stored);
       if (loading.isDone()) {
         return true;
       }
@@ -274,11 +300,32 @@ public final class WatchBuffer {
       return false;
     }
 
+    /** Returns the values of the first signal, once those of the following ones are loaded too. */
+    private CompletableFuture<LoadedValues> loadBatch(WatchSignal first, List<StoredValue> stored) {
+      CompletableFuture<LoadedValues> own = load(stored);
+      loadingBytes = bytes(first, previousBytes);
+      for (Held next : held.stream().skip(1).toList()) {
+        long needed = bytes(next.signal(), previousBytes);
+        if (loadingBytes >= BATCH_BYTES
+            || needed > BATCH_BYTES
+            || !budget.takeSpare(WatchBuffer.this, needed)) {
+          break;
+        }
+        hasTaken = true;
+        loadingBytes += needed;
+        following.add(load(ResponseValues.of(next.signal(), previousBytes)));
+      }
+      return CompletableFuture.allOf(following.toArray(CompletableFuture<?>[]::new))
+          .handle((_, _) -> own)
+          .thenCompose(values -> values);
+    }
+
     private CompletableFuture<LoadedValues> load(List<StoredValue> stored) {
       long needed = ResponseValues.bytesOf(stored);
       if (needed <= ResponseValues.EVENT_BYTES_MAX) {
-        // The other watchers of a single change find its values in the cache.
-        return LoadedValues.load(stored, stored.size() <= 2, disk);
+        // The other watchers of a single change find its values in the cache. A watch that is
+        // behind would only push hot values out.
+        return LoadedValues.load(stored, stored.size() <= 2 && !isResumeDue, disk);
       }
       Supplier<CompletableFuture<LoadedValues>> refused =
           () -> CompletableFuture.failedFuture(new IllegalStateException("no memory for values"));
@@ -353,13 +400,18 @@ public final class WatchBuffer {
 
     @Override
     public void pause() {
-      boolean wasHolding = !held.isEmpty();
+      collectedBytes = 0;
       while (!held.isEmpty() && (loading != null || hasRoom()) && take(held.getFirst().signal())) {
         pass(held.removeFirst());
+        while (!following.isEmpty()) {
+          loading = following.remove();
+          pass(held.removeFirst());
+        }
       }
       watcher.pause();
       startSending();
-      if (wasHolding && held.isEmpty()) {
+      if (isResumeDue && held.isEmpty()) {
+        isResumeDue = false;
         resume();
       }
     }

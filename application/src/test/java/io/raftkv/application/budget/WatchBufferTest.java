@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
 
 import io.raftkv.application.api.watch.PartWatcher;
 import io.raftkv.application.api.watch.ResumeToken;
@@ -27,6 +32,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -48,6 +55,7 @@ final class WatchBufferTest {
     boolean hasRead = true;
     boolean isDisconnected;
     boolean isCancelled;
+    int resumptions;
     Watcher source = this; // the watcher to which the store reports
 
     Client() {
@@ -87,6 +95,7 @@ final class WatchBufferTest {
 
     @Override
     public void ready() {
+      resumptions++;
       tasks.add(source::pause);
     }
 
@@ -296,5 +305,69 @@ final class WatchBufferTest {
     Client waiting = new Client().deliver(change(5, LARGE));
     waiting.source.next(new WatchSignal.Compacted(6, 9));
     assertEquals(List.of(new WatchSignal.Compacted(5, 9)), waiting.delivered);
+  }
+
+  /**
+   * Offers changes in one turn, as a watch that is behind does, and returns those that were taken.
+   */
+  private static List<WatchSignal> catchUp(Client client, IntFunction<Value> valueAt) {
+    List<WatchSignal> taken = new ArrayList<>();
+    while (client.source.isReady()) {
+      taken.add(change(taken.size() + 1, valueAt.apply(taken.size() + 1)));
+      client.source.next(taken.getLast());
+    }
+    client.source.pause();
+    return taken;
+  }
+
+  private void finishReadsInReverse() {
+    List.copyOf(reads).reversed().forEach(Runnable::run);
+    reads.clear();
+    run();
+  }
+
+  @Test
+  void aWatchThatIsBehindWaitsOnceForManyRevisionsAndLeavesTheCacheAlone() {
+    StoredValue.Location place = mock(StoredValue.Location.class);
+    when(place.read()).thenReturn(new byte[100]);
+    Client client = new Client();
+    List<WatchSignal> taken = catchUp(client, _ -> StoredValue.at(place, 100, 100));
+    finishReadsInReverse();
+
+    assertEquals(128, taken.size());
+    assertEquals(taken, client.delivered);
+    assertEquals(2, client.resumptions, "one for the values, and one for further revisions");
+    verify(place, never()).cache(any());
+  }
+
+  @Test
+  void aBatchLeavesHalfOfTheMemoryToOtherWatches() {
+    Client client = new Client();
+    List<WatchSignal> taken = catchUp(client, _ -> ColdValues.of(LARGE / 5));
+    finishReadsInReverse();
+    assertEquals(taken.subList(0, 4), client.delivered);
+    assertEquals(1, new Client().deliver(change(1, LARGE / 5)).delivered.size());
+
+    for (int i = 0; i < taken.size(); i++) {
+      client.hasRead = true;
+      client.source.pause();
+      finishReadsInReverse();
+    }
+    assertEquals(taken, client.delivered);
+  }
+
+  @Test
+  void aBatchArrivesUpToItsDamagedValue() {
+    Supplier<byte[]> damaged =
+        () -> {
+          throw new UnreadableValueException("damaged", new IllegalStateException());
+        };
+    Client client = new Client();
+    List<WatchSignal> taken =
+        catchUp(client, revision -> revision == 3 ? ColdValues.of(10, damaged) : ColdValues.of(10));
+    finishReadsInReverse();
+
+    assertEquals(
+        List.of(taken.get(0), taken.get(1), new WatchSignal.Compacted(3, 4)), client.delivered);
   }
 }
