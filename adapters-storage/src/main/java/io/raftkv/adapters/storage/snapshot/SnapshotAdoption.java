@@ -29,7 +29,7 @@ final class SnapshotAdoption {
   SnapshotFolder.Adopted ofSeed(SnapshotReader.Source from, boolean restored)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
     SnapshotFolder.Adopted adopted =
-        store(from, sink -> new SeedCopy(sink, restored), SnapshotReader::refuse);
+        store(from, sink -> new SeedCopy(sink, restored), SnapshotReader.OF_BACKUP);
     folder.sync();
     return adopted;
   }

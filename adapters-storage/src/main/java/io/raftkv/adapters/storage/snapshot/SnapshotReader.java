@@ -45,6 +45,9 @@ public final class SnapshotReader {
         throw new BufferUnderflowException();
       };
 
+  /** The value files of a snapshot that must have the form of a backup. */
+  static final ValueSource OF_BACKUP = SnapshotReader::refuse;
+
   private final Source source;
   private final MessageDigest sha256 = SnapshotFormat.sha256();
   private long offset;
@@ -108,7 +111,7 @@ public final class SnapshotReader {
    */
   public static SnapshotHeader load(Source source, Opening opening)
       throws IOException, MalformedSnapshotException, NewerFormatException {
-    return load(source, opening, SnapshotReader::refuse);
+    return load(source, opening, OF_BACKUP);
   }
 
   /** Works as {@link #load(Source, StateSink)}, for a snapshot that may have history. */
@@ -122,8 +125,7 @@ public final class SnapshotReader {
     return files.isEmpty() ? NO_VALUES : refuse(files);
   }
 
-  /** The {@link ValueSource} of a snapshot that must have the form of a backup. */
-  static Values refuse(List<FileExtent> files) throws MalformedBytesException {
+  private static Values refuse(List<FileExtent> files) throws MalformedBytesException {
     throw new MalformedBytesException(
         files.isEmpty()
             ? "it has history, which no backup has; name it by its path instead"

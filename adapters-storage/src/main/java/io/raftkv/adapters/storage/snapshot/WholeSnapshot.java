@@ -116,7 +116,8 @@ final class WholeSnapshot extends InputStream {
     if (isHistory && !passesHistory) {
       return ByteBuffer.allocate(0);
     }
-    if (block.error() instanceof UnreadableValueException error) {
+    UnreadableValueException error = block.error();
+    if (error != null) {
       if (!isHistory) {
         throw new IOException(error.getMessage(), error);
       }
