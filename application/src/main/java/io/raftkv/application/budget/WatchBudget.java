@@ -83,6 +83,8 @@ final class WatchBudget {
     boolean isSpare = waiting.isEmpty() && taken + bytes <= limit / 2;
     if (isSpare) {
       force(buffer, bytes);
+    } else {
+      checkLater(); // idle streams may have read their events long ago
     }
     return isSpare;
   }
@@ -131,7 +133,11 @@ final class WatchBudget {
 
   synchronized void releaseIfRead(WatchBuffer buffer) {
     if (buffer.bytes > 0 && buffer.isSending && buffer.isRead()) {
+      long unsent = Math.min(buffer.bytes, buffer.unloadedBytes.get());
       release(buffer);
+      if (unsent > 0) {
+        add(buffer, unsent);
+      }
     }
   }
 
@@ -156,7 +162,8 @@ final class WatchBudget {
     long now = nanos.getAsLong();
     long aim = taken < limit || waiting.isEmpty() ? limit : limit / 2;
     for (WatchBuffer holder : List.copyOf(holders)) {
-      if (taken >= aim && holder.isSending && now - holder.readDeadline >= 0) {
+      boolean hasUnread = holder.isSending && holder.bytes > holder.unloadedBytes.get();
+      if (taken >= aim && hasUnread && now - holder.readDeadline >= 0) {
         close(holder);
         countDisconnect.run();
         steps.add(holder::disconnect);

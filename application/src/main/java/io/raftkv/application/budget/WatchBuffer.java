@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,9 @@ public final class WatchBuffer {
   private final ResponseBudget responses;
   private final BooleanSupplier isRead;
   private final Runnable disconnect;
+
+  /** The size of the events that wait for the disk. They count although the client has read all. */
+  final AtomicLong unloadedBytes = new AtomicLong();
 
   // Written under the lock of the budget.
   volatile long bytes;
@@ -175,6 +179,8 @@ public final class WatchBuffer {
 
     private long loadingBytes; // of all these signals
     private long collectedBytes; // of the batch that this turn collects; 0 if it collects none
+    private long collectedHeapBytes; // the part of them that is not on disk
+    private boolean isBehind; // whether the last batch was full
     private boolean isResumeDue; // whether held signals have made the watch wait
 
     CountedWatcher(Watcher watcher, long previousBytes) {
@@ -187,8 +193,7 @@ public final class WatchBuffer {
       if (held.isEmpty()) {
         return hasRoom();
       }
-      boolean collects =
-          collectedBytes > 0 && collectedBytes < BATCH_BYTES && held.size() < BATCH_SIGNALS;
+      boolean collects = collectedBytes > 0 && !isBehind;
       isResumeDue |= !collects;
       return collects;
     }
@@ -235,7 +240,7 @@ public final class WatchBuffer {
       boolean isFirst = hasRoom && held.isEmpty();
       if (collectedBytes > 0
           || (isFirst && !ResponseValues.of(next.signal(), previousBytes).isEmpty())) {
-        collectedBytes += bytes(next.signal(), previousBytes);
+        collect(next.signal());
       } else if (isFirst && reserve(next.signal())) {
         deliver(next);
         return;
@@ -247,12 +252,28 @@ public final class WatchBuffer {
       held.add(next);
     }
 
+    /**
+     * Counts a signal of the batch. No budget counts its bytes in the heap yet, so they are few.
+     */
+    private void collect(WatchSignal signal) {
+      long size = bytes(signal, previousBytes);
+      collectedBytes += size;
+      collectedHeapBytes += size - ResponseValues.bytesOf(ResponseValues.of(signal, previousBytes));
+      isBehind =
+          collectedBytes >= BATCH_BYTES
+              || collectedHeapBytes >= FULL_BYTES
+              || held.size() + 1 >= BATCH_SIGNALS;
+    }
+
     /** Ends the watch without the signals that are held back. The client resumes before them. */
     private void end(WatchSignal.Ended why) {
       WatchSignal.Ended signal = why;
       if (!held.isEmpty()) {
         budget.stopWaiting(this);
-        if (why instanceof WatchSignal.Compacted(long resume, long oldest) && resume > 0) {
+        held.removeIf(one -> one.signal() instanceof WatchSignal.Progress);
+        if (!held.isEmpty()
+            && why instanceof WatchSignal.Compacted(long resume, long oldest)
+            && resume > 0) {
           signal =
               new WatchSignal.Compacted(
                   held.getFirst().signal() instanceof WatchSignal.Changed first
@@ -304,6 +325,7 @@ public final class WatchBuffer {
     private CompletableFuture<LoadedValues> loadBatch(WatchSignal first, List<StoredValue> stored) {
       CompletableFuture<LoadedValues> own = load(stored);
       loadingBytes = bytes(first, previousBytes);
+      unloadedBytes.addAndGet(loadingBytes);
       for (Held next : held.stream().skip(1).toList()) {
         long needed = bytes(next.signal(), previousBytes);
         if (loadingBytes >= BATCH_BYTES
@@ -313,11 +335,14 @@ public final class WatchBuffer {
         }
         hasTaken = true;
         loadingBytes += needed;
+        unloadedBytes.addAndGet(needed);
         following.add(load(ResponseValues.of(next.signal(), previousBytes)));
       }
+      long batchBytes = loadingBytes;
       return CompletableFuture.allOf(following.toArray(CompletableFuture<?>[]::new))
-          .handle((_, _) -> own)
-          .thenCompose(values -> values);
+          .exceptionally(_ -> null) // the watch ends only at the signal that has failed
+          .thenCompose(_ -> own)
+          .whenComplete((_, _) -> unloadedBytes.addAndGet(-batchBytes));
     }
 
     private CompletableFuture<LoadedValues> load(List<StoredValue> stored) {
@@ -325,7 +350,7 @@ public final class WatchBuffer {
       if (needed <= ResponseValues.EVENT_BYTES_MAX) {
         // The other watchers of a single change find its values in the cache. A watch that is
         // behind would only push hot values out.
-        return LoadedValues.load(stored, stored.size() <= 2 && !isResumeDue, disk);
+        return LoadedValues.load(stored, stored.size() <= 2 && !isBehind, disk);
       }
       Supplier<CompletableFuture<LoadedValues>> refused =
           () -> CompletableFuture.failedFuture(new IllegalStateException("no memory for values"));
@@ -401,6 +426,7 @@ public final class WatchBuffer {
     @Override
     public void pause() {
       collectedBytes = 0;
+      collectedHeapBytes = 0;
       while (!held.isEmpty() && (loading != null || hasRoom()) && take(held.getFirst().signal())) {
         pass(held.removeFirst());
         while (!following.isEmpty()) {

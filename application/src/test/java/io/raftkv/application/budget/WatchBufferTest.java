@@ -52,6 +52,7 @@ final class WatchBufferTest {
   /** A stream with one watch, whose transport is full after each signal until the client reads. */
   private class Client implements Watcher, Watch {
     final List<WatchSignal> delivered = new ArrayList<>();
+    final WatchBuffer buffer;
     boolean hasRead = true;
     boolean isDisconnected;
     boolean isCancelled;
@@ -63,16 +64,24 @@ final class WatchBufferTest {
     }
 
     Client(long previousBytes) {
+      this(previousBytes, null);
+    }
+
+    Client(long previousBytes, @Nullable WatchBuffer shared) {
+      buffer =
+          shared != null
+              ? shared
+              : new WatchBuffer(
+                  budget, reads::add, responses, () -> hasRead, () -> isDisconnected = true);
       var _ =
-          new WatchBuffer(budget, reads::add, responses, () -> hasRead, () -> isDisconnected = true)
-              .open(
-                  (_, watcher) -> {
-                    source = watcher;
-                    return this;
-                  },
-                  new WatchQuery(KeyRange.ALL, Set.of(), 0, 0, false, Duration.ZERO),
-                  previousBytes,
-                  this);
+          buffer.open(
+              (_, watcher) -> {
+                source = watcher;
+                return this;
+              },
+              new WatchQuery(KeyRange.ALL, Set.of(), 0, 0, false, Duration.ZERO),
+              previousBytes,
+              this);
     }
 
     Client deliver(WatchSignal signal) {
@@ -369,5 +378,35 @@ final class WatchBufferTest {
 
     assertEquals(
         List.of(taken.get(0), taken.get(1), new WatchSignal.Compacted(3, 4)), client.delivered);
+  }
+
+  @Test
+  void anIdleStreamKeepsNoMemoryFromBatches() {
+    new Client().deliver(change(1, LARGE)).hasRead = true;
+    Client client = new Client();
+    List<WatchSignal> taken = catchUp(client, _ -> ColdValues.of(100));
+    finishReadsInReverse();
+    client.hasRead = true;
+    client.source.pause();
+    finishReadsInReverse();
+
+    assertEquals(taken, client.delivered);
+  }
+
+  @Test
+  void valuesThatAreLoadingCountAlthoughAnotherWatchOfTheStreamHasSentAll() {
+    Client slow = new Client().deliver(change(1, ColdValues.of(LARGE)));
+    assertEquals(1, new Client(0, slow.buffer).deliver(change(1, LARGE / 2)).delivered.size());
+    budget.releaseIfRead(slow.buffer);
+
+    assertEquals(LARGE / 1_000, slow.buffer.bytes / 1_000);
+  }
+
+  @Test
+  void aLargeValueInTheHeapEndsABatch() {
+    Value large = Value.wrap(new byte[LARGE]);
+
+    assertEquals(
+        2, catchUp(new Client(), revision -> revision == 1 ? ColdValues.of(10) : large).size());
   }
 }

@@ -11,8 +11,9 @@ public interface Watcher {
 
   /**
    * Takes a signal. One thread at a time calls this method. The first and the last signal come even
-   * if the watcher is not ready. This method must neither block nor throw. If it throws, the watch
-   * ends with {@link WatchSignal.Failed}.
+   * if the watcher is not ready, and so does the rest of a batch whose values were loaded together.
+   * This method must neither block nor throw. If it throws, the watch ends with {@link
+   * WatchSignal.Failed}.
    */
   void next(WatchSignal signal);
 
@@ -27,8 +28,9 @@ public interface Watcher {
   }
 
   /**
-   * Notes that no further signal is due for now. A watcher may wait for this call in order to send
-   * several signals in one message. The same rules apply as for {@link #next}.
+   * Notes that no further signal is due for now. It follows each turn, and each {@link
+   * Watch#ready}. A watcher may wait for this call in order to send several signals in one message.
+   * The same rules apply as for {@link #next}.
    */
   default void pause() {}
 }
