@@ -24,7 +24,6 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,18 +49,6 @@ final class FakeLeader implements InvocationHandler, FollowerAppender.Transport 
   private final FollowerInfo progress = new TimelessFollowerInfo();
   private final AtomicLong nextIndex = new AtomicLong(1);
   private volatile long commitIndex;
-
-  private record Entry(long index) implements RaftLog.EntryWithData {
-    @Override
-    public int getSerializedSize() {
-      return 1;
-    }
-
-    @Override
-    public LogEntryProto getEntry(TimeDuration timeout) {
-      return untraced(() -> LogEntryProto.newBuilder().setTerm(1).setIndex(index).build());
-    }
-  }
 
   FakeLeader(Semaphore wakeUps) {
     Object ratis =
@@ -110,7 +97,7 @@ final class FakeLeader implements InvocationHandler, FollowerAppender.Transport 
       case "getNextIndex" -> nextIndex.get();
       case "getLastCommittedIndex" -> commitIndex;
       case "getTermIndex" -> untraced(() -> TermIndex.valueOf(1, (Long) arguments[0]));
-      case "getEntryWithData" -> new Entry((Long) arguments[0]);
+      case "get" -> untraced(() -> entry((Long) arguments[0]));
       case "newAppendEntriesRequestProto" ->
           untraced(() -> request((List<?>) arguments[1], (TermIndex) arguments[2]));
       case "onFollowerCommitIndex" -> {
@@ -124,6 +111,13 @@ final class FakeLeader implements InvocationHandler, FollowerAppender.Transport 
       case "toString" -> "leader";
       default -> throw new UnsupportedOperationException(method.getName());
     };
+  }
+
+  private static LogEntryProto entry(long index) {
+    LogEntryProto entry = LogEntryProto.newBuilder().setTerm(1).setIndex(index).build();
+    var _ =
+        entry.getSerializedSize(); // remembered, so that Lincheck does not trace its computation
+    return entry;
   }
 
   private AppendEntriesRequestProto request(List<?> entries, @Nullable TermIndex previous) {
