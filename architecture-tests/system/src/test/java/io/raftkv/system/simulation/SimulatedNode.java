@@ -11,9 +11,14 @@ import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
+import io.raftkv.adapters.storage.value.GroupValues;
+import io.raftkv.adapters.storage.value.ReadAhead;
+import io.raftkv.adapters.storage.value.ValueEnvironment;
+import io.raftkv.adapters.storage.value.ValueOptions;
 import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.SnapshotStore;
+import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
@@ -29,6 +34,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.function.CheckedRunnable;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +49,7 @@ final class SimulatedNode {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
   private static final int ENTRY_BYTES_MAX = 1 << 16;
   private static final int WRITES_BETWEEN_SNAPSHOTS = 100;
+  private static final int VALUE_FILE_BYTES = 20_000;
 
   private final String name;
   private final Path folder;
@@ -128,8 +135,10 @@ final class SimulatedNode {
     var network =
         new PeerNetwork(
             new NetworkOptions(name, "1", address, "127.0.0.1", port, null), () -> null);
+    GroupValues values = newValueLog();
     var store =
-        new MemberSnapshots(folder, DataKeys.none(), WRITES_BETWEEN_SNAPSHOTS, WalObserver.NONE);
+        new MemberSnapshots(
+            folder, DataKeys.none(), values, WRITES_BETWEEN_SNAPSHOTS, WalObserver.NONE);
     snapshots.add(store);
     var options =
         new RaftOptions(
@@ -150,7 +159,9 @@ final class SimulatedNode {
             new StorageBatchCodec(),
             RaftObserver.NONE,
             InstantSource.system());
-    var state = new StateMachine(new Retention(10, 1 << 20), ChangeListener.NONE);
+    var state =
+        new StateMachine(
+            new Retention(10, 1 << 20), RequestLimits.STANDARD, values, ChangeListener.NONE);
     LogStart start = group.start(RecordingState.of(state, entry -> history.applied(name, entry)));
     if (start instanceof LogStart.Refused(String reason)) {
       trace.fail(name + " refuses to start: " + reason);
@@ -158,6 +169,18 @@ final class SimulatedNode {
     disk.noteMarkSynced(); // a start syncs a new mark
     trace.add(name + " has started");
     running = new Running(group, network, state);
+  }
+
+  /** One node keeps its values in the heap, as after an upgrade. The others have small files. */
+  private GroupValues newValueLog() {
+    Executor threads = Thread.ofPlatform().daemon()::start;
+    return name.equals("n1")
+        ? GroupValues.off()
+        : new GroupValues(
+            new ValueEnvironment(
+                new ValueOptions(1, VALUE_FILE_BYTES, 1, 1 << 20, 0),
+                threads,
+                new ReadAhead(threads, 1 << 20)));
   }
 
   /** Cuts the power, if the node runs. */

@@ -1,6 +1,10 @@
 package io.raftkv.system.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.state.StateMachine;
 import io.raftkv.system.harness.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,6 +81,22 @@ final class SimulationRun implements AutoCloseable {
     }
     keepDown(0);
     await("all nodes have all writes", this::isSettled);
+    running().forEach(node -> readAllValues(node.state()));
+  }
+
+  /** Equal hashes prove nothing about value files, since a start reads none of them. */
+  private static void readAllValues(StateMachine state) {
+    state
+        .keySpace()
+        .scan(
+            KeyRange.ALL,
+            state.view().revision(),
+            false,
+            entry -> {
+              assertEquals(
+                  entry.key().asReadOnlyBuffer(), entry.versioned().value().asReadOnlyBuffer());
+              return true;
+            });
   }
 
   private void awaitWrite() {

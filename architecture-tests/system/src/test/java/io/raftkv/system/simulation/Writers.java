@@ -14,7 +14,10 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The clients of a run. Each write puts a new key, through a random node. */
+/**
+ * The clients of a run. Each write puts a new key with its name as its value, through a random
+ * node.
+ */
 final class Writers {
   private static final Duration PAUSE = Duration.ofMillis(1);
 
@@ -55,12 +58,9 @@ final class Writers {
     if (node == null) {
       return CompletableFuture.completedFuture(false);
     }
+    String key = "k" + keys.incrementAndGet();
     Command write =
-        new Command.Put(
-            Key.of("k" + keys.incrementAndGet()),
-            Value.wrap(new byte[1]),
-            Command.NO_DEADLINE,
-            Precondition.NONE);
+        new Command.Put(Key.of(key), Value.of(key), Command.NO_DEADLINE, Precondition.NONE);
     return CompletableFuture.completedFuture(new CommandBatch(1, List.of(write)))
         .thenCompose(node.group()::append)
         .exceptionally(error -> new AppendReply.Unknown("the power may be off: " + error))
