@@ -530,8 +530,8 @@ final class FollowerAppender extends LogAppenderBase {
         }
         follower.setAttemptedToInstallSnapshot();
       }
-      case IN_PROGRESS -> { // each check costs the follower two syncs, but also holds off its
-        // election
+      case IN_PROGRESS -> {
+        // Each check costs the follower two syncs, but also holds off its election.
         rest(installingMillis);
         long longest = getServer().properties().minRpcTimeoutMs() / 4;
         installingMillis = Math.min(2 * installingMillis, longest);
