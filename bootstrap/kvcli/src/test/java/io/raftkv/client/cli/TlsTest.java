@@ -199,62 +199,67 @@ final class TlsTest {
 
   @Test
   void reportsAServerWithoutTls() throws Exception {
-    try (ServerSocket plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ExecutorService thread = Executors.newSingleThreadExecutor()) {
-      Future<?> served =
-          thread.submit(
-              () -> {
-                try (Socket socket = plain.accept()) {
-                  InputStream in = socket.getInputStream();
-                  var _ = in.read();
-                  socket
-                      .getOutputStream()
-                      .write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(US_ASCII));
-                  socket.shutdownOutput();
-                  // With unread bytes, a close would reset the connection before the answer is
-                  // read.
-                  in.transferTo(OutputStream.nullOutputStream());
-                } catch (SocketException closed) {
-                  // by the client, which has seen enough
-                }
-                return null;
-              });
-      Ended ended = get("--tls", "--server", "127.0.0.1:" + plain.getLocalPort());
-      assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
-      assertTrue(ended.err().startsWith("Error: TLS with https://127.0.0.1:"), ended.err());
-      served.get();
-    }
+    Ended ended =
+        getFrom(
+            socket -> {
+              InputStream in = socket.getInputStream();
+              var _ = in.read();
+              socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(US_ASCII));
+              socket.shutdownOutput();
+              // With unread bytes, a close would reset the connection before the answer is read.
+              in.transferTo(OutputStream.nullOutputStream());
+            });
+    assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
+    assertTrue(ended.err().startsWith("Error: TLS with https://127.0.0.1:"), ended.err());
   }
 
   @Test
   void suggestsACertificateIfTheConnectionEndsAfterTheHandshake() throws Exception {
-    try (ServerSocket plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ExecutorService thread = Executors.newSingleThreadExecutor()) {
-      Future<?> served =
+    Ended ended =
+        getFrom(
+            socket -> {
+              SSLSocket tls =
+                  (SSLSocket) context.getSocketFactory().createSocket(socket, null, false);
+              tls.startHandshake();
+              var _ = socket.getInputStream().read(); // the request; TCP then ends without an alert
+            });
+    assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
+    assertTrue(ended.err().contains("was lost; if the server requires"), ended.err());
+    assertTrue(ended.err().contains("see --cert"), ended.err());
+  }
+
+  private interface SocketHandler {
+    void serve(Socket socket) throws IOException;
+  }
+
+  /** Serves any number of connections, since timing decides whether Java's client tries again. */
+  private Ended getFrom(SocketHandler handler) throws Exception {
+    Ended ended;
+    Future<?> served;
+    try (ExecutorService thread = Executors.newSingleThreadExecutor();
+        ServerSocket plain = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+      served =
           thread.submit(
               () -> {
-                for (int i = 0; i < 2; i++) { // Java's client sends a GET twice
+                while (!plain.isClosed()) {
                   try (Socket socket = plain.accept()) {
-                    SSLSocket tls =
-                        (SSLSocket) context.getSocketFactory().createSocket(socket, null, false);
-                    tls.startHandshake();
-                    var _ = socket.getInputStream().read(); // waits for the request
-                  } // closes TCP without a TLS alert
+                    handler.serve(socket);
+                  } catch (SocketException closed) {
+                    // by the client, or by the end of the test
+                  }
                 }
                 return null;
               });
-      Ended ended =
+      ended =
           get(
               "--tls",
               "--ca-cert",
               file("server.crt"),
               "--server",
               "127.0.0.1:" + plain.getLocalPort());
-      assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
-      assertTrue(ended.err().contains("was lost; if the server requires"), ended.err());
-      assertTrue(ended.err().contains("see --cert"), ended.err());
-      served.get();
     }
+    served.get();
+    return ended;
   }
 
   private static void assertUsageError(Ended ended, String expected) {
