@@ -14,6 +14,7 @@ import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.log.Replication.Participation;
+import org.jspecify.annotations.Nullable;
 
 /** Reports how this node takes part in a Raft group, for health checks. Thread-safe. */
 final class ParticipationView {
@@ -49,12 +50,16 @@ final class ParticipationView {
     return new Participation(
         refusal == null && joinState.mode() instanceof StartMode.Join && !identity.hasJoined(),
         unavailableReason == null ? null : unavailableReason.reason(),
-        unavailableReason != null && unavailableReason.restart(),
+        needsRestart(unavailableReason),
         refusal == null && identity.hasJoined() && (replica == null || !replica.isOpen()),
         leaderCommitIndex(),
         divergence.mismatches(),
         clocks.aheadMillis(),
         reports.reachability().cannotCallLeader());
+  }
+
+  static boolean needsRestart(ServingState.@Nullable UnavailableReason reason) {
+    return reason != null && reason.restart();
   }
 
   private long leaderCommitIndex() {

@@ -4,6 +4,7 @@ import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.lifecycle.EarlyElection;
 import io.raftkv.adapters.raft.lifecycle.JoinHandler;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.VoteLimit;
@@ -46,6 +47,7 @@ final class PeerRequestHandler implements PeerHandler {
   private final VoteLimit limit;
   private final PeerShardTransport shardTransport;
   private final RaftThreads threads;
+  private final EarlyElection election;
 
   PeerRequestHandler(
       LocalIdentity identity,
@@ -62,7 +64,8 @@ final class PeerRequestHandler implements PeerHandler {
       SnapshotTransfers transfers,
       VoteLimit limit,
       PeerShardTransport shardTransport,
-      RaftThreads threads) {
+      RaftThreads threads,
+      EarlyElection election) {
     this.identity = identity;
     this.serving = serving;
     this.current = current;
@@ -78,6 +81,12 @@ final class PeerRequestHandler implements PeerHandler {
     this.limit = limit;
     this.shardTransport = shardTransport;
     this.threads = threads;
+    this.election = election;
+  }
+
+  @Override
+  public void peerLost(String address) {
+    election.peerLost(address);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.options.RaftObserver;
+import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
@@ -23,8 +24,10 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 import org.apache.logging.log4j.CloseableThreadContext;
 import org.apache.logging.log4j.LogManager;
@@ -53,6 +56,8 @@ final class ProposalRouter {
   private final InstantSource clock;
   private final Duration timeout;
   private final int entryBytesMax;
+  private final BatchMerger merger;
+  private final Set<Attempt> paused = ConcurrentHashMap.newKeySet();
   private volatile IntSupplier formatInUse = () -> BatchCodec.OLDEST_FORMAT;
 
   ProposalRouter(
@@ -64,8 +69,7 @@ final class ProposalRouter {
       RaftThreads threads,
       RaftObserver observer,
       InstantSource clock,
-      Duration timeout,
-      int entryBytesMax) {
+      RaftOptions options) {
     this.identity = identity;
     this.serving = serving;
     this.current = current;
@@ -74,8 +78,15 @@ final class ProposalRouter {
     this.threads = threads;
     this.observer = observer;
     this.clock = clock;
-    this.timeout = timeout;
-    this.entryBytesMax = entryBytesMax;
+    timeout = options.requestTimeout();
+    entryBytesMax = options.entryBytesMax();
+    merger =
+        new BatchMerger(
+            current::submit,
+            codec::encode,
+            options.batchLimits().within(entryBytesMax),
+            System::nanoTime,
+            threads::afterAtDisk);
   }
 
   /** Sets the format up to which no batch is held back, whatever the members report. */
@@ -96,6 +107,16 @@ final class ProposalRouter {
     Attempt attempt = new Attempt(batch, encoded, traces);
     attempt.run();
     return attempt.reply;
+  }
+
+  /** Holds no more batches back, so that a stop finds them in the log. */
+  void stopMerging() {
+    merger.stopMerging();
+  }
+
+  /** Refuses the batches that wait for a leader. Call this once the group serves no more. */
+  void refuseWaiting() {
+    paused.forEach(Attempt::resume);
   }
 
   private final class Attempt {
@@ -138,14 +159,13 @@ final class ProposalRouter {
         return;
       }
       ReplicaInfo info = current.info();
-      Replica replica = current.get();
-      if (info == null || replica == null) {
+      if (info == null) {
         retryLater();
       } else if (info.leads() && isTooNewForMembers(encoded)) {
         reply.complete(new AppendReply.Refused(Refusal.UPGRADING));
       } else if (info.leads()) {
         var _ =
-            submit(replica, batch, encoded.duplicate())
+            submit(batch, encoded.duplicate())
                 .whenComplete(
                     (submitted, error) -> guarded(() -> handleSubmitted(submitted, error)));
       } else {
@@ -231,7 +251,18 @@ final class ProposalRouter {
       if (System.nanoTime() - sinceNanos >= timeout.toNanos()) {
         reply.complete(new AppendReply.Refused(Refusal.NO_LEADER));
       } else {
-        threads.after(PAUSE, this::run);
+        paused.add(this);
+        if (serving.isClosed()) {
+          resume();
+        } else {
+          threads.after(PAUSE, this::resume);
+        }
+      }
+    }
+
+    private void resume() {
+      if (paused.remove(this)) {
+        run();
       }
     }
   }
@@ -240,10 +271,9 @@ final class ProposalRouter {
    * Appends the batch to the log of this node, which leads. The batch gets the leader's time if its
    * own is ahead, or far behind.
    */
-  private CompletableFuture<Submitted> submit(
-      Replica replica, CommandBatch batch, ByteBuffer encoded) {
+  private CompletableFuture<Submitted> submit(CommandBatch batch, ByteBuffer encoded) {
     CommandBatch admitted = batch.withLeaderTime(clock.millis());
-    return replica.submit(
+    return merger.submit(
         admitted,
         admitted.proposedAtMillis() == batch.proposedAtMillis() ? encoded : codec.encode(admitted));
   }
@@ -279,7 +309,7 @@ final class ProposalRouter {
       return CompletableFuture.failedFuture(e);
     }
     long began = System.nanoTime();
-    return submit(replica, batch, encoded)
+    return submit(batch, encoded)
         .thenApply(
             submitted -> {
               if (!traces.isEmpty() && LOG.isDebugEnabled()) {

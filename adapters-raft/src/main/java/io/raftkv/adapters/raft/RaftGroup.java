@@ -10,6 +10,7 @@ import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.lifecycle.ClusterBootstrap;
+import io.raftkv.adapters.raft.lifecycle.EarlyElection;
 import io.raftkv.adapters.raft.lifecycle.GroupStartup;
 import io.raftkv.adapters.raft.lifecycle.JoinHandler;
 import io.raftkv.adapters.raft.lifecycle.PeerProbe;
@@ -166,16 +167,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             threads);
     router =
         new ProposalRouter(
-            identity,
-            serving,
-            current,
-            peers,
-            codec,
-            threads,
-            observer,
-            clocks,
-            options.requestTimeout(),
-            options.entryBytesMax());
+            identity, serving, current, peers, codec, threads, observer, clocks, options);
     LeaderConfirmation confirmation =
         new LeaderConfirmation(
             node.nodeId(),
@@ -261,7 +253,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
                 transfers,
                 limit,
                 network.shardTransport(),
-                threads));
+                threads,
+                new EarlyElection(options.group(), node.nodeId(), current, threads)));
   }
 
   @Override
@@ -327,6 +320,11 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   @Override
   public Participation participation() {
     return participation.now();
+  }
+
+  @Override
+  public boolean needsRestart() {
+    return ParticipationView.needsRestart(serving.unavailableReason());
   }
 
   /** Returns this node's own clock, unless it is wrong. */
@@ -449,11 +447,13 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     if (serving.isClosed()) {
       return;
     }
+    router.stopMerging();
     if (!network.isClosed()) {
       handOver(); // again: a node that stops may have made this one the leader
       current.awaitOutcomes(OUTCOME_TIMEOUT);
     }
     serving.close();
+    router.refuseWaiting();
     threads.close();
     try {
       supervisor.closeReplica();

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
 
 /** Polls the Raft metrics that no event reports: the size of the log, and how far followers lag. */
 final class RaftMetricsPoller {
@@ -26,6 +27,7 @@ final class RaftMetricsPoller {
   private final PeerStatusTable reports;
   private final RaftObserver observer;
   private volatile long logBytes;
+  private @Nullable ReplicaInfo measured; // the replica's state at the last reading of the size
 
   RaftMetricsPoller(
       LocalIdentity identity,
@@ -75,9 +77,14 @@ final class RaftMetricsPoller {
     if (clusterId == null) {
       return;
     }
+    ReplicaInfo info = options.isFirst() ? null : current.info();
+    if (info != null && info.equals(measured)) {
+      return; // an idle shard; only the first group's size is a metric, and must be exact
+    }
     try {
       LogSize size = LogSize.of(options.logFolder(clusterId));
       logBytes = size.bytes();
+      measured = info;
       observer.logSize(size.segments(), size.bytes());
     } catch (IOException e) {
       LOG.debug("the size of the log cannot be read now", e);

@@ -33,7 +33,10 @@ public final class WatchBuffer {
   private static final int SMALL_BYTES = 16 << 10;
 
   /** The approximate size of the small events in a transport that takes no more. */
-  private static final int FULL_BYTES = 64 << 10;
+  private static final int FULL_BYTES = 96 << 10;
+
+  /** The bytes in the heap at which a batch of signals ends. */
+  private static final int BATCH_HEAP_BYTES = 64 << 10;
 
   /** The approximate size of an event besides its key and values. */
   private static final int EVENT_BYTES = 128;
@@ -261,7 +264,7 @@ public final class WatchBuffer {
       collectedHeapBytes += size - ResponseValues.bytesOf(ResponseValues.of(signal, previousBytes));
       isBehind =
           collectedBytes >= BATCH_BYTES
-              || collectedHeapBytes >= FULL_BYTES
+              || collectedHeapBytes >= BATCH_HEAP_BYTES
               || held.size() + 1 >= BATCH_SIGNALS;
     }
 

@@ -102,7 +102,7 @@ public final class Group {
             this.replication.leaseRenewer(leaseExpirer),
             options.values());
     store.limitHeap(options.heapQuotaBytes());
-    BooleanSupplier leads = () -> this.replication.cluster().leadership().isLeader();
+    BooleanSupplier leads = () -> this.replication.cluster().leads();
     ttlSweeper = new TtlSweeper(stateMachine, commit, this.replication.clock(), leads);
     historyCompactor = new HistoryCompactor(stateMachine, commit, this.replication.clock(), leads);
     snapshots = new LogSnapshots(this.replication.log(), this.replication.barrier());

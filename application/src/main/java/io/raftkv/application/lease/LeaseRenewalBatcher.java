@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class LeaseRenewalBatcher {
-  /** The time between two batches in which requests of many callers gather. */
+  /** The longest time between two batches, in which requests of many callers gather. */
   private static final Duration PERIOD = Duration.ofMillis(20);
 
   /** The time in which a caller that has nothing else to do asks again. */
@@ -28,6 +28,9 @@ public final class LeaseRenewalBatcher {
 
   /** The size of a batch from which on the next one may come sooner. */
   private static final int FEW = 16;
+
+  /** The number of times that the callers of such a batch are counted, since they may be slow. */
+  static final int CHECKS = 6;
 
   /** The pause before the next batch if the last one has to be repeated. */
   private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
@@ -185,20 +188,25 @@ public final class LeaseRenewalBatcher {
     if (repeat(again)) {
       timer.accept(RETRY_PAUSE, this::sendNext);
     } else {
-      timer.accept(AT_ONCE, () -> sendUnlessMoreWillCome(batch.size()));
+      int checks = batch.size() >= FEW ? CHECKS : 1;
+      timer.accept(AT_ONCE, () -> sendUnlessMoreWillCome(batch.size(), checks));
     }
   }
 
   /** Sends the next batch if most callers of the last one are back. Else waits for more. */
-  private void sendUnlessMoreWillCome(int lastBatch) {
+  private void sendUnlessMoreWillCome(int lastBatch, int checks) {
     boolean sends;
     synchronized (this) {
-      sends = queue.isEmpty() || (lastBatch >= FEW && queue.size() >= lastBatch * 3 / 4);
+      sends =
+          (queue.isEmpty() && checks == 1)
+              || (lastBatch >= FEW && queue.size() >= lastBatch * 3 / 4);
     }
     if (sends) {
       sendNext();
+    } else if (checks > 1) {
+      timer.accept(AT_ONCE, () -> sendUnlessMoreWillCome(lastBatch, checks - 1));
     } else {
-      timer.accept(PERIOD.minus(AT_ONCE), this::sendNext);
+      timer.accept(PERIOD.minus(AT_ONCE.multipliedBy(CHECKS)), this::sendNext);
     }
   }
 

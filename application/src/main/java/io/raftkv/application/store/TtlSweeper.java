@@ -61,7 +61,8 @@ public final class TtlSweeper {
 
   /** Proposes one command, and then more for as long as each is full. */
   private CompletableFuture<?> propose() {
-    if (!leads.getAsBoolean()) {
+    boolean isIdle = stateMachine.deadlines().isEmpty() && !stateMachine.view().restored();
+    if (isIdle || !leads.getAsBoolean()) {
       return CompletableFuture.completedFuture(null);
     }
     // Copies of keys that move, and keys with an intent, cannot expire now. They must not fill the

@@ -3,7 +3,11 @@ package io.raftkv.application.syntax;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.regex.Pattern;
 import javax.naming.InvalidNameException;
 import javax.naming.NamingException;
@@ -23,6 +27,10 @@ public final class CertificateName {
    */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@-]{1,64}");
 
+  /** The names of certificates in use, since gRPC asks for one with each call. */
+  private static final Map<X509Certificate, Optional<String>> KNOWN =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   private CertificateName() {}
 
   /**
@@ -40,7 +48,9 @@ public final class CertificateName {
       return null;
     }
     return chain.length > 0 && chain[0] instanceof X509Certificate own
-        ? of(own.getSubjectX500Principal())
+        ? KNOWN
+            .computeIfAbsent(own, _ -> Optional.ofNullable(of(own.getSubjectX500Principal())))
+            .orElse(null)
         : null;
   }
 

@@ -33,8 +33,12 @@ public final class OrderedTxnValidator {
 
     /** Returns whether both write a key, or one deletes a key that the other writes. */
     boolean conflictsWith(Reach other) {
-      return written.stream().anyMatch(other::touches)
-          || other.written.stream().anyMatch(this::deletes);
+      for (Key key : other.written) {
+        if (touches(key)) {
+          return true;
+        }
+      }
+      return !other.deleted.isEmpty() && written.stream().anyMatch(other::deletes);
     }
 
     private boolean touches(Key key) {
@@ -42,7 +46,7 @@ public final class OrderedTxnValidator {
     }
 
     private boolean deletes(Key key) {
-      return deleted.stream().anyMatch(range -> range.contains(key));
+      return !deleted.isEmpty() && deleted.stream().anyMatch(range -> range.contains(key));
     }
   }
 

@@ -305,7 +305,7 @@ final class WatchBufferTest {
     all.forEach(client -> assertFalse(client.source.isReady()));
     nanos += Duration.ofMinutes(1).toNanos();
     run();
-    assertEquals(3, all.stream().filter(client -> !client.isDisconnected).count());
+    assertEquals(2, all.stream().filter(client -> !client.isDisconnected).count()); // of 96 KiB
   }
 
   @Test

@@ -80,11 +80,27 @@ final class LeaseRenewalBatcherTest {
     assertEquals(30, requests.getLast().renewed().size());
     renewMany(10); // clients that renew now and then
     responses.remove().complete(new Response.Remaining(Collections.nCopies(30, 1_000L)));
-    later.remove().run();
+    for (int i = 0; i < LeaseRenewalBatcher.CHECKS; i++) {
+      later.remove().run();
+    }
     assertEquals(30, requests.getLast().renewed().size(), "it waits");
     renewMany(25);
     later.remove().run();
     assertEquals(35, requests.getLast().renewed().size());
+  }
+
+  @Test
+  void callersThatComeBackALittleLaterStillShareABatch() {
+    var _ = batcher.renew(0, 9);
+    renewMany(40);
+    respond(LeaseFixture.remain(1_000));
+    responses.remove().complete(new Response.Remaining(Collections.nCopies(40, 1_000L)));
+    later.remove().run();
+
+    renewMany(39);
+    later.remove().run();
+
+    assertEquals(39, requests.getLast().renewed().size());
   }
 
   private void renewMany(int leases) {

@@ -3,6 +3,7 @@ package io.raftkv.application.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.log.GroupCommit;
@@ -34,16 +35,17 @@ final class TtlSweeperTest {
 
   private boolean leads = true;
 
-  private TtlSweeper sweeper() {
+  private GroupCommit commit() {
     var _ = log.start(ReplicatedState.of(machine));
-    GroupCommit commit =
-        new GroupCommit(
-            log,
-            new CommitOptions(
-                true, 100, 1 << 20, Duration.ZERO, 100, 1 << 24, Duration.ofSeconds(5)),
-            () -> Instant.ofEpochMilli(1_000),
-            System::nanoTime);
-    return new TtlSweeper(machine, commit, () -> Instant.ofEpochMilli(1_000), () -> leads);
+    return new GroupCommit(
+        log,
+        new CommitOptions(true, 100, 1 << 20, Duration.ZERO, 100, 1 << 24, Duration.ofSeconds(5)),
+        () -> Instant.ofEpochMilli(1_000),
+        System::nanoTime);
+  }
+
+  private TtlSweeper sweeper() {
+    return new TtlSweeper(machine, commit(), () -> Instant.ofEpochMilli(1_000), () -> leads);
   }
 
   /** Puts keys, of which the first {@code due} have expired. */
@@ -55,6 +57,12 @@ final class TtlSweeperTest {
     }
     var _ = log.append(new CommandBatch(0, puts));
     log.release();
+  }
+
+  @Test
+  void aGroupWithoutDeadlinesAsksNeitherRaftNorTheClock() {
+    TtlSweeper sweeper = new TtlSweeper(machine, commit(), () -> fail("clock"), () -> fail("Raft"));
+    assertTrue(sweeper.sweep().isDone());
   }
 
   @Test

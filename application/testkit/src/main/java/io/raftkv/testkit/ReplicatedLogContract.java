@@ -13,6 +13,7 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
@@ -61,6 +62,13 @@ public abstract class ReplicatedLogContract {
                 Precondition.NONE)));
   }
 
+  /** Returns the revision of a batch's put. Unlike the index, no other batch has it. */
+  private static long revision(AppendReply reply) {
+    List<Outcome> outcomes = assertInstanceOf(AppendReply.Applied.class, reply).outcomes();
+    assertEquals(1, outcomes.size());
+    return assertInstanceOf(Outcome.Written.class, outcomes.getFirst()).revision();
+  }
+
   @Test
   void anEmptyLogStartsAtZero() throws IOException {
     ReplicatedLog log = open();
@@ -100,7 +108,7 @@ public abstract class ReplicatedLogContract {
                   reply -> {
                     long index = ((AppendReply.Applied) reply).index();
                     assertTrue(applied.getLast().index() >= index);
-                    answered.add(index);
+                    answered.add(revision(reply));
                   }));
     }
     CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new)).join();
@@ -114,13 +122,9 @@ public abstract class ReplicatedLogContract {
     ReplicatedLog log = started(machine());
     List<CompletableFuture<AppendReply>> replies =
         IntStream.rangeClosed(1, 500).parallel().mapToObj(i -> log.append(batch(i))).toList();
-    long distinct =
-        replies.stream()
-            .map(reply -> ((AppendReply.Applied) reply.join()).index())
-            .distinct()
-            .count();
+    long distinct = replies.stream().map(reply -> revision(reply.join())).distinct().count();
     assertEquals(500, distinct);
-    assertEquals(500, applied.size());
+    assertEquals(500, applied.stream().mapToInt(entry -> entry.batch().commands().size()).sum());
     List<Long> indexes = applied.stream().map(LogEntry::index).toList();
     assertEquals(indexes.stream().sorted().distinct().toList(), indexes);
     log.close();

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.raft.RaftGroup;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.network.PeerShardTransport;
+import io.raftkv.adapters.raft.options.BatchLimits;
 import io.raftkv.adapters.raft.options.NetworkOptions;
 import io.raftkv.adapters.raft.options.PeerTls;
 import io.raftkv.adapters.raft.options.RaftOptions;
@@ -366,7 +367,13 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
         configuration.heartbeatTimeout(),
         configuration.electionTimeout(),
         leaderTimeout,
-        entryBytesMax);
+        entryBytesMax,
+        new BatchLimits(
+            configuration.value(Settings.WAL_BATCH_ENABLED)
+                ? Math.toIntExact(configuration.value(Settings.WAL_BATCH_SIZE))
+                : 1,
+            configuration.value(Settings.WAL_BATCH_BYTES),
+            configuration.value(Settings.WAL_BATCH_WAIT_TIME)));
   }
 
   private PeerNetwork network() {

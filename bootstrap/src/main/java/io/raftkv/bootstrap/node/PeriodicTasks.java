@@ -37,7 +37,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
@@ -52,12 +54,16 @@ import org.jspecify.annotations.Nullable;
 @Singleton
 final class PeriodicTasks {
   private static final Logger LOG = LogManager.getLogger(PeriodicTasks.class);
+
+  /** Tasks run at common moments, because waking a thread costs more than most of them do. */
+  private static final Duration STEP = Duration.ofMillis(100);
+
   private static final Duration EXPIRY = Duration.ofMillis(100);
-  private static final Duration CATCH_UP = Duration.ofMillis(50);
+  private static final Duration CATCH_UP = Duration.ofMillis(100);
   private static final Duration JOIN = Duration.ofMillis(500);
   private static final Duration KEY_USE = Duration.ofMinutes(1);
   private static final Duration MAINTENANCE = Duration.ofMillis(200);
-  private static final Duration OVERDUE = Duration.ofMillis(250);
+  private static final Duration OVERDUE = Duration.ofMillis(200);
   private static final Duration FILES = Duration.ofSeconds(2);
   private static final Duration BACKUPS = Duration.ofMillis(500);
   private static final Duration SHARDS = Duration.ofMillis(200);
@@ -148,8 +154,10 @@ final class PeriodicTasks {
   }
 
   private static ScheduledExecutorService thread(String name) {
-    return Executors.newSingleThreadScheduledExecutor(
-        task -> Thread.ofPlatform().name(name).daemon().unstarted(task));
+    var thread =
+        new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name(name).daemon().factory());
+    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    return thread;
   }
 
   /** Starts the tasks of a node that listens, even before it serves. */
@@ -311,9 +319,24 @@ final class PeriodicTasks {
   }
 
   private static void every(Duration period, ScheduledExecutorService thread, Runnable task) {
-    var _ =
-        thread.scheduleWithFixedDelay(
-            () -> run(task), period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+    Runnable once =
+        () -> {
+          run(task);
+          every(period, thread, task);
+        };
+    try {
+      var _ = thread.schedule(once, delayNanos(period, System.nanoTime()), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException stopped) {
+      LOG.debug("a periodic task ends with its node");
+    }
+  }
+
+  /** Returns the period, shortened so that it ends at a multiple of {@link #STEP}. */
+  static long delayNanos(Duration period, long nowNanos) {
+    long nanos = period.toNanos();
+    return period.compareTo(STEP) < 0
+        ? nanos
+        : nanos - Math.floorMod(nowNanos + nanos, STEP.toNanos());
   }
 
   /** Runs a task. The executor alone would hide an Error, and never run the task again. */

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -29,5 +30,13 @@ final class PeriodicTasksTest {
     thread.start();
     thread.join();
     return seen.get();
+  }
+
+  @Test
+  void tasksOfDifferentPeriodsAndStartsRunAtCommonMoments() {
+    assertEquals(97_000_000, PeriodicTasks.delayNanos(Duration.ofMillis(100), 303_000_000));
+    assertEquals(460_000_000, PeriodicTasks.delayNanos(Duration.ofMillis(500), -60_000_000));
+    assertEquals(100_000_000, PeriodicTasks.delayNanos(Duration.ofMillis(100), 0));
+    assertEquals(5_000_000, PeriodicTasks.delayNanos(Duration.ofMillis(5), 303_000_000));
   }
 }

@@ -23,6 +23,10 @@ public final class DeadlineIndex {
 
   private record Deadline(long atMillis, long revision, Key key) {}
 
+  public boolean isEmpty() {
+    return deadlines.isEmpty();
+  }
+
   /** Returns at most {@code atMost} keys whose deadline has passed, the earliest deadline first. */
   public List<ExpiredKey> due(long nowMillis, int atMost) {
     return due(nowMillis, atMost, Long.MAX_VALUE, _ -> true);

@@ -21,11 +21,16 @@ public abstract class FirstBytesDecoder extends ByteToMessageDecoder {
   public void handlerAdded(ChannelHandlerContext context) {
     Runnable closeIfSilent =
         () -> {
-          if (!context.isRemoved()) {
+          if (!context.isRemoved() && !knowsProtocol()) {
             var _ = context.close();
           }
         };
     var _ = context.executor().schedule(closeIfSilent, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns whether the protocol is known, although this decoder is still in the pipeline. */
+  protected boolean knowsProtocol() {
+    return false;
   }
 
   /**

@@ -70,6 +70,8 @@ public final class GrpcServer {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(resolve(options))
             .directExecutor() // no call blocks
+            // A window that adapts itself costs a ping and its response for most small requests.
+            .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
             .maxInboundMetadataSize(METADATA_BYTES_MAX)
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
             .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
@@ -88,13 +90,17 @@ public final class GrpcServer {
     interceptors.add(requests);
     interceptors.addAll(api.interceptors());
     interceptors.add(new MetricsInterceptor(observer, useCases.slow(), api.methods()::isLongLived));
+
     List<ServerServiceDefinition> services =
         api.services().stream()
             .map(
                 service ->
                     ServerInterceptors.intercept(MalformedRequestGuard.of(service), interceptors))
             .toList();
-    builder.addStreamTracerFactory(requests).addServices(services);
+    builder
+        .addStreamTracerFactory(requests)
+        .addServices(services)
+        .intercept(new WatchBatching(sockets));
     api.transport().accept(builder, services);
     sockets.addTo(builder);
     server = builder.build();

@@ -90,6 +90,13 @@ public final class MetricsInterceptor implements ServerInterceptor {
         ending.report(Status.Code.CANCELLED);
         super.onCancel();
       }
+
+      @Override
+      public void onComplete() {
+        // Only a failed BatchedCall closes a call without an earlier report.
+        ending.report(Status.Code.INTERNAL);
+        super.onComplete();
+      }
     };
   }
 

@@ -14,20 +14,23 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.raftkv.application.admission.ConnectionLimit;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The listening socket of a gRPC server, with its threads and its limit of connections. Threads and
- * transport are the same as gRPC's defaults. They are set here because gRPC gives access to the
- * socket only if both are set.
+ * The listening socket of a gRPC server, with its threads and its limit of connections. gRPC gives
+ * access to the socket only if both threads and transport are set.
  */
 final class ServerSockets {
   private static final boolean EPOLL = Epoll.isAvailable();
-  private static final int BY_CORES = 0;
+
   private static final long QUIET_MILLIS = 0;
   private static final long CLOSE_MILLIS = 1_000;
 
@@ -44,13 +47,23 @@ final class ServerSockets {
   ServerSockets(String name, int maxConnections) {
     limit = new ConnectionLimit(maxConnections, 0, System::nanoTime);
     accepting = threads(name + "-accept", 1);
-    serving = threads(name, BY_CORES);
+    serving = threads(name, Runtime.getRuntime().availableProcessors());
   }
 
   private static EventLoopGroup threads(String name, int count) {
     IoHandlerFactory io = EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-    return new MultiThreadIoEventLoopGroup(
-        count, Thread.ofPlatform().name(name + "-", 0).daemon().factory(), io);
+    // Netty reuses its buffer objects only on threads of its own class.
+    return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), io);
+  }
+
+  /** Returns the executor of the calling thread; null unless it serves connections. */
+  @Nullable ScheduledExecutorService currentLoop() {
+    for (EventExecutor loop : serving) {
+      if (loop.inEventLoop()) {
+        return loop;
+      }
+    }
+    return null;
   }
 
   /** Makes the server use this socket and these threads. */

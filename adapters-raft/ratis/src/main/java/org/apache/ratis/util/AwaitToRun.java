@@ -1,12 +1,14 @@
 package org.apache.ratis.util;
 
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs a method on a thread of its own after each signal. Signals that arrive during a run count as
- * one. Thread-safe.
+ * one. The thread ends when it is idle. Thread-safe.
  *
  * <p>This class replaces Ratis's class of the same name, with which the Raft log drops cached
  * segments. The log closes that object while holding the log's lock. Ratis's {@code close} then
@@ -22,44 +24,43 @@ public final class AwaitToRun implements AutoCloseable {
    */
   private static final int RUNS = 8;
 
+  private static final long IDLE_SECONDS = 2;
+
   private final Runnable method;
-  private final Thread thread;
-  private final Semaphore signals = new Semaphore(0);
+  private final ThreadPoolExecutor thread;
   private volatile boolean closed;
 
   /**
-   * Creates the thread, which {@link #start} starts.
+   * Creates an object that has no thread yet.
    *
    * @param namePrefix the beginning of the thread's name
    */
   public AwaitToRun(Object namePrefix, Runnable method) {
     this.method = method;
     thread =
-        Thread.ofPlatform().name(namePrefix + "-AwaitToRun").daemon().unstarted(this::runOnSignals);
+        new ThreadPoolExecutor(
+            0,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(1),
+            Thread.ofPlatform().name(namePrefix + "-AwaitToRun").daemon().factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
   }
 
-  /** Starts the thread. Call this method only once. */
+  /** Does nothing, since a signal starts the thread. */
   public AwaitToRun start() {
-    thread.start();
     return this;
   }
 
   /** Makes the method run soon. Does not block. */
   public void signal() {
-    signals.release();
+    thread.execute(this::runForSignal);
   }
 
-  private void runOnSignals() {
-    while (!closed) {
-      try {
-        signals.acquire();
-      } catch (InterruptedException e) {
-        return; // closed
-      }
-      signals.drainPermits();
-      for (int i = 0; i < RUNS && !closed; i++) {
-        runOnce();
-      }
+  private void runForSignal() {
+    for (int i = 0; i < RUNS && !closed; i++) {
+      runOnce();
     }
   }
 
@@ -68,7 +69,7 @@ public final class AwaitToRun implements AutoCloseable {
       method.run();
     } catch (RuntimeException fault) {
       if (!closed) { // after closing, errors are expected
-        LOG.error("{} failed", thread.getName(), fault);
+        LOG.error("{} failed", Thread.currentThread().getName(), fault);
       }
     }
   }
@@ -77,6 +78,6 @@ public final class AwaitToRun implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    thread.interrupt();
+    thread.shutdownNow();
   }
 }

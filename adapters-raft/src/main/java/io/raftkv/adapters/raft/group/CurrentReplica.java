@@ -4,7 +4,11 @@ import io.raftkv.adapters.raft.lifecycle.ReplicaSupervisor;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.adapters.raft.replica.Submitted;
+import io.raftkv.domain.command.CommandBatch;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +44,14 @@ public final class CurrentReplica {
       lastMembers = info.members();
     }
     return info;
+  }
+
+  /** Appends the batch as one entry, if this node leads. */
+  public CompletableFuture<Submitted> submit(CommandBatch batch, ByteBuffer encoded) {
+    Replica open = replica;
+    return open == null
+        ? CompletableFuture.completedFuture(new Submitted.NotLeader())
+        : open.submit(batch, encoded);
   }
 
   /** Returns the members that this node knows, even while it takes no part in Raft. */

@@ -1,40 +1,50 @@
 package io.raftkv.adapters.raft.group;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
  * The threads of a node besides those of Ratis. One runs short tasks that must not block, and one
- * runs the regular tasks that use the disk. A virtual thread runs each other task that may block.
- * The first group has threads of its own; all shards share theirs.
+ * runs the regular tasks that use the disk. Spare threads run delayed tasks that use it. A virtual
+ * thread runs each other task that may block. The first group has threads of its own; all shards
+ * share theirs.
  */
 public final class RaftThreads implements AutoCloseable {
   private static final Logger LOG = LogManager.getLogger(RaftThreads.class);
 
+  /**
+   * The regular tasks of shards begin at multiples of this time, which shortens their pauses by up
+   * to as much. Many shards then share one wake-up, but not so many that they delay other messages.
+   */
+  private static final long SLOT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final ScheduledExecutorService timer;
   private final ScheduledExecutorService disk;
+  private final ExecutorService spare;
   private final boolean ownsThreads;
-  private final List<Future<?>> regular = new CopyOnWriteArrayList<>();
   private final ExecutorService workers =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("raftkv-raft-work-", 0).factory());
 
   public RaftThreads() {
-    this(thread("raftkv-raft-timer"), thread("raftkv-raft-disk"), true);
+    this(thread("raftkv-raft-timer"), thread("raftkv-raft-disk"), spareThreads(), true);
   }
 
   private RaftThreads(
-      ScheduledExecutorService timer, ScheduledExecutorService disk, boolean ownsThreads) {
+      ScheduledExecutorService timer,
+      ScheduledExecutorService disk,
+      ExecutorService spare,
+      boolean ownsThreads) {
+    this.spare = spare;
     this.timer = timer;
     this.disk = disk;
     this.ownsThreads = ownsThreads;
@@ -45,7 +55,17 @@ public final class RaftThreads implements AutoCloseable {
    * delayed tasks still run, so that waiting requests get their refusal.
    */
   public RaftThreads share() {
-    return new RaftThreads(timer, disk, false);
+    return new RaftThreads(timer, disk, spare, false);
+  }
+
+  private static ExecutorService spareThreads() {
+    return new ThreadPoolExecutor(
+        0,
+        Integer.MAX_VALUE,
+        2,
+        TimeUnit.SECONDS,
+        new SynchronousQueue<>(),
+        Thread.ofPlatform().name("raftkv-raft-spare").daemon().factory());
   }
 
   private static ScheduledExecutorService thread(String name) {
@@ -55,11 +75,22 @@ public final class RaftThreads implements AutoCloseable {
 
   /** Runs the task after the delay, unless the node is closed before. The task must not block. */
   public void after(Duration delay, Runnable task) {
+    after(delay, timer, task);
+  }
+
+  private void after(Duration delay, ScheduledExecutorService thread, Runnable task) {
     try {
-      var _ = timer.schedule(() -> guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = thread.schedule(() -> guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       LOG.debug("a task came after the end", e);
     }
+  }
+
+  /**
+   * Runs the task after the delay on a platform thread of its own, where it may wait for the disk.
+   */
+  public void afterAtDisk(Duration delay, Runnable task) {
+    after(delay, () -> spare.execute(() -> guarded(task)));
   }
 
   /** Runs the task regularly, with this pause in between. The task must not block. */
@@ -77,9 +108,17 @@ public final class RaftThreads implements AutoCloseable {
   }
 
   private void every(Duration period, ScheduledExecutorService thread, Runnable task) {
-    regular.add(
-        thread.scheduleWithFixedDelay(
-            () -> guarded(task), period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS));
+    long delay =
+        period.toNanos() - (ownsThreads ? 0 : Math.floorMod(System.nanoTime(), SLOT_NANOS));
+    after(
+        Duration.ofNanos(delay),
+        thread,
+        () -> {
+          if (!workers.isShutdown()) {
+            guarded(task);
+            every(period, thread, task);
+          }
+        });
   }
 
   /** Runs the task on a thread of its own, where it may block. */
@@ -126,10 +165,10 @@ public final class RaftThreads implements AutoCloseable {
 
   @Override
   public void close() {
-    regular.forEach(task -> task.cancel(false));
     if (ownsThreads) {
       timer.shutdownNow();
       disk.shutdownNow();
+      spare.shutdown(); // an interrupt would break an append
     }
     workers.shutdownNow();
   }

@@ -13,7 +13,6 @@ import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaEvents;
-import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
@@ -25,7 +24,6 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaEventHandler implements ReplicaEvents {
   private static final Logger LOG = LogManager.getLogger(ReplicaEventHandler.class);
-
-  /** The time after which a commit is announced to followers, if no other entry follows. */
-  private static final Duration ANNOUNCEMENT_DELAY = Duration.ofMillis(5);
 
   /** The longest time in which a snapshot is loaded, unless its replica has closed meanwhile. */
   private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(10);
@@ -55,7 +50,6 @@ public final class ReplicaEventHandler implements ReplicaEvents {
   private final RaftThreads threads;
   private final RaftObserver observer;
   private final ElectionHistory elections = new ElectionHistory();
-  private final AtomicBoolean announcing = new AtomicBoolean();
 
   public ReplicaEventHandler(
       String group,
@@ -101,24 +95,6 @@ public final class ReplicaEventHandler implements ReplicaEvents {
     divergence.applied(view);
     if (commands > 0) {
       observer.batchApplied(commands);
-    }
-    Replica replica = current.get();
-    if (replica != null && replica.leads() && announcing.compareAndSet(false, true)) {
-      threads.after(ANNOUNCEMENT_DELAY, this::announceCommit);
-    }
-  }
-
-  /** Tells the followers that the last entry is committed. Other entries need no call. */
-  private void announceCommit() {
-    announcing.set(false);
-    Replica replica = current.get();
-    ReplicaInfo info = current.info();
-    if (replica != null && info != null && info.leads() && info.lastIndex() == info.commitIndex()) {
-      for (String member : info.members().names()) {
-        if (!member.equals(identity.nodeId())) {
-          replica.announceCommit(member);
-        }
-      }
     }
   }
 

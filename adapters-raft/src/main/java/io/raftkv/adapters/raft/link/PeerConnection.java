@@ -50,7 +50,8 @@ public final class PeerConnection implements AutoCloseable {
       new AtomicBoolean(); // so that each change is logged once
   private final Runnable tickTask = this::tick;
   private volatile @Nullable Connection connection;
-  private boolean closed; // guarded by this
+  private volatile @Nullable Runnable onLoss;
+  private volatile boolean closed; // written under the lock of this
 
   /**
    * Creates a connection that is not open yet.
@@ -95,6 +96,23 @@ public final class PeerConnection implements AutoCloseable {
         new PendingRequest(ids.incrementAndGet(), kind, request, Long.MAX_VALUE);
     var _ = pending.response.whenComplete(callback);
     open().send(pending);
+  }
+
+  /** Sets what runs when an open connection has ended, and a new one fails without a timeout. */
+  public void onLoss(Runnable action) {
+    onLoss = action;
+  }
+
+  private void checkLoss(Runnable action) {
+    try {
+      dial().close();
+    } catch (IOException e) {
+      LOG.debug("the node at {} accepts no connection", address, e);
+      Throwable why = e instanceof LegacyPeerException ? e.getCause() : e;
+      if (!(why instanceof SocketTimeoutException || why instanceof UnknownHostException)) {
+        action.run();
+      }
+    }
   }
 
   String address() {
@@ -344,6 +362,10 @@ public final class PeerConnection implements AutoCloseable {
       synchronized (this) {
         end = why;
         early.clear();
+      }
+      Runnable action = onLoss;
+      if (action != null && socket != null && !closed) {
+        threads.start(() -> checkLoss(action));
       }
       open.values().forEach(request -> fail(request, why));
     }

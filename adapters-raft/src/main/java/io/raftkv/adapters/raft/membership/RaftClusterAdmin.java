@@ -114,6 +114,12 @@ public final class RaftClusterAdmin implements Cluster {
         replica == null ? 0 : replica.contactMillis());
   }
 
+  @Override
+  public boolean leads() {
+    Replica replica = current.get();
+    return replica != null && replica.leads() && replica.isOpen();
+  }
+
   private AdvertisedAddresses clients(String nodeId) {
     if (nodeId.equals(identity.nodeId())) {
       return network.clients();

@@ -57,7 +57,7 @@ public final class PeerNetwork implements AutoCloseable {
     PeerTls tls = options.tls();
     PeerSecurity security =
         tls == null ? null : new PeerSecurity(tls.keys(), tls.trust(), tls.allowsPlain());
-    connections = new PeerChannels(security, threads);
+    connections = new PeerChannels(security, threads, groups::peerLost);
     shardTransport = new PeerShardTransport(connections);
     endpoint = new PeerEndpoint(groups, security, threads);
   }

@@ -18,6 +18,7 @@ import java.util.UUID;
  *     less than the caller's deadline
  * @param entryBytesMax the largest entry, which holds a batch or the largest request. The group has
  *     a buffer of this size
+ * @param batchLimits how far the leader merges batches
  */
 public record RaftOptions(
     String group,
@@ -28,7 +29,8 @@ public record RaftOptions(
     Duration heartbeatTimeout,
     Duration electionTimeout,
     Duration requestTimeout,
-    int entryBytesMax) {
+    int entryBytesMax,
+    BatchLimits batchLimits) {
   /** The newest entries that the log keeps for followers, although snapshots hold them. */
   public static final int KEPT_ENTRIES = 1_000;
 
@@ -54,6 +56,30 @@ public record RaftOptions(
         electionTimeout,
         requestTimeout,
         16 * MIB);
+  }
+
+  /** Creates the options of a group with the default limits of batches. */
+  public RaftOptions(
+      String group,
+      Path raftFolder,
+      Path memberFile,
+      BatchCipher cipher,
+      StartMode startMode,
+      Duration heartbeatTimeout,
+      Duration electionTimeout,
+      Duration requestTimeout,
+      int entryBytesMax) {
+    this(
+        group,
+        raftFolder,
+        memberFile,
+        cipher,
+        startMode,
+        heartbeatTimeout,
+        electionTimeout,
+        requestTimeout,
+        entryBytesMax,
+        BatchLimits.DEFAULT);
   }
 
   public boolean isFirst() {

@@ -8,6 +8,7 @@ import io.raftkv.adapters.raft.rpc.PeerChannel;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ public final class PeerChannels implements AutoCloseable {
   private final @Nullable PeerSecurity security;
   private final PeerThreads threads;
   private final LegacyGrpcChannels grpc;
+  private final Consumer<String> lost;
 
   private record Opened(PeerConnection connection, PeerChannel channel) {}
 
@@ -27,8 +29,10 @@ public final class PeerChannels implements AutoCloseable {
    *
    * @param security the TLS settings; null for unencrypted connections
    * @param threads the threads of the connections; not closed with them
+   * @param lost gets the address of each node that seems to have ended
    */
-  public PeerChannels(@Nullable PeerSecurity security, PeerThreads threads) {
+  public PeerChannels(@Nullable PeerSecurity security, PeerThreads threads, Consumer<String> lost) {
+    this.lost = lost;
     this.security = security;
     this.threads = threads;
     grpc = new LegacyGrpcChannels(security);
@@ -44,6 +48,7 @@ public final class PeerChannels implements AutoCloseable {
 
   private Opened open(String address) {
     PeerConnection connection = new PeerConnection(address, security, threads);
+    connection.onLoss(() -> lost.accept(address));
     return new Opened(connection, grpc.withFallback(new FramedChannel(connection), address));
   }
 

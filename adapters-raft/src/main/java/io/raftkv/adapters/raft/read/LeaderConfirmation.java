@@ -6,6 +6,7 @@ import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.adapters.raft.support.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,7 +15,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +52,7 @@ public final class LeaderConfirmation {
   /** The voter that answered last. It is asked first, since others may be slow or dead. */
   private volatile String promptVoter = "";
 
+  private final Timeouts timeouts = new Timeouts();
   private final Object lock = new Object();
   private List<CompletableFuture<OptionalLong>> waiting = new ArrayList<>(); // guarded by lock
   private boolean running; // guarded by lock
@@ -199,9 +200,8 @@ public final class LeaderConfirmation {
       }
       Round round = new Round(info);
       round.begin();
-      return round
-          .result
-          .orTimeout(roundTimeout.toMillis(), TimeUnit.MILLISECONDS)
+      return timeouts
+          .limit(round.result, roundTimeout)
           .exceptionally(undecided -> round.endUndecided());
     } catch (RuntimeException error) {
       LOG.error(

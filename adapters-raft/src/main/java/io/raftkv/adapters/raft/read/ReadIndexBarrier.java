@@ -10,6 +10,7 @@ import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.adapters.raft.support.Timeouts;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.ReadBarrier;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.logging.log4j.LogManager;
@@ -78,6 +78,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
    */
   private volatile boolean caughtUp;
 
+  private final Timeouts timeouts = new Timeouts();
   private final Object lock = new Object();
   private List<Waiter> waiting = new ArrayList<>(); // guarded by lock
   private boolean requesting; // guarded by lock
@@ -205,8 +206,8 @@ public final class ReadIndexBarrier implements ReadBarrier {
    */
   private CompletableFuture<OptionalLong> readIndex() {
     try {
-      return requestFromLeader()
-          .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+      return timeouts
+          .limit(requestFromLeader(), REQUEST_TIMEOUT)
           .exceptionally(ReadIndexBarrier::unanswered);
     } catch (RuntimeException error) {
       LOG.error(
@@ -286,11 +287,11 @@ public final class ReadIndexBarrier implements ReadBarrier {
     }
     remindLeader(index);
     var _ =
-        threads
-            .completeOnTimeout(reached.thenApply(_ -> true), timeout, false)
+        timeouts
+            .limit(reached.copy(), timeout)
             .whenComplete(
-                (inTime, error) -> {
-                  boolean fresh = error == null && inTime;
+                (_, error) -> {
+                  boolean fresh = error == null;
                   if (fresh) {
                     caughtUp = true;
                   } else {

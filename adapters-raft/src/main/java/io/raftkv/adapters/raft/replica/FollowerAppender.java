@@ -70,6 +70,8 @@ final class FollowerAppender extends LogAppenderBase {
   /** The first pause between two checks whether the follower has installed its snapshot. */
   private static final long INSTALLING_MILLIS = 20;
 
+  private static final long NO_CALL = -1;
+
   private final Transport transport;
   private final StoredEntries stored;
   private final Consumer<LogAppender> acknowledged;
@@ -88,6 +90,9 @@ final class FollowerAppender extends LogAppenderBase {
   private long installingMillis = INSTALLING_MILLIS; // only used by the appender's own thread
   private volatile boolean keepsUp;
   private volatile boolean sleeping;
+
+  /** The call id of the last request if that is a heartbeat under way. Written under the lock. */
+  private volatile long openHeartbeat = NO_CALL;
 
   /**
    * A request that is under way.
@@ -213,7 +218,7 @@ final class FollowerAppender extends LogAppenderBase {
 
   /** Returns whether the follower may not know of the last commit, and no entry tells it now. */
   private boolean lacksCommit() {
-    return getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex()
+    return hasNewsOfCommit()
         && getFollower().getLastRpcSendTime().elapsedTimeMs() >= COMMIT_MILLIS
         && !hasPendingDataRequests(); // else it could not use the news
   }
@@ -256,6 +261,7 @@ final class FollowerAppender extends LogAppenderBase {
     }
     int bytes = entries == 0 ? 0 : request.getSerializedSize();
     bytesUnderWay += bytes;
+    openHeartbeat = entries == 0 ? callId : NO_CALL;
     underWay.put(callId, new Request(first, bytes, Timestamp.currentTime()));
     getFollower().updateLastRpcSendTime(entries == 0);
     present.append(
@@ -345,12 +351,16 @@ final class FollowerAppender extends LogAppenderBase {
 
   private void clear() {
     underWay.clear();
+    openHeartbeat = NO_CALL;
     entriesUnderWay = 0;
     bytesUnderWay = 0;
     keepsUp = false;
   }
 
   private @Nullable Request end(long callId) {
+    if (callId == openHeartbeat) {
+      openHeartbeat = NO_CALL;
+    }
     Request request = underWay.remove(callId);
     if (request != null && request.hasEntries()) {
       entriesUnderWay--;
@@ -382,7 +392,13 @@ final class FollowerAppender extends LogAppenderBase {
 
   /** Returns whether the follower keeps up, but may not know of the last commit. */
   private boolean awaitsCommit() {
-    return keepsUp && getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex();
+    return keepsUp && hasNewsOfCommit();
+  }
+
+  /** Returns false while a heartbeat is under way: more would make a slow follower slower. */
+  private boolean hasNewsOfCommit() {
+    return openHeartbeat == NO_CALL
+        && getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex();
   }
 
   private void awaitWakeUp(long millis) throws InterruptedException {

@@ -12,6 +12,9 @@ final class FollowerIndexes {
 
   /** Returns the last matching entry by follower; empty if the node does not lead. */
   static Map<String, Long> of(DivisionInfo info) {
+    if (!info.isLeader()) {
+      return Map.of();
+    }
     // Ratis returns names and indexes separately, in the same order. If the members change between
     // the two calls, an index would be given to the wrong follower.
     List<String> names = names(info);

@@ -30,7 +30,9 @@ import org.apache.ratis.rpc.InjectedRpcType;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Elections;
 import org.apache.ratis.server.impl.Followers;
+import org.apache.ratis.server.impl.ServerPools;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -57,6 +59,7 @@ public final class Replica implements Closeable {
   private volatile RaftServer.@Nullable Division division;
   private volatile @Nullable CachedMembers cachedMembers;
   private volatile @Nullable TermIndex lastEntry;
+  private volatile boolean electionsPaused;
 
   private record CachedMembers(RaftConfiguration configuration, Members members) {}
 
@@ -94,6 +97,9 @@ public final class Replica implements Closeable {
     keepExitHandling();
     boolean mayLead = !ports.limit().isSet();
     RaftProperties properties = RatisSettings.of(options, mayLead);
+    if (!network.group().isEmpty()) { // all shards depend on the first group
+      Elections.takeTurns(properties);
+    }
     Parameters parameters = new Parameters();
     InjectedRpcType.use(
         new RaftTransport(
@@ -133,6 +139,7 @@ public final class Replica implements Closeable {
   private void serve(RaftGroupId group) throws IOException {
     RaftServer.Division open = server.getDivision(group);
     division = open;
+    ServerPools.trim(open);
     RaftLog log = open.getRaftLog();
     LongSupplier flushIndex =
         () -> stateMachine.isTruncating() ? RaftLog.INVALID_LOG_INDEX : log.getFlushIndex();
@@ -153,6 +160,7 @@ public final class Replica implements Closeable {
    * once, the replica's long first election timeout has the same effect.
    */
   public void pauseElections() {
+    electionsPaused = true;
     RaftServer.Division open = division;
     if (open != null) {
       administration.pauseElections(open.getMemberId().getGroupId());
@@ -304,6 +312,25 @@ public final class Replica implements Closeable {
           follower,
           last);
       Followers.forgetMatch(open, follower, last);
+    }
+  }
+
+  /** Stops following the leader of the term until it is heard again. May wait for the disk. */
+  public void forgetLeader(String leader, long term) {
+    RaftServer.Division open = division;
+    if (open != null) {
+      Elections.forgetLeader(open, leader, term);
+    }
+  }
+
+  /**
+   * Stands for election, unless a leader is known or there was a vote within the quiet time. May
+   * wait for the disk.
+   */
+  public void campaign(Duration quiet) {
+    RaftServer.Division open = division;
+    if (open != null && !electionsPaused) {
+      Elections.campaign(open, quiet.toMillis());
     }
   }
 

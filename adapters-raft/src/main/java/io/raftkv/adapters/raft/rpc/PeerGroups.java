@@ -82,6 +82,11 @@ public final class PeerGroups implements GroupsService.Groups {
     return replicas.get(cluster);
   }
 
+  /** Tells all groups that the node at the address seems to have ended. */
+  public void peerLost(String address) {
+    handlers.values().forEach(handler -> handler.peerLost(address));
+  }
+
   public @Nullable PeerHandler handler(String name) {
     return handlers.get(name);
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.admission.ConnectionLimit;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +75,18 @@ final class PeerConnectionTest {
 
   private CompletableFuture<byte[]> sendRequest(byte kind, byte[] request) {
     return peerConnection.sendRequest(kind, Payload.of(request), TIMEOUT);
+  }
+
+  @Test
+  void theEndOfTheOtherNodeIsReportedWithoutAFurtherRequest() throws InterruptedException {
+    CountDownLatch lost = new CountDownLatch(1);
+    peerConnection.onLoss(lost::countDown);
+    var _ = sendRequest(ECHO, new byte[1]).join();
+    assertEquals(1, lost.getCount());
+
+    port.close();
+
+    assertTrue(lost.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
   }
 
   @Test

@@ -55,7 +55,7 @@ public final class PeerPair implements AutoCloseable {
   }
 
   public PeerChannels connections(@Nullable PeerSecurity security) {
-    PeerChannels connections = new PeerChannels(security, threads);
+    PeerChannels connections = new PeerChannels(security, threads, _ -> {});
     opened.add(connections::close);
     return connections;
   }

@@ -38,6 +38,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.Timestamp;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +50,7 @@ final class FollowerAppenderTest {
   private final PeerChannel channel = mock(PeerChannel.class);
   private final List<Long> sent = new ArrayList<>();
   private final List<BiConsumer<AppendEntriesReplyProto, Throwable>> responses = new ArrayList<>();
+  private final Semaphore wakeUps = new Semaphore(0);
   private final FollowerAppender sender;
   private long nextIndex = ENTRY;
   private long heartbeatMillis = 100;
@@ -67,13 +69,7 @@ final class FollowerAppenderTest {
     sender =
         spy(
             new FollowerAppender(
-                division,
-                mock(LeaderState.class),
-                follower,
-                transport,
-                stored,
-                _ -> {},
-                new Semaphore(0)));
+                division, mock(LeaderState.class), follower, transport, stored, _ -> {}, wakeUps));
   }
 
   @BeforeEach
@@ -134,6 +130,49 @@ final class FollowerAppenderTest {
     assertEquals(3, sent.size());
     responses.get(1).accept(reply, null);
     assertEquals(4, sent.size());
+  }
+
+  private void commitWithoutFollower() throws IOException {
+    nextIndex = ENTRY + 1;
+    RaftLog log = sender.getRaftLog();
+    FollowerInfo follower = sender.getFollower();
+    when(log.getLastCommittedIndex()).thenReturn(ENTRY);
+    when(follower.getLastRpcSendTime()).thenReturn(Timestamp.currentTime().addTimeMs(-100));
+    doReturn(AppendEntriesRequestProto.getDefaultInstance())
+        .when(sender)
+        .newAppendEntriesRequest(anyLong(), anyBoolean());
+    doAnswer(call -> responses.add(call.getArgument(1))).when(channel).append(any(), any());
+  }
+
+  @Test
+  void aResponseWithoutTheCommitWakesTheAppender() throws Exception {
+    commitWithoutFollower();
+    doAnswer(
+            _ -> { // the appender asks this just before it sleeps
+              responses.getFirst().accept(AppendEntriesReplyProto.getDefaultInstance(), null);
+              assertEquals(1, wakeUps.availablePermits());
+              return 0L;
+            })
+        .when(sender)
+        .getHeartbeatWaitTimeMs();
+    runOnce();
+    verify(sender).notifyLogAppender();
+  }
+
+  @Test
+  void aSlowFollowerGetsOneHeartbeatAboutACommitAtATime() throws Exception {
+    commitWithoutFollower();
+    runOnce();
+    runOnce();
+    assertEquals(1, responses.size());
+
+    responses.getFirst().accept(AppendEntriesReplyProto.getDefaultInstance(), null);
+    runOnce();
+    assertEquals(2, responses.size());
+
+    responses.getLast().accept(null, new IOException("connection reset"));
+    runOnce();
+    assertEquals(3, responses.size());
   }
 
   @Test

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -80,7 +81,7 @@ final class NewReplicaTest {
   private Replica create(Duration timeout) throws IOException {
     PeerChannels connections = mock();
     when(connections.to(any())).thenReturn(channel);
-    groups.add("", mock());
+    groups.add("shard-1", mock());
     Replica replica =
         Replica.open(
             new ReplicaOptions(
@@ -93,7 +94,7 @@ final class NewReplicaTest {
                 new AppliedIndex(),
                 new VoteLimit(),
                 mock()),
-            new ReplicaNetwork("n1:1", "", groups, connections),
+            new ReplicaNetwork("n1:1", "shard-1", groups, connections),
             null,
             MEMBERS);
     replica.createGroup(group.getUuid(), MEMBERS);
@@ -145,6 +146,54 @@ final class NewReplicaTest {
               .sorted()
               .toList()
               .toString());
+    }
+  }
+
+  @Test
+  void aCandidateFollowsALeaderWithoutWaitingForItsVotes() throws Exception {
+    when(channel.requestVote(any(), any())).thenReturn(new CompletableFuture<>());
+    try (Replica replica = create(Duration.ofHours(1))) {
+      replica.campaign(Duration.ZERO);
+      verify(channel, timeout(30_000)).requestVote(any(), any());
+      var followed = new FutureTask<>(() -> send(append(3).setLeaderCommit(-1)));
+      Thread.ofPlatform().daemon().start(followed);
+      assertEquals(AppendResult.SUCCESS, followed.get(30, TimeUnit.SECONDS));
+    }
+  }
+
+  @Test
+  void anElectionWaitsForOthersOfTheProcessAndReturnsItsPermitWithoutAMajority() throws Exception {
+    var field =
+        Class.forName("org.apache.ratis.server.impl.FollowerState").getDeclaredField("ELECTIONS");
+    field.setAccessible(true);
+    Semaphore elections = (Semaphore) field.get(null);
+    when(channel.requestVote(any(), any())).thenReturn(new CompletableFuture<>());
+    elections.acquire(4);
+    try (Replica replica = create(Duration.ofMillis(100))) {
+      while (!elections.hasQueuedThreads() && !Thread.currentThread().isInterrupted()) {
+        Thread.onSpinWait();
+      }
+      assertTrue(divisionOf(replica).getInfo().isFollower());
+
+      elections.release();
+      elections.acquire(); // after the replica, since the semaphore is fair
+      verify(channel, timeout(30_000).atLeastOnce()).requestVote(any(), any());
+    } finally {
+      elections.release(4);
+    }
+  }
+
+  @Test
+  void thePoolsOfAnIdleReplicaHaveNoThreads() throws Exception {
+    var before = Thread.getAllStackTraces().keySet();
+    try (Replica _ = create(Duration.ofHours(1))) {
+      assertEquals(AppendResult.SUCCESS, send(append(1).setLeaderCommit(-1)));
+      for (Thread thread : Thread.getAllStackTraces().keySet()) {
+        if (!before.contains(thread) && thread.getName().startsWith("n1-")) {
+          assertTrue(thread.join(Duration.ofSeconds(30)), thread.getName());
+        }
+      }
+      assertEquals(AppendResult.SUCCESS, send(append(1).setLeaderCommit(-1).addEntries(first(1))));
     }
   }
 

@@ -55,7 +55,8 @@ public final class CaffeinePointReadCache implements PointReadCache {
    *     room
    */
   public CaffeinePointReadCache(long maxEntries, Duration timeToLive) {
-    builder = Caffeine.newBuilder().maximumSize(maxEntries).recordStats();
+    // Evicting a key costs less than waking another thread for that.
+    builder = Caffeine.newBuilder().executor(Runnable::run).maximumSize(maxEntries).recordStats();
     if (!timeToLive.isZero()) {
       builder.expireAfterWrite(timeToLive);
     }

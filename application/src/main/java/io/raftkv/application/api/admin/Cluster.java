@@ -33,6 +33,11 @@ public interface Cluster {
   /** Returns the leadership as this node sees it now. */
   Leadership leadership();
 
+  /** Returns whether this node leads or stands alone. It is cheap enough to poll for each shard. */
+  default boolean leads() {
+    return leadership().isLeader();
+  }
+
   /**
    * Returns the changes of leader that this node has seen since its start, oldest first. The list
    * is bounded.

@@ -142,14 +142,22 @@ public record OrderedTransaction(
 
   /** Returns whether the transaction has no write at all, whatever its conditions choose. */
   public boolean onlyReads() {
-    return operations()
-        .allMatch(
-            operation ->
-                switch (operation) {
-                  case Operation.Read _ -> true;
-                  case Operation.Write _ -> false;
-                  case Operation.Nested(OrderedTransaction inner) -> inner.onlyReads();
-                });
+    return onlyReads(then) && onlyReads(otherwise);
+  }
+
+  private static boolean onlyReads(List<Operation> operations) {
+    for (Operation operation : operations) {
+      boolean reads =
+          switch (operation) {
+            case Operation.Read _ -> true;
+            case Operation.Write _ -> false;
+            case Operation.Nested(OrderedTransaction inner) -> inner.onlyReads();
+          };
+      if (!reads) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the operations that run, depending on whether the conditions held. */

@@ -28,8 +28,9 @@ public interface ReplicatedLog {
   LogStart start(ReplicatedState state) throws IOException;
 
   /**
-   * Appends the batch as one entry. Does not block. The future completes on a thread of the log or
-   * on the caller's. It completes exceptionally only because of a bug.
+   * Appends the batch in one entry, which other batches may share. Does not block. The future
+   * completes on a thread of the log or on the caller's. It completes exceptionally only because of
+   * a bug.
    */
   CompletableFuture<AppendReply> append(CommandBatch batch);
 

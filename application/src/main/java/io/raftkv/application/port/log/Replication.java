@@ -59,6 +59,11 @@ public interface Replication {
   /** Returns how this node takes part now. */
   Participation participation();
 
+  /** Returns {@link Participation#needsRestart}, which a node asks often of each shard. */
+  default boolean needsRestart() {
+    return participation().needsRestart();
+  }
+
   /**
    * The part that a node takes.
    *

@@ -8,6 +8,7 @@ import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.placement.BalancerAction;
 import io.raftkv.application.shard.placement.Cooldowns;
+import io.raftkv.application.shard.placement.LeaderPolicy;
 import io.raftkv.application.shard.placement.MemberChange;
 import io.raftkv.application.shard.placement.ReplicaAllocator;
 import io.raftkv.application.shard.routing.LocalReplicas;
@@ -37,6 +38,7 @@ public final class ReplicaReconciler {
   private final BiConsumer<BalancerAction.Kind, String> observer;
   private final Map<Long, CompletableFuture<?>> changes = new HashMap<>();
   private final Cooldowns<Long> transferred = new Cooldowns<>(Duration.ofMinutes(1));
+  private final LeaderPolicy leaders = new LeaderPolicy();
   private long spreadNanos;
 
   /**
@@ -119,7 +121,7 @@ public final class ReplicaReconciler {
 
   private @Nullable Cluster led(long id) {
     Group group = groups.of(id);
-    return group != null && group.replication().cluster().leadership().isLeader()
+    return group != null && group.replication().cluster().leads()
         ? group.replication().cluster()
         : null;
   }
@@ -142,9 +144,11 @@ public final class ReplicaReconciler {
 
   private void spread(long now) {
     ReplicaAllocator.ReplicaMove move =
-        ReplicaAllocator.ofLeaders(
+        leaders
+            .next(
                 groups.shardClient().stats().clusterView(),
-                shard -> !changes.containsKey(shard.id()) && transferred.isOver(shard.id(), now))
+                shard -> !changes.containsKey(shard.id()) && transferred.isOver(shard.id(), now),
+                now)
             .stream()
             .filter(one -> one.from().equals(groups.shardClient().nodeId()))
             .filter(this::isTargetReady)
@@ -163,7 +167,7 @@ public final class ReplicaReconciler {
                     if (reply instanceof ChangeReply.Done(String leader)) {
                       observer.accept(
                           BalancerAction.Kind.LEADER,
-                          "shard " + id + " is led by " + leader + " now, which led fewer groups");
+                          "shard " + id + " is led by " + leader + " now, to even out the nodes");
                     }
                   }));
     }

@@ -165,7 +165,7 @@ public final class ReplicaHost implements LocalReplicas {
 
   /** Returns whether a shard can only go on after a restart of the process. */
   public boolean needsRestart() {
-    return shards().stream().anyMatch(group -> group.replication().participation().needsRestart());
+    return shards().stream().anyMatch(group -> group.replication().needsRestart());
   }
 
   /** Opens the groups of new shards, removes those that are gone, and shares the memory. Blocks. */

@@ -16,7 +16,7 @@ public sealed interface BalancerAction {
     REPAIR,
     /** A replica moves to even out nodes or zones. */
     BALANCE,
-    /** A leadership passes to a node that leads fewer groups. */
+    /** A leadership passes to a node that leads less load or fewer groups. */
     LEADER
   }
 

@@ -38,9 +38,7 @@ public final class AuthStatePropagator {
   public void reconcileLedGroups() {
     for (Shard shard : groups.map().live()) {
       Group group = groups.of(shard.id());
-      if (group != null
-          && group.replication().cluster().leadership().isLeader()
-          && inFlight.add(shard.id())) {
+      if (group != null && group.replication().cluster().leads() && inFlight.add(shard.id())) {
         var _ =
             propagate(new LocalShard(groups, shard.id(), group))
                 .whenComplete((_, _) -> inFlight.remove(shard.id()));

@@ -122,7 +122,7 @@ public final class LeaseCopies {
   public void endOrphans() {
     for (Shard shard : groups.map().live()) {
       Group group = groups.of(shard.id());
-      if (group != null && group.replication().cluster().leadership().isLeader()) {
+      if (group != null && group.replication().cluster().leads()) {
         var _ = end(group);
       }
     }

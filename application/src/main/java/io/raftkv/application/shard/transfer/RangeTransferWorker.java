@@ -184,9 +184,7 @@ public final class RangeTransferWorker {
   /** Returns the group if this node leads it, and null otherwise. */
   private @Nullable LocalShard led(long id) {
     Group group = id == 0 ? groups.first() : groups.of(id);
-    return group != null
-            && group.store().isOpen()
-            && group.replication().cluster().leadership().isLeader()
+    return group != null && group.store().isOpen() && group.replication().cluster().leads()
         ? new LocalShard(groups, id, group)
         : null;
   }

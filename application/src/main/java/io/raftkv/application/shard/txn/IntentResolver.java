@@ -69,7 +69,7 @@ public final class IntentResolver {
       long since = seenNanos.getOrDefault(held, now);
       seen.put(held, since);
       if (now - since >= ABANDONED.toNanos()
-          && replica.group().replication().cluster().leadership().isLeader()
+          && replica.group().replication().cluster().leads()
           && resolving.add(held)) {
         CompletableFuture<?> end =
             intent.isCommitted() ? complete(groups, intent) : abort(replica, intent);

@@ -54,6 +54,9 @@ public final class SimulatedCluster {
   /** Decides whether an operator cancels a transfer of keys, just before it would end. */
   BooleanSupplier cancels = () -> false;
 
+  /** Decides whether a planned transfer of a leadership succeeds. */
+  BooleanSupplier transfersLeader = () -> true;
+
   int cancelled;
   private final BalancerOptions options;
   private final StateMachine state = new StateMachine(new Retention(10, MIB), ChangeListener.NONE);
@@ -61,6 +64,7 @@ public final class SimulatedCluster {
   private final Map<Long, String> leaders = new HashMap<>();
   private final RebalancePolicy replicas;
   private final SplitMergePolicy ranges;
+  private final LeaderPolicy leaderPolicy = new LeaderPolicy();
   private long index;
   private long nanos;
 
@@ -206,9 +210,11 @@ public final class SimulatedCluster {
         case BalancerAction.SplitInHalf split -> splitInHalf(split.id());
       }
     }
-    for (ReplicaAllocator.ReplicaMove move : ReplicaAllocator.ofLeaders(view, _ -> true)) {
-      leaders.put(move.shard().id(), move.to().id());
-      changes.add(Kind.LEADER);
+    for (ReplicaAllocator.ReplicaMove move : leaderPolicy.next(view, _ -> true, nanos)) {
+      if (transfersLeader.getAsBoolean()) {
+        leaders.put(move.shard().id(), move.to().id());
+        changes.add(Kind.LEADER);
+      }
     }
   }
 

@@ -66,7 +66,8 @@ final class LaggingLog implements ReplicatedLog {
     Cluster cluster =
         replacing(
             Cluster.class,
-            base.cluster(),
+            replacing(
+                Cluster.class, base.cluster(), "leads", () -> hasQuorum && base.cluster().leads()),
             "leadership",
             () -> hasQuorum ? base.cluster().leadership() : LEADERLESS);
     Replication led = replacing(Replication.class, base, "cluster", () -> cluster);

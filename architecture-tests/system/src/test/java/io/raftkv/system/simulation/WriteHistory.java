@@ -5,6 +5,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.LogEntry;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -14,7 +15,7 @@ import java.util.Set;
  */
 final class WriteHistory {
   private final Trace trace;
-  private final Map<Long, Command> writes = new HashMap<>(); // by index
+  private final Map<Long, List<Command>> entries = new HashMap<>(); // by index
   private final Map<Command, Long> indexes = new HashMap<>();
   private final Set<Command> refused = new HashSet<>();
 
@@ -22,8 +23,15 @@ final class WriteHistory {
     this.trace = trace;
   }
 
-  void applied(String node, LogEntry entry) {
-    committed(entry.batch().commands().getFirst(), entry.index(), node + " applies");
+  synchronized void applied(String node, LogEntry entry) {
+    List<Command> writes = entry.batch().commands();
+    if (!entries.computeIfAbsent(entry.index(), _ -> writes).equals(writes)) {
+      trace.fail("a committed entry has changed: " + node + " applies another at " + entry.index());
+    }
+    if (Set.copyOf(writes).size() < writes.size()) {
+      trace.fail("a write is applied twice: " + node + " repeats it in entry " + entry.index());
+    }
+    writes.forEach(write -> committed(write, entry.index(), node + " applies"));
   }
 
   synchronized void replied(Command write, AppendReply reply) {
@@ -36,8 +44,8 @@ final class WriteHistory {
     }
   }
 
-  private synchronized void committed(Command write, long index, String witness) {
-    if (!writes.computeIfAbsent(index, _ -> write).equals(write)) {
+  private void committed(Command write, long index, String witness) {
+    if (!entries.getOrDefault(index, List.of()).contains(write)) {
       trace.fail("a committed entry has changed: " + witness + " another write at " + index);
     }
     long first = indexes.computeIfAbsent(write, _ -> index);
@@ -55,6 +63,6 @@ final class WriteHistory {
 
   /** Returns the number of writes that were acknowledged, or applied by any node. */
   synchronized int committedWrites() {
-    return writes.size();
+    return indexes.size();
   }
 }

@@ -32,7 +32,7 @@ public final class ShardSettings {
           "shards.balance_leaders_every",
           SettingType.DURATION,
           "5s",
-          "how often a node may pass a shard to a leader that leads fewer; 0 switches that off");
+          "how often a node may pass a shard to a less busy leader; 0 switches that off");
 
   public static final Setting<Long> MOVES_AT_ONCE =
       TABLE.plain(

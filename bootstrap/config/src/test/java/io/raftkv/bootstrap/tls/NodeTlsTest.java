@@ -18,6 +18,8 @@ import java.nio.file.attribute.FileTime;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -144,6 +146,13 @@ final class NodeTlsTest {
     write(own, AUTHORITY);
     Files.delete(file("ca.pem"));
     assertRefused("tls.ca_file", "no such file");
+    Files.writeString(file("ca.pem"), own.chainText() + own.chainText().substring(0, 200));
+    assertRefused("tls.ca_file", "a damaged one");
+    byte[] sound = Base64.getMimeDecoder().decode(own.chainText().split("-----", -1)[2]);
+    String longer = Base64.getMimeEncoder().encodeToString(Arrays.copyOf(sound, sound.length + 3));
+    Files.writeString(
+        file("ca.pem"), "-----BEGIN CERTIFICATE-----\n" + longer + "\n-----END CERTIFICATE-----\n");
+    assertRefused("tls.ca_file", "a damaged one");
     Files.writeString(file("ca.pem"), "nothing");
     assertRefused("tls.ca_file", "no certificate");
     write(own, OTHER);

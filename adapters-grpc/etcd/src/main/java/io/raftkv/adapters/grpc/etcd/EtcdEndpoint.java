@@ -7,10 +7,12 @@ import io.raftkv.adapters.grpc.etcd.admin.EtcdClusterService;
 import io.raftkv.adapters.grpc.etcd.admin.EtcdMaintenanceService;
 import io.raftkv.adapters.grpc.etcd.admin.FullScan;
 import io.raftkv.adapters.grpc.etcd.auth.EtcdAuthService;
+import io.raftkv.adapters.grpc.etcd.call.BoundedWait;
 import io.raftkv.adapters.grpc.etcd.call.EtcdAuthInterceptor;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
 import io.raftkv.adapters.grpc.etcd.call.EtcdMethodRules;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.adapters.grpc.etcd.call.StartWait;
 import io.raftkv.adapters.grpc.etcd.gateway.JsonConnection;
 import io.raftkv.adapters.grpc.etcd.gateway.JsonServer;
 import io.raftkv.adapters.grpc.etcd.gateway.ProtocolSwitch;
@@ -33,6 +35,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -52,10 +55,15 @@ public final class EtcdEndpoint {
    */
   private static final int EXCESS_BYTES = 1 << 19;
 
+  /** The time without a leader in which streams that need one wait. */
+  private static final Duration LEADER_WAIT = Duration.ofSeconds(2);
+
   private final GrpcServer server;
+  private final BoundedWait leader;
   private final EtcdWatchService watches;
 
-  private EtcdEndpoint(GrpcServer server, EtcdWatchService watches) {
+  private EtcdEndpoint(GrpcServer server, EtcdWatchService watches, BoundedWait leader) {
+    this.leader = leader;
     this.server = server;
     this.watches = watches;
   }
@@ -81,6 +89,9 @@ public final class EtcdEndpoint {
             useCases.responseBudget(),
             useCases.admissionControl()::hasShards,
             useCases.node()::statistics);
+    BoundedWait leader =
+        new BoundedWait(
+            () -> useCases.cluster().leadership().leaderId() != null, LEADER_WAIT, scheduler);
     GrpcServer.Api api =
         new GrpcServer.Api(
             "raftkv-etcd",
@@ -98,37 +109,40 @@ public final class EtcdEndpoint {
                 new EtcdLockService(responseHeaders),
                 new EtcdElectionService(responseHeaders, reads),
                 new EtcdAuthService(responseHeaders, useCases)),
-            List.of(
-                new EtcdAuthInterceptor(
-                    useCases.admissionControl(), useCases.cluster(), useCases.node())),
+            List.of(new EtcdAuthInterceptor(useCases.admissionControl(), leader, useCases.node())),
             (builder, services) ->
                 configure(
                     builder,
                     options.tls(),
-                    new JsonServer(services, useCases, options.hasMetrics())));
+                    new JsonServer(services, useCases, options.hasMetrics()),
+                    StartWait.begin(() -> useCases.node().status().notReady(), scheduler)));
     GrpcServer server = new GrpcServer(api, options.grpc(), useCases, observer);
     server.start();
-    return new EtcdEndpoint(server, watches);
+    return new EtcdEndpoint(server, watches, leader);
   }
 
   private static void configure(
-      NettyServerBuilder builder, @Nullable ServerTls tls, JsonServer json) {
+      NettyServerBuilder builder,
+      @Nullable ServerTls tls,
+      JsonServer json,
+      CompletableFuture<?> ready) {
     builder
         .maxInboundMessageSize(EtcdOptions.REQUEST_BYTES_MAX + EXCESS_BYTES)
         // The switch has a timeout of its own: gRPC's would end connections without HTTP/2.
         .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
-        .protocolNegotiator(negotiator(tls, json));
+        .protocolNegotiator(negotiator(tls, json, ready));
   }
 
-  private static ProtocolNegotiator negotiator(@Nullable ServerTls tls, JsonServer json) {
+  private static ProtocolNegotiator negotiator(
+      @Nullable ServerTls tls, JsonServer json, CompletableFuture<?> ready) {
     Consumer<ChannelPipeline> http1 = pipeline -> JsonConnection.addTo(pipeline, json);
-    ProtocolSwitch plain = new ProtocolSwitch(null, http1);
+    ProtocolSwitch plain = new ProtocolSwitch(null, http1, ready);
     if (tls == null) {
       return plain;
     }
     // Clients of gRPC know only h2. All others are served by HTTP/1.1.
     ProtocolSwitch secured =
-        new ProtocolSwitch(new ReloadingSslContext(tls, "http/1.1", "h2"), http1);
+        new ProtocolSwitch(new ReloadingSslContext(tls, "http/1.1", "h2"), http1, ready);
     return tls.allowsPlain() ? new GrpcTlsDetection(secured, plain) : secured;
   }
 
@@ -143,6 +157,7 @@ public final class EtcdEndpoint {
 
   /** Ends the streams whose clients need a leader, if there is none. Called regularly. */
   public void tick() {
+    var _ = leader.whenMet(); // so that the wait begins and ends without a call
     watches.tick();
   }
 

@@ -15,7 +15,6 @@ import io.raftkv.adapters.grpc.server.DeferredListener;
 import io.raftkv.adapters.grpc.server.MetricsInterceptor;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.problem.Problem;
@@ -23,6 +22,7 @@ import io.raftkv.domain.access.Action;
 import io.raftkv.protocol.etcd.ClusterGrpc;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Passes calls to etcd's API through the {@link AdmissionControl}. The caller must be known before
@@ -37,15 +37,21 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
   private static final Metadata.Key<String> NEEDS_LEADER = text("hasleader");
 
   private final AdmissionControl admissionControl;
-  private final Cluster cluster;
+  private final BoundedWait leader;
   private final NodeStatusProvider node;
   private volatile boolean hasCaughtUp;
 
+  /**
+   * Creates the interceptor of one server.
+   *
+   * @param leader the wait of streams that need a leader. Their refusal ends a client's watches for
+   *     good, which a short election should not do
+   */
   public EtcdAuthInterceptor(
-      AdmissionControl admissionControl, Cluster cluster, NodeStatusProvider node) {
+      AdmissionControl admissionControl, BoundedWait leader, NodeStatusProvider node) {
     this.node = node;
     this.admissionControl = admissionControl;
-    this.cluster = cluster;
+    this.leader = leader;
   }
 
   private static Metadata.Key<String> text(String name) {
@@ -55,10 +61,28 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    boolean needsLeader = "true".equals(headers.get(NEEDS_LEADER));
-    if (needsLeader && cluster.leadership().leaderId() == null) {
-      return refuse(call, EtcdErrors.NO_LEADER);
+    if (!"true".equals(headers.get(NEEDS_LEADER))) {
+      return admitOnceCaughtUp(call, headers, next, false);
     }
+    CompletableFuture<Boolean> known = leader.whenMet();
+    if (known.getNow(false)) {
+      return admitOnceCaughtUp(call, headers, next, true);
+    }
+    if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+      return refuse(call, EtcdErrors.NO_LEADER); // no budget would count its waiting message
+    }
+    DeferredListener<Q> deferred = new DeferredListener<>(call);
+    deferred.handOver(
+        known,
+        isKnown ->
+            isKnown
+                ? admitOnceCaughtUp(call, headers, next, true)
+                : refuse(call, EtcdErrors.NO_LEADER));
+    return deferred;
+  }
+
+  private <Q, R> ServerCall.Listener<Q> admitOnceCaughtUp(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, boolean needsLeader) {
     // Only the responses about members have no revision in their headers.
     if (hasCaughtUp
         || ClusterGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {

@@ -15,6 +15,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.raftkv.adapters.grpc.server.FirstBytesDecoder;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,10 @@ public final class ProtocolSwitch implements InternalProtocolNegotiator.Protocol
   /** The beginning of each HTTP/2 connection. No method of HTTP/1.1 has this name. */
   private static final byte[] HTTP_2 = {'P', 'R', 'I'};
 
+  /** The bytes from which a connection no longer waits, since no budget counts them. */
+  private static final int WAITING_BYTES_MAX = 1024;
+
+  private final CompletableFuture<?> ready;
   private final @Nullable SslContext tls;
   private final Consumer<ChannelPipeline> http1;
 
@@ -38,8 +43,12 @@ public final class ProtocolSwitch implements InternalProtocolNegotiator.Protocol
    *
    * @param tls the context for new connections; null for plain ones
    * @param http1 adds the handlers for a connection that speaks HTTP/1.1
+   * @param ready completes when gRPC may greet its clients. Until then, they call other nodes or
+   *     wait
    */
-  public ProtocolSwitch(@Nullable SslContext tls, Consumer<ChannelPipeline> http1) {
+  public ProtocolSwitch(
+      @Nullable SslContext tls, Consumer<ChannelPipeline> http1, CompletableFuture<?> ready) {
+    this.ready = ready;
     this.tls = tls;
     this.http1 = http1;
   }
@@ -61,6 +70,7 @@ public final class ProtocolSwitch implements InternalProtocolNegotiator.Protocol
 
   private final class FirstBytes extends FirstBytesDecoder {
     private final GrpcHttp2ConnectionHandler grpc;
+    private boolean isWaiting;
 
     FirstBytes(GrpcHttp2ConnectionHandler grpc) {
       this.grpc = grpc;
@@ -87,7 +97,24 @@ public final class ProtocolSwitch implements InternalProtocolNegotiator.Protocol
           return;
         }
       }
-      speakGrpc(context);
+      if (ready.isDone() || in.readableBytes() > WAITING_BYTES_MAX) {
+        speakGrpc(context);
+      } else if (!isWaiting) {
+        isWaiting = true;
+        var _ =
+            ready.thenRunAsync(
+                () -> {
+                  if (!context.isRemoved()) {
+                    speakGrpc(context);
+                  }
+                },
+                context.executor());
+      }
+    }
+
+    @Override
+    protected boolean knowsProtocol() {
+      return isWaiting;
     }
 
     private void speakGrpc(ChannelHandlerContext context) {

@@ -1,0 +1,59 @@
+package org.apache.ratis.server.impl;
+
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Takes the steps of an election timeout earlier or later. Raft is safe whenever a timeout ends.
+ * This class is in Ratis's package because only that package can access a replica's state. The
+ * steps take the replica's lock, and so may wait for the disk.
+ */
+public final class Elections {
+  private static final String IN_TURNS = "raftkv.elections.in-turns";
+
+  private Elections() {}
+
+  /** Makes a replica wait after its timeout while several others of this process stand. */
+  public static void takeTurns(RaftProperties properties) {
+    properties.setBoolean(IN_TURNS, true);
+  }
+
+  static boolean takesTurns(RaftServer.Division division) {
+    return division.getRaftServer().getProperties().getBoolean(IN_TURNS, false);
+  }
+
+  /** Makes a follower of this leader and term grant pre-votes, until it hears from a leader. */
+  public static void forgetLeader(RaftServer.Division division, String leader, long term) {
+    RaftServerImpl server = (RaftServerImpl) division;
+    synchronized (server) {
+      ServerState state = server.getState();
+      if (server.getInfo().isFollower()
+          && state.getCurrentTerm() == term
+          && RaftPeerId.valueOf(leader).equals(state.getLeaderId())) {
+        state.setLeader(null, "the leader cannot be reached");
+      }
+    }
+  }
+
+  /**
+   * Starts a pre-vote if the replica is a voting follower without a leader.
+   *
+   * @param quietMillis the time for which the replica must have neither voted nor got entries
+   */
+  public static void campaign(RaftServer.Division division, long quietMillis) {
+    RaftServerImpl server = (RaftServerImpl) division;
+    synchronized (server) {
+      FollowerState follower = server.getRole().getFollowerState().orElse(null);
+      if (follower != null
+          && server.isRunning()
+          && server.getInfo().isFollower()
+          && server.getState().getLeaderId() == null
+          && server.getRaftConf().containsInConf(server.getId())
+          && follower.getOutstandingOp() == 0
+          && follower.getLastRpcTime().elapsedTimeMs() >= quietMillis) {
+        server.changeToCandidate(false);
+      }
+    }
+  }
+}
