@@ -18,9 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
 
 /**
- * The training run, in which node n1 and kvcli record what their AOT caches need. Several
- * connections use the common HTTP routes and gRPC methods, first while n1 is the leader. Then n1 is
- * a follower, and the load goes first to n1 and afterwards to the leader.
+ * The training run, in which node n1 and kvcli record what their AOT caches need. The recording
+ * begins with a restart. Several connections use the common HTTP routes and gRPC methods, first
+ * while n1 is the leader. Then n1 is a follower, and the load goes first to n1 and afterwards to
+ * the leader.
  *
  * <p>On a busy machine requests fail and leaders change, so each step is repeated until it has
  * succeeded. The run fails if a node ends, or if a step does not succeed in time.
@@ -84,6 +85,8 @@ final class Training {
 
   private void run(Duration time) throws IOException, InterruptedException {
     TrainingCluster.Node first = cluster.nodes().getFirst();
+    repeat("filling the store", 1, Duration.ZERO, (_, _) -> fill(first));
+    cluster.beginRecording();
     repeat("making n1 the leader", 1, Duration.ZERO, (_, _) -> makeLeader("n1"));
     repeat(
         "running kvcli",
@@ -160,28 +163,39 @@ final class Training {
     }
   }
 
+  /** Leaves the node with a snapshot, and with entries after it. */
+  private void fill(TrainingCluster.Node node) throws Exception {
+    sendSuccessfully(node.http(), "GET", "/ready", "");
+    try (EtcdLoad etcd = EtcdLoad.plain(node.etcd())) {
+      etcd.round(0);
+      administer(node);
+      etcd.round(0);
+    }
+  }
+
   /** Puts load on a node for the given time: over HTTP, gRPC, and etcd's API. */
   private void load(TrainingCluster.Node node, String name, Duration time)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     repeat(
         "the load over HTTP on " + node.id(),
         CONNECTIONS,
-        time.dividedBy(3),
+        time.dividedBy(4),
         (caller, i) ->
             sendRound(node.http(), "training-" + name + "-" + caller + "-" + i % 500, i));
     try (RaftKvClient client = RaftKvClient.connect(node.grpc())) {
       repeat(
           "the load over gRPC on " + node.id(),
           GRPC_CALLERS,
-          time.dividedBy(3),
+          time.dividedBy(4),
           (caller, i) -> callRound(client, "training-grpc-" + name + "-" + caller + "-", i));
     }
-    try (EtcdLoad etcd = new EtcdLoad(node.etcd())) {
+    try (EtcdLoad plain = EtcdLoad.plain(node.etcd());
+        EtcdLoad secured = EtcdLoad.secured(node.etcd(), cluster.certificate())) {
       repeat(
           "the load over etcd's API on " + node.id(),
           GRPC_CALLERS,
-          time.dividedBy(3),
-          (_, i) -> etcd.round(i));
+          time.dividedBy(2),
+          (caller, i) -> (caller == 0 ? secured : plain).round(i));
     }
   }
 

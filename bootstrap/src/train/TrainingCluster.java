@@ -26,8 +26,13 @@ final class TrainingCluster {
   private static final String NO_LOADING =
       " -XX:CompileCommand=quiet -XX:CompileCommand=exclude,java.lang.ClassLoader::loadClass";
 
+  /** Leaves the processors to the node that records. */
+  private static final String LITTLE_COMPILING = "-XX:TieredStopAtLevel=1";
+
   private final Path dist;
   private final Path work;
+  private final TrainingCertificate certificate;
+  private final List<String> free = freeAddresses(12);
   private final List<Node> nodes = new ArrayList<>();
   private final List<Process> processes = new CopyOnWriteArrayList<>();
 
@@ -42,36 +47,52 @@ final class TrainingCluster {
   }
 
   /** Starts the nodes, which end with this JVM at the latest. Data and logs go to {@code work}. */
-  TrainingCluster(Path dist, Path work) throws IOException {
+  TrainingCluster(Path dist, Path work) throws IOException, InterruptedException {
     this.dist = dist;
     this.work = work;
     Runtime.getRuntime().addShutdownHook(new Thread(this::kill));
-    List<String> free = freeAddresses(12);
-    String members = "n1=%s,n2=%s,n3=%s".formatted(free.get(0), free.get(1), free.get(2));
+    certificate = TrainingCertificate.create(work);
     for (int n = 0; n < 3; n++) {
-      String id = "n" + (n + 1);
-      Process process =
-          start(
-              id,
-              n == 0 ? recording("raftkv") + NO_LOADING : "-XX:TieredStopAtLevel=1",
-              "kvstore",
-              "--server.http-addr=" + free.get(3 + n),
-              "--server.grpc-addr=" + free.get(6 + n),
-              "--etcd.addr=" + free.get(9 + n),
-              "--storage.data-dir=" + work.resolve(id),
-              "--raft.enabled",
-              "--raft.node-id=" + id,
-              "--raft.raft-addr=" + free.get(n),
-              "--raft.raft-dir=" + work.resolve(id).resolve("raft"),
-              "--raft.initial-cluster=" + members);
-      nodes.add(
-          new Node(
-              id,
-              URI.create("http://" + free.get(3 + n)),
-              free.get(6 + n),
-              free.get(9 + n),
-              process));
+      nodes.add(startNode(n, LITTLE_COMPILING));
     }
+  }
+
+  /** Starts a node. Only n1 and n2 also speak TLS, so n1 has peers of both kinds. */
+  private Node startNode(int n, String jvmFlags) throws IOException {
+    String id = "n" + (n + 1);
+    boolean hasTls = n < 2;
+    Process process =
+        start(
+            id,
+            jvmFlags,
+            "kvstore",
+            "--server.http-addr=" + free.get(3 + n),
+            "--server.grpc-addr=" + free.get(6 + n),
+            "--etcd.addr=" + free.get(9 + n),
+            "--storage.data-dir=" + work.resolve(id),
+            "--tls.enabled=" + hasTls,
+            "--tls.allow-plain=" + hasTls,
+            "--tls.cert-file=" + certificate.certificate(),
+            "--tls.ca-file=" + certificate.certificate(),
+            "--tls.key-file=" + certificate.key(),
+            "--raft.enabled",
+            "--raft.node-id=" + id,
+            "--raft.raft-addr=" + free.get(n),
+            "--raft.raft-dir=" + work.resolve(id).resolve("raft"),
+            "--raft.initial-cluster=n1=%s,n2=%s,n3=%s"
+                .formatted(free.get(0), free.get(1), free.get(2)));
+    return new Node(
+        id, URI.create("http://" + free.get(3 + n)), free.get(6 + n), free.get(9 + n), process);
+  }
+
+  /** Restarts n1 for its recording, which thus includes the reading of a snapshot and a log. */
+  void beginRecording() throws IOException, InterruptedException {
+    var _ = await("n1", nodes.getFirst().process().destroyForcibly());
+    nodes.set(0, startNode(0, recording("raftkv") + NO_LOADING));
+  }
+
+  TrainingCertificate certificate() {
+    return certificate;
   }
 
   /** Returns free addresses whose ports are below those that systems give to connections. */

@@ -103,4 +103,20 @@ final class ServerHeapTest {
                     + " KVSTORE_OPTS, such as -Xmx128m")),
         start("KVSTORE_OPTS", "-Xmx16m"));
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-XX:ActiveProcessorCount=4, true, true",
+    "-XX:ActiveProcessorCount=1 -Xmx128m, true, false",
+    "-XX:ActiveProcessorCount=2 -XX:G1HeapRegionSize=32m, true, false",
+    "-XX:ActiveProcessorCount=5, false, false",
+    "-XX:ActiveProcessorCount=16, false, false"
+  })
+  void onlyFewCoresGetLessInliningAndASmallYoungGenerationOfG1(
+      String flags, boolean inlinesLess, boolean isYoungSmall) throws Exception {
+    List<String> arguments = start("KVSTORE_OPTS", flags).lines();
+
+    assertEquals(inlinesLess, arguments.contains("-XX:MaxInlineLevel=5"));
+    assertEquals(isYoungSmall, arguments.contains("-XX:MaxNewSize=48m"));
+  }
 }
