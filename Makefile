@@ -2,6 +2,8 @@
 MVN ?= $(if $(shell command -v mvn),mvn,./mvnw) -B -ntp
 REPORT ?= target/benchmarks.md
 DOCS ?=
+# The parts of bench-goals to run.
+SECTIONS ?= machine kubernetes control-plane one-key shards-goals
 VERSION = $(shell sed -n 's|.*<version>\(.*\)</version>.*|\1|p' pom.xml | head -1)
 
 # The number of power losses in a soak test. The minutes of its kills, or of a simulation.
@@ -17,7 +19,7 @@ SEEDED = $(MVN) -q test -am -Dsurefire.failIfNoSpecifiedTests=false -Djunit.jupi
 
 .PHONY: build run test test-rest test-integration test-chaos simulate soak bench bench-quick bench-cluster bench-cluster-quick \
 	test-chaos-shards test-long test-operator test-recipes test-upgrade bench-shards bench-shards-quick bench-encryption \
-	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick test-coverage \
+	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick bench-goals bench-goals-quick test-coverage \
 	certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean
 
 build:              ## build the server and kvcli in bootstrap/target, if a source has changed
@@ -68,6 +70,10 @@ bench: dist         ## measure one server for half an hour; each benchmark write
 	DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-quick: dist   ## the same, but short, only to see that the benchmarks work
 	DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
+bench-goals: dist   ## measure the goals beside etcd in 23 minutes; DOCS=docs/benchmarks.md also updates the manual
+	SECTIONS="$(SECTIONS)" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
+bench-goals-quick: dist  ## the same in seven minutes, only to see that the benchmark works
+	SECTIONS="$(SECTIONS)" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
 bench-cluster: dist ## compare three nodes with three of etcd for half an hour
 	SECTIONS="machine cluster" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-cluster-quick: dist  ## the same in two minutes, only to see that the benchmark works
@@ -76,7 +82,7 @@ bench-grpc: dist    ## compare gRPC and watches with etcd for half an hour
 	SECTIONS="machine grpc watchers" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-grpc-quick: dist  ## the same in five minutes, only to see that the benchmark works
 	SECTIONS="machine grpc watchers" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-etcd: dist    ## compare with etcd for a quarter of an hour; DOCS=docs/benchmarks.md also updates the manual
+bench-etcd: dist    ## compare with etcd by etcd's own benchmark program, for a quarter of an hour
 	SECTIONS="machine etcd size" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-etcd-quick: dist  ## the same in two minutes, only to see that the benchmark works
 	SECTIONS="machine etcd size" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)

@@ -8,8 +8,11 @@
 #              SECTIONS   the parts to run; by default all of one node: machine jmh commit snapshots size redis;
 #                         "machine cluster" for three nodes, "machine grpc watchers" for gRPC,
 #                         "machine etcd" for etcd's own benchmark program,
-#                         "machine shards-growth shards-costs shards-many" for shards
+#                         "machine shards-growth shards-costs shards-many" for shards,
+#                         "machine kubernetes control-plane one-key shards-goals" for the goals
+#              LOAD       the program in control-plane, if it is built already
 #              DOCS       a document in which the report replaces the text between two marks
+# A section that fails is marked in the report. The others still run, and the exit status is 1.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 effort=${1:-full}
@@ -18,6 +21,8 @@ dist=${DIST:-$(echo bootstrap/target/dist/raftkv-*/ | cut -d' ' -f1)}
 folder=${BENCH_DIR:-bootstrap/benchmarks/target/data}
 sections=${SECTIONS:-machine jmh commit snapshots size redis}
 lib=bootstrap/benchmarks/target/lib
+load=${LOAD:-$PWD/bootstrap/benchmarks/target/load}
+logs=${report%.md}-logs
 begin="<!-- report: generated -->"
 end="<!-- end of report -->"
 
@@ -30,7 +35,7 @@ case $effort in full | quick) ;; *) fail "the effort is full or quick, not $effo
 [ -d "$lib" ] || fail "the benchmarks are not built: run make dist first"
 programs="etcd etcdctl wrk curl"
 case " $sections " in *" redis "*) programs="$programs redis-server redis-benchmark" ;; esac
-case " $sections " in *" cluster "* | *" grpc "* | *" encryption "*) programs="$programs h2load" ;; esac
+case " $sections " in *" cluster "* | *" grpc "* | *" encryption "* | *" one-key "*) programs="$programs h2load" ;; esac
 for program in $programs; do
   command -v "$program" >/dev/null ||
     fail "$program is not installed; on Debian: apt-get install etcd-server etcd-client redis-server redis-tools wrk nghttp2-client curl"
@@ -38,6 +43,15 @@ done
 case " $sections " in *" etcd "*)
   command -v benchmark >/dev/null ||
     fail "benchmark is not installed; in etcd's sources: go build -o /usr/local/bin/benchmark ./tools/benchmark" ;;
+esac
+case " $sections " in *" kubernetes "*)
+  for program in kube-apiserver kube-controller-manager openssl; do
+    command -v "$program" >/dev/null || fail "$program is not in the PATH; see docs/benchmarks.md"
+  done ;;
+esac
+case " $sections " in *" control-plane "*)
+  [ -n "${LOAD:-}" ] || go build -C bootstrap/benchmarks/control-plane -o "$load" . ||
+    fail "cannot build the load of a control plane; install the Go that its go.mod names" ;;
 esac
 if [ -n "${DOCS:-}" ]; then
   grep -qxF "$begin" "$DOCS" && grep -qxF "$end" "$DOCS" || fail "$DOCS lacks the marks $begin and $end"
@@ -58,6 +72,7 @@ measure() { # SECTION FLAGS...
   # shellcheck disable=SC2086
   "$JAVA" $flags -Xlog:disable -Xlog:all=error:stderr -XX:+DisplayVMOutputToStderr \
     --enable-native-access=ALL-UNNAMED "$@" -Draftkv.bench.dir="$folder" -Draftkv.bench.port="${PORT:-0}" \
+    -Draftkv.bench.load="$load" -Draftkv.bench.logs="$logs" \
     -Draftkv.bench.dist="$dist" -cp "$lib/*" io.raftkv.benchmarks.Benchmarks "$section" "$effort"
 }
 
@@ -66,6 +81,8 @@ section() {
     # A fixed heap size, so that no figure depends on when the heap grows.
     # JMH itself still uses methods of which the JDK warns.
     jmh) measure jmh -Xms3g -Xmx3g --sun-misc-unsafe-memory-access=allow ;;
+    # The prober's own optimizing compiler would take processor time from the servers.
+    kubernetes) measure kubernetes -XX:TieredStopAtLevel=1 ;;
     redis)
       if [ "$effort" = quick ]; then
         SECONDS_EACH=1 WARM=2 bootstrap/benchmarks/redis.sh "$dist" "$folder"
@@ -79,6 +96,8 @@ section() {
 
 mkdir -p "$(dirname "$report")"
 rm -rf "$folder"
+failed=
+trap 'exit 130' INT # Ctrl-C ends the run, not only one section
 {
   if [ "$effort" = quick ]; then
     echo "**A quick trial, whose figures mean little.**"
@@ -86,10 +105,15 @@ rm -rf "$folder"
   fi
   for name in $sections; do
     echo "run.sh: $name, from $(date +%T) on" >&2
-    section "$name"
+    if ! text=$(section "$name"); then
+      failed="$failed $name"
+      text="**The section \`$name\` has failed.**"
+    fi
+    printf '%s\n' "$text"
+    printf '%s\n\n' "$text" >&2
     echo
   done
-  echo "JVM flags: \`$flags\`"
+  echo "Servers run by \`bin/kvstore\`. JVM flags of the measuring process: \`$flags\`"
 } >"$report.part"
 mv "$report.part" "$report"
 rm -rf "$folder"
@@ -103,3 +127,4 @@ if [ -n "${DOCS:-}" ]; then
   rm "$DOCS.part"
 fi
 echo "run.sh: the report is in $report" >&2
+[ -z "$failed" ] || fail "these sections have failed:$failed"

@@ -5,16 +5,22 @@ import io.raftkv.benchmarks.cluster.EncryptionCost;
 import io.raftkv.benchmarks.cluster.EtcdToolComparison;
 import io.raftkv.benchmarks.cluster.GrpcComparison;
 import io.raftkv.benchmarks.cluster.ManyShards;
+import io.raftkv.benchmarks.cluster.OneKeyGoals;
 import io.raftkv.benchmarks.cluster.ShardCosts;
+import io.raftkv.benchmarks.cluster.ShardGoals;
 import io.raftkv.benchmarks.cluster.ShardGrowth;
 import io.raftkv.benchmarks.cluster.WatcherCost;
 import io.raftkv.benchmarks.commit.GroupCommitScaling;
+import io.raftkv.benchmarks.controlplane.ControlPlaneComparison;
+import io.raftkv.benchmarks.controlplane.KubernetesComparison;
 import io.raftkv.benchmarks.micro.Microbenchmarks;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Machine;
 import io.raftkv.benchmarks.size.DataSize;
 import io.raftkv.benchmarks.snapshot.SnapshotLatency;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.concurrent.locks.LockSupport;
 
 /** Prints one section of the report; {@code bootstrap/benchmarks/run.sh} joins the sections. */
 public final class Benchmarks {
@@ -23,6 +29,7 @@ public final class Benchmarks {
   /** Runs one benchmark. The arguments are the section's name and the {@link Effort}. */
   public static void main(String[] arguments) throws Exception {
     Effort effort = Effort.valueOf(arguments[1].toUpperCase(Locale.ROOT));
+    Runtime.getRuntime().addShutdownHook(new Thread(Benchmarks::killChildren, "kill-children"));
     System.out.println(
         switch (arguments[0]) {
           case "machine" -> Machine.section();
@@ -38,7 +45,20 @@ public final class Benchmarks {
           case "shards-growth" -> ShardGrowth.section(effort);
           case "shards-costs" -> ShardCosts.section(effort);
           case "shards-many" -> ManyShards.section(effort);
+          case "kubernetes" -> KubernetesComparison.section(effort);
+          case "control-plane" -> ControlPlaneComparison.section(effort);
+          case "one-key" -> OneKeyGoals.section(effort);
+          case "shards-goals" -> ShardGoals.section(effort);
           default -> throw new IllegalArgumentException("no section " + arguments[0]);
         });
+  }
+
+  /** Kills the servers and load generators that remain when a signal ends the benchmark. */
+  private static void killChildren() {
+    // The main thread still runs, and may start a node again when it sees the node end.
+    while (ProcessHandle.current().children().findAny().isPresent()) {
+      ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+      LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
+    }
   }
 }

@@ -78,7 +78,8 @@ final class ClusterReport {
             "RaftKV P99, ms",
             "etcd P99, ms",
             "RaftKV, CPU µs each",
-            "etcd, CPU µs each");
+            "etcd, CPU µs each",
+            "RaftKV, puts an entry");
     for (int i = 0; i < ours.size(); i++) {
       Sample a = ours.get(i);
       Sample b = theirs.get(i);
@@ -90,7 +91,8 @@ final class ClusterReport {
           Figure.of(a.p99Micros() / MILLIS),
           Figure.of(b.p99Micros() / MILLIS),
           Figure.of(a.serverCpuMicros()),
-          Figure.of(b.serverCpuMicros()));
+          Figure.of(b.serverCpuMicros()),
+          operation.kind() == Operation.Kind.PUT ? Figure.of(a.commandsPerEntry()) : Figure.NONE);
     }
     cold.append('\n').append(table.markdown());
   }

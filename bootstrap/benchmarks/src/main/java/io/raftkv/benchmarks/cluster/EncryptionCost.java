@@ -47,6 +47,8 @@ public final class EncryptionCost {
           "least and greatest round",
           "plain, CPU µs each",
           "encrypted, CPU µs each",
+          "plain, puts an entry",
+          "encrypted, puts an entry",
           "costs less than 10 %");
 
   private EncryptionCost(Effort effort, Path distribution, Path folder) {
@@ -112,6 +114,8 @@ public final class EncryptionCost {
         Figure.of(sorted[0]) + " to " + Figure.of(sorted[sorted.length - 1]),
         Figure.of(Sample.median(without).serverCpuMicros()),
         Figure.of(Sample.median(with).serverCpuMicros()),
+        Figure.of(Sample.median(without).commandsPerEntry()),
+        Figure.of(Sample.median(with).commandsPerEntry()),
         Figure.met(Figure.median(sorted) > AIM));
   }
 

@@ -4,12 +4,13 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** An etcd cluster with default settings. Its JSON gateway reports which node leads. */
-final class EtcdServers extends Servers {
+public final class EtcdServers extends Servers {
   private static final String HANDLED = "grpc_server_handled_total";
   private static final Pattern MEMBER = Pattern.compile("\"member_id\":\"(\\d+)\"");
   private static final Pattern LEADER = Pattern.compile("\"leader\":\"(\\d+)\"");
@@ -17,8 +18,13 @@ final class EtcdServers extends Servers {
   private static final String SERVICE = "/etcdserverpb.KV/";
   private static final int SERIALIZABLE = 7;
 
-  EtcdServers(Path folder, int count) {
-    super(folder, count);
+  public EtcdServers(Path folder, int count) {
+    super(folder, count, null);
+  }
+
+  /** Creates servers that require mutual TLS. */
+  public EtcdServers(Path folder, int count, Certificates certificates) {
+    super(folder, count, certificates);
   }
 
   @Override
@@ -28,17 +34,29 @@ final class EtcdServers extends Servers {
 
   @Override
   List<String> command(int node) {
-    return List.of(
-        "etcd",
-        "--name=" + nameOf(node),
-        "--data-dir=" + folder().resolve(nameOf(node)),
-        "--listen-client-urls=" + clientUri(node),
-        "--advertise-client-urls=" + clientUri(node),
-        "--listen-peer-urls=http://" + peerAddress(node),
-        "--initial-advertise-peer-urls=http://" + peerAddress(node),
-        "--initial-cluster=" + memberList("http://"),
-        "--logger=zap",
-        "--log-level=error");
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "etcd",
+                "--name=" + nameOf(node),
+                "--data-dir=" + folder().resolve(nameOf(node)),
+                "--listen-client-urls=" + clientUri(node),
+                "--advertise-client-urls=" + clientUri(node),
+                "--listen-peer-urls=" + scheme() + peerAddress(node),
+                "--initial-advertise-peer-urls=" + scheme() + peerAddress(node),
+                "--initial-cluster=" + memberList(scheme()),
+                "--logger=zap",
+                "--log-level=error"));
+    Certificates certificates = certificates();
+    if (certificates != null) {
+      for (String prefix : List.of("--", "--peer-")) {
+        command.add(prefix + "client-cert-auth");
+        command.add(prefix + "trusted-ca-file=" + certificates.authority());
+        command.add(prefix + "cert-file=" + certificates.certificate(Certificates.node(node)));
+        command.add(prefix + "key-file=" + certificates.key(Certificates.node(node)));
+      }
+    }
+    return command;
   }
 
   @Override
@@ -113,7 +131,7 @@ final class EtcdServers extends Servers {
    * gRPC call may still have the HTTP status 200.
    */
   @Override
-  Shared counters() throws IOException, InterruptedException {
+  public Shared counters() throws IOException, InterruptedException {
     Metrics metrics = metrics(leader());
     double failures = 0;
     for (int node = 0; node < count(); node++) {
@@ -124,7 +142,7 @@ final class EtcdServers extends Servers {
       }
     }
     return new Shared(
-        metrics.sum("etcd_debugging_mvcc_put_total"),
+        metrics.sum("etcd_mvcc_put_total"),
         metrics.sum("etcd_disk_wal_fsync_duration_seconds_count"),
         Double.NaN,
         Double.NaN,

@@ -1,6 +1,7 @@
 package io.raftkv.benchmarks.cluster;
 
 import io.raftkv.benchmarks.report.Effort;
+import io.raftkv.benchmarks.report.Figure;
 import io.raftkv.benchmarks.report.Table;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
@@ -26,7 +27,8 @@ public final class EtcdToolComparison {
   private static final int QUICK_DIVISOR = 10;
 
   private final Effort effort;
-  private final Table figures = new Table(SideBySide.columns("load, connections, clients"));
+  private final Table figures =
+      new Table(SideBySide.columns("load, connections, clients", "RaftKV, commands per entry"));
 
   private EtcdToolComparison(Effort effort) {
     this.effort = effort;
@@ -65,7 +67,11 @@ public final class EtcdToolComparison {
           b.add(sample(theirs, load, shape));
         }
         figures.row(
-            SideBySide.cells(load.label() + ", " + shape, Sample.median(a), Sample.median(b)));
+            SideBySide.cells(
+                load.label() + ", " + shape,
+                Sample.median(a),
+                Sample.median(b),
+                load.writes() ? Figure.of(Sample.median(a).commandsPerEntry()) : Figure.NONE));
       }
     }
   }

@@ -15,15 +15,18 @@ import java.util.List;
  */
 public final class GrpcComparison {
   /** The number of connections, and of requests in flight on each connection. */
-  private record Shape(int connections, int streams) {
+  record Shape(int connections, int streams) {
     @Override
     public String toString() {
       return connections + " × " + streams;
     }
   }
 
+  /** The medians of both stores under one load. */
+  record Medians(Sample ours, Sample theirs) {}
+
   /** The shape for which the report has aims. */
-  private static final Shape USUAL = new Shape(8, 8);
+  static final Shape USUAL = new Shape(8, 8);
 
   private static final List<Shape> FULL_SHAPES =
       List.of(
@@ -76,19 +79,27 @@ public final class GrpcComparison {
       }
       for (Operation operation : operations) {
         for (Shape shape : effort.choose(FULL_SHAPES, List.of(USUAL))) {
-          List<Sample> a = new ArrayList<>();
-          List<Sample> b = new ArrayList<>();
-          for (int round = 0; round < effort.choose(3, 1); round++) {
-            a.add(sample(ours, operation, shape, effort.choose(3, 2)));
-            b.add(sample(theirs, operation, shape, effort.choose(3, 2)));
-          }
-          row(nodes, operation, shape, Sample.median(a), Sample.median(b));
+          Medians medians = inTurns(ours, theirs, operation, shape, effort);
+          row(nodes, operation, shape, medians.ours(), medians.theirs());
         }
       }
     }
   }
 
-  private static Sample sample(Servers servers, Operation operation, Shape shape, int seconds)
+  /** Measures both stores in alternating rounds. */
+  static Medians inTurns(
+      Servers ours, Servers theirs, Operation operation, Shape shape, Effort effort)
+      throws IOException, InterruptedException {
+    List<Sample> a = new ArrayList<>();
+    List<Sample> b = new ArrayList<>();
+    for (int round = 0; round < effort.choose(3, 1); round++) {
+      a.add(sample(ours, operation, shape, effort.choose(3, 2)));
+      b.add(sample(theirs, operation, shape, effort.choose(3, 2)));
+    }
+    return new Medians(Sample.median(a), Sample.median(b));
+  }
+
+  static Sample sample(Servers servers, Operation operation, Shape shape, int seconds)
       throws IOException, InterruptedException {
     int node = servers.nodeFor(operation);
     return Sample.take(

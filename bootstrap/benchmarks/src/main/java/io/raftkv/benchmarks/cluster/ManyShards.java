@@ -5,11 +5,16 @@ import io.raftkv.benchmarks.report.Figure;
 import io.raftkv.benchmarks.report.Table;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The cost of idle shards on three nodes, each of which has a replica of every shard. */
 public final class ManyShards {
   private static final int AT_ONCE = 25;
+
+  /** The mean cost of a node with this number of idle shards. */
+  record Idle(
+      int shards, long threads, long files, long residentBytes, long bufferBytes, double cores) {}
 
   private ManyShards() {}
 
@@ -23,6 +28,21 @@ public final class ManyShards {
             "memory, MB",
             "of it buffers, MB",
             "idle, % of a core");
+    for (Idle idle : measure(effort)) {
+      table.row(
+          Figure.of(idle.shards()),
+          Figure.of(idle.threads()),
+          Figure.of(idle.files()),
+          Figure.megabytes(idle.residentBytes()),
+          Figure.megabytes(idle.bufferBytes()),
+          Figure.of(100 * idle.cores()));
+    }
+    return "### Many shards in one process\n\n" + table.markdown();
+  }
+
+  /** Measures a new cluster with more and more shards. */
+  static List<Idle> measure(Effort effort) throws IOException, InterruptedException {
+    List<Idle> steps = new ArrayList<>();
     try (ShardedServers cluster = new ShardedServers(3)) {
       cluster.start(0);
       int made = 0;
@@ -38,15 +58,16 @@ public final class ManyShards {
         }
         var _ = cluster.idleCores(Duration.ofSeconds(2));
         double idle = cluster.idleCores(Duration.ofSeconds(effort.choose(4, 1)));
-        table.row(
-            Figure.of(shards),
-            Figure.of(cluster.mean("jvm_threads_live_threads")),
-            Figure.of(cluster.mean("process_files_open_files")),
-            Figure.megabytes(cluster.residentBytes()),
-            Figure.megabytes(cluster.mean("jvm_buffer_memory_used_bytes")),
-            Figure.of(100 * idle));
+        steps.add(
+            new Idle(
+                shards,
+                cluster.mean("jvm_threads_live_threads"),
+                cluster.mean("process_files_open_files"),
+                cluster.residentBytes(),
+                cluster.mean("jvm_buffer_memory_used_bytes"),
+                idle));
       }
     }
-    return "### Many shards in one process\n\n" + table.markdown();
+    return steps;
   }
 }

@@ -5,7 +5,7 @@ package io.raftkv.benchmarks.cluster;
  *
  * @param text the whole text
  */
-record Metrics(String text) {
+public record Metrics(String text) {
   /** Returns the sum of a metric's series with these labels, or 0 if no series has them. */
   double sum(String name, String labels) {
     return text.lines()
@@ -16,7 +16,7 @@ record Metrics(String text) {
   }
 
   /** Returns the sum of all series of a metric. */
-  double sum(String name) {
+  public double sum(String name) {
     return sum(name, "");
   }
 }

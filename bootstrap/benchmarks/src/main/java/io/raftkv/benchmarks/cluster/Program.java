@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Runs programs to their end. */
-final class Program {
+public final class Program {
   private Program() {}
 
   /**
@@ -14,7 +14,7 @@ final class Program {
    *
    * @throws IllegalStateException if the program fails; the message holds its output
    */
-  static String output(List<String> command) throws InterruptedException {
+  public static String output(List<String> command) throws InterruptedException {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -10,12 +10,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A RaftKV cluster, or one node, with default settings. Its load comes over HTTP unless gRPC is
  * asked for.
  */
-final class RaftServers extends Servers {
+public final class RaftServers extends Servers {
   private static final Pattern LEADER = Pattern.compile("\"leader_id\":\"n(\\d)\"");
   private static final Pattern READY = Pattern.compile("\"status\":\"ready\"");
 
@@ -29,11 +30,16 @@ final class RaftServers extends Servers {
   private final int[] etcdPorts; // empty if the nodes do not serve etcd's API
 
   RaftServers(Path distribution, Path folder, int count) {
-    this(distribution, folder, count, 0);
+    this(distribution, folder, count, 0, null);
   }
 
-  private RaftServers(Path distribution, Path folder, int count, int withEtcdApi) {
-    super(folder, count);
+  private RaftServers(
+      Path distribution,
+      Path folder,
+      int count,
+      int withEtcdApi,
+      @Nullable Certificates certificates) {
+    super(folder, count, certificates);
     this.distribution = distribution;
     grpcPorts = new int[count];
     etcdPorts = new int[withEtcdApi];
@@ -42,8 +48,14 @@ final class RaftServers extends Servers {
   }
 
   /** Creates servers that serve etcd's API, too. */
-  static RaftServers withEtcdApi(Path distribution, Path folder, int count) {
-    return new RaftServers(distribution, folder, count, count);
+  public static RaftServers withEtcdApi(Path distribution, Path folder, int count) {
+    return new RaftServers(distribution, folder, count, count, null);
+  }
+
+  /** Creates servers that serve etcd's API, too, and require mutual TLS. */
+  public static RaftServers withTls(
+      Path distribution, Path folder, int count, Certificates certificates) {
+    return new RaftServers(distribution, folder, count, count, certificates);
   }
 
   @Override
@@ -68,6 +80,14 @@ final class RaftServers extends Servers {
       command.add("--raft.raft-addr=" + peerAddress(node));
       command.add("--raft.raft-dir=" + data.resolve("raft"));
       command.add("--raft.initial-cluster=" + memberList(""));
+    }
+    Certificates certificates = certificates();
+    if (certificates != null) {
+      command.add("--tls.enabled");
+      command.add("--tls.enable-mtls");
+      command.add("--tls.ca-file=" + certificates.authority());
+      command.add("--tls.cert-file=" + certificates.certificate(Certificates.node(node)));
+      command.add("--tls.key-file=" + certificates.key(Certificates.node(node)));
     }
     return command;
   }
@@ -127,12 +147,12 @@ final class RaftServers extends Servers {
 
   @Override
   URI grpcUri(int node) {
-    return URI.create("http://127.0.0.1:" + grpcPorts[node]);
+    return URI.create(scheme() + "127.0.0.1:" + grpcPorts[node]);
   }
 
   @Override
   URI etcdUri(int node) {
-    return URI.create("http://127.0.0.1:" + etcdPorts[node]);
+    return URI.create(scheme() + "127.0.0.1:" + etcdPorts[node]);
   }
 
   /**
@@ -140,7 +160,7 @@ final class RaftServers extends Servers {
    * cancelled are no failures: etcd's client ends streams like that.
    */
   @Override
-  Shared counters() throws IOException, InterruptedException {
+  public Shared counters() throws IOException, InterruptedException {
     Metrics leading = metrics(leader());
     double reads = 0;
     double confirmations = 0;

@@ -3,6 +3,7 @@ package io.raftkv.benchmarks.cluster;
 import io.raftkv.benchmarks.size.FreePort;
 import io.raftkv.benchmarks.size.Memory;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,9 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** One server or a cluster, each node in its own process. For use by one thread. */
-abstract class Servers implements AutoCloseable {
+public abstract class Servers implements AutoCloseable {
   /** The key that every load reads and writes, in RaftKV and in etcd. */
   static final String KEY = "key-of-the-benchmark";
 
@@ -25,22 +29,32 @@ abstract class Servers implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final long POLL_MILLIS = 20;
+  private static final Duration NODE_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration HEALTH_INTERVAL = Duration.ofMillis(100);
 
   private final Path folder;
   private final int[] clientPorts;
   private final int[] peerPorts;
   private final GrpcLoad grpc;
   private final List<Process> processes = new ArrayList<>();
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final @Nullable Certificates certificates;
+  private final HttpClient http;
+  private final CompilerClock compilers = new CompilerClock();
+  private Map<String, String> variables = Map.of();
+  private Duration cpuOfEnded = Duration.ZERO;
   private double startedInSeconds;
   private int leader;
 
   /**
    * Chooses the ports but starts nothing. The folder is for the servers' data and logs, and for the
    * messages of the load generator.
+   *
+   * @param certificates the certificates for mutual TLS with clients and peers, or null for no TLS
    */
-  Servers(Path folder, int count) {
+  Servers(Path folder, int count, @Nullable Certificates certificates) {
+    HttpClient.Builder client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    http = (certificates == null ? client : client.sslContext(certificates.context())).build();
+    this.certificates = certificates;
     this.folder = folder;
     clientPorts = new int[count];
     peerPorts = new int[count];
@@ -100,12 +114,12 @@ abstract class Servers implements AutoCloseable {
     return grpc.run(grpcUri(node), call(kind), connections, streams, seconds);
   }
 
-  final int count() {
+  public final int count() {
     return clientPorts.length;
   }
 
   /** Returns what the servers have counted so far. */
-  abstract Shared counters() throws IOException, InterruptedException;
+  public abstract Shared counters() throws IOException, InterruptedException;
 
   /** Starts all nodes. Waits until they agree on a leader and it has taken writes. */
   void start() throws IOException, InterruptedException {
@@ -114,30 +128,117 @@ abstract class Servers implements AutoCloseable {
 
   /** Works as {@link #start()}, with more variables in the environment of the nodes. */
   void start(Map<String, String> variables) throws IOException, InterruptedException {
-    Files.createDirectories(folder);
+    this.variables = variables;
     long began = System.nanoTime();
-    for (int node = 0; node < count(); node++) {
-      ProcessBuilder builder =
-          new ProcessBuilder(command(node))
-              .redirectErrorStream(true)
-              .redirectOutput(folder.resolve(nameOf(node) + ".log").toFile());
-      builder.environment().keySet().removeIf(name -> name.matches("(RAFTKV|ETCD)_.*"));
-      builder.environment().putAll(variables);
-      processes.add(builder.start());
-    }
+    launchAll();
     while (!isReady()) {
-      for (int node = 0; node < count(); node++) {
-        if (!processes.get(node).isAlive()) {
-          throw new IllegalStateException(
-              name() + " ended: " + Files.readString(folder.resolve(nameOf(node) + ".log")));
-        }
-      }
+      checkAlive();
       if (System.nanoTime() - began > TIMEOUT.toNanos()) {
         throw new IllegalStateException(name() + " found no leader within " + TIMEOUT);
       }
       var _ = processes.getFirst().waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
     startedInSeconds = (System.nanoTime() - began) / (double) TimeUnit.SECONDS.toNanos(1);
+  }
+
+  /** Starts all nodes, with their data if they have run before. Sends no load to warm them up. */
+  public void startCold() throws IOException, InterruptedException {
+    launchAll();
+    awaitHealthy();
+  }
+
+  /** Starts a node that has ended, and waits until all nodes are healthy. */
+  public void startAgain(int node) throws IOException, InterruptedException {
+    processes.set(node, launch(node));
+    awaitHealthy();
+  }
+
+  private void launchAll() throws IOException {
+    Files.createDirectories(folder);
+    processes.clear();
+    for (int node = 0; node < count(); node++) {
+      processes.add(launch(node));
+    }
+  }
+
+  private Process launch(int node) throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(command(node))
+            .redirectErrorStream(true)
+            .redirectOutput(Redirect.appendTo(logOf(node).toFile()));
+    builder.environment().keySet().removeIf(name -> name.matches("(RAFTKV|ETCD)_.*"));
+    builder.environment().putAll(variables);
+    return builder.start();
+  }
+
+  private Path logOf(int node) {
+    return folder.resolve(nameOf(node) + ".log");
+  }
+
+  /** Fails if a node has ended. The message holds the node's log. */
+  public void checkAlive() throws IOException {
+    for (int node = 0; node < count(); node++) {
+      if (!processes.get(node).isAlive()) {
+        throw new IllegalStateException(name() + " ended: " + Files.readString(logOf(node)));
+      }
+    }
+  }
+
+  private void awaitHealthy() throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    int node = 0;
+    while (node < count()) {
+      try {
+        URI health = etcdUri(node).resolve("/health");
+        var _ = send(HttpRequest.newBuilder(health).timeout(NODE_TIMEOUT).build());
+        node++;
+      } catch (IOException notYet) {
+        checkAlive();
+        if (System.nanoTime() - began > NODE_TIMEOUT.toNanos()) {
+          throw new IOException(name() + " is not healthy after " + NODE_TIMEOUT, notYet);
+        }
+        Thread.sleep(HEALTH_INTERVAL);
+      }
+    }
+  }
+
+  /** Stops a node with SIGTERM, and waits for its end. */
+  public void stop(int node) throws IOException, InterruptedException {
+    end(List.of(processes.get(node)), Process::destroy);
+  }
+
+  /** Kills the current leader, waits for its end, and returns its number. */
+  public int crashLeader() throws IOException, InterruptedException {
+    awaitHealthy();
+    int node = leaderKnownTo(0);
+    if (node < 0) {
+      throw new IllegalStateException(name() + " has no leader");
+    }
+    end(List.of(processes.get(node)), Process::destroyForcibly);
+    return node;
+  }
+
+  /** Kills all nodes at once, and waits for their end. */
+  public void crashAll() throws IOException, InterruptedException {
+    end(processes, Process::destroyForcibly);
+  }
+
+  /**
+   * Ends processes and keeps their processor time, including that of the shutdown. Linux adds this
+   * time to the parent's counter, so no other child process may end meanwhile.
+   */
+  private void end(List<Process> ending, Consumer<Process> signal)
+      throws IOException, InterruptedException {
+    checkAlive();
+    double before = CpuClock.now().childrenSeconds();
+    ending.forEach(signal);
+    for (Process process : ending) {
+      if (!process.waitFor(NODE_TIMEOUT)) {
+        throw new IllegalStateException(name() + " has not ended within " + NODE_TIMEOUT);
+      }
+    }
+    double seconds = CpuClock.now().childrenSeconds() - before;
+    cpuOfEnded = cpuOfEnded.plusMillis(Math.round(seconds * 1e3));
   }
 
   private boolean isReady() throws InterruptedException {
@@ -187,17 +288,22 @@ abstract class Servers implements AutoCloseable {
     }
   }
 
-  /** Returns the processor time of all nodes. */
-  Duration cpu() {
-    Duration sum = Duration.ZERO;
+  /** Returns the processor time of all nodes, including their processes before a restart. */
+  public Duration cpu() {
+    Duration sum = cpuOfEnded;
     for (Process process : processes) {
       sum = sum.plus(process.info().totalCpuDuration().orElse(Duration.ZERO));
     }
     return sum;
   }
 
+  /** Returns the part of {@link #cpu} that JIT compilers used. All nodes must be running. */
+  public Duration compilerCpu() throws IOException {
+    return compilers.read(processes);
+  }
+
   /** Returns the resident memory of all nodes. */
-  long residentBytes() throws IOException {
+  public long residentBytes() throws IOException {
     long sum = 0;
     for (Process process : processes) {
       sum += Memory.of(process.pid()).residentBytes();
@@ -209,13 +315,28 @@ abstract class Servers implements AutoCloseable {
     return "n" + (node + 1);
   }
 
-  Path folder() {
+  public Path folder() {
     return folder;
+  }
+
+  /** Returns the certificates, or null if the nodes use no TLS. */
+  @Nullable Certificates certificates() {
+    return certificates;
+  }
+
+  /** Returns the beginning of the nodes' URLs. */
+  String scheme() {
+    return certificates == null ? "http://" : "https://";
+  }
+
+  /** Returns the addresses at which the nodes serve etcd's API. */
+  public List<URI> etcdUris() {
+    return IntStream.range(0, count()).mapToObj(this::etcdUri).toList();
   }
 
   /** Returns the address of a node for clients. */
   URI clientUri(int node) {
-    return URI.create("http://127.0.0.1:" + clientPorts[node]);
+    return URI.create(scheme() + "127.0.0.1:" + clientPorts[node]);
   }
 
   /** Returns the address of a node for the other nodes. */
@@ -246,7 +367,7 @@ abstract class Servers implements AutoCloseable {
   }
 
   /** Ends all nodes at once, without the transfers of leadership that a stop tries. */
-  void kill() {
+  public void kill() {
     processes.forEach(Process::destroyForcibly);
   }
 

@@ -19,34 +19,43 @@ import org.HdrHistogram.Histogram;
 
 /** The costs of forwarding, of transactions over shards, and of a split, on five nodes. */
 public final class ShardCosts {
+  static final int NODES = 5;
+  static final String ONE_SHARD = "transaction in one shard";
+  static final String TWO_SHARDS = "transaction over two shards";
+
   private static final int SLICES = 8;
   private static final int CONNECTIONS = 32;
   private static final Duration GOAL = Duration.ofMillis(200);
 
   private record Side(String name, String kind, int node, List<Integer> slices) {
-    Result run(ShardedServers cluster, int connections, int seconds) throws InterruptedException {
+    Result run(ShardedServers cluster, int connections, int seconds)
+        throws IOException, InterruptedException {
       return cluster.run(kind, List.of(new Load(node, slices, connections)), seconds);
     }
   }
+
+  /** The middle rounds of one kind of request, with one client and with many. */
+  record Cost(String name, Result one, Result many) {}
 
   private ShardCosts() {}
 
   /** Measures, and returns the section of the report. */
   public static String section(Effort effort) throws IOException, InterruptedException {
-    try (ShardedServers cluster = new ShardedServers(5)) {
-      cluster.start(SLICES);
-      cluster.split(0, 1);
-      cluster.split(1, 2);
-      cluster.awaitRest();
+    try (ShardedServers cluster = new ShardedServers(NODES)) {
       return "### Forwarding and transactions, five nodes\n\n"
-          + requests(cluster, effort)
+          + markdown(measure(cluster, effort))
           + "\n### The longest write during a split\n\n"
           + splits(cluster);
     }
   }
 
-  private static String requests(ShardedServers cluster, Effort effort)
+  /** Starts the cluster with two shards, and measures each kind of request. */
+  static List<Cost> measure(ShardedServers cluster, Effort effort)
       throws IOException, InterruptedException {
+    cluster.start(SLICES);
+    cluster.split(0, 1);
+    cluster.split(1, 2);
+    cluster.awaitRest();
     int leader = cluster.leaderOf(0);
     int remote = cluster.otherNode(0, false);
     List<Side> sides =
@@ -56,18 +65,11 @@ public final class ShardCosts {
             new Side("put, forwarded", "PUT", remote, List.of(0)),
             new Side("get at the leader", "GET", leader, List.of(0)),
             new Side("get, forwarded", "GET", remote, List.of(0)),
-            new Side("transaction in one shard", "TXN", leader, List.of(0)),
-            new Side("transaction over two shards", "TXN", leader, List.of(0, 1)));
+            new Side(ONE_SHARD, "TXN", leader, List.of(0)),
+            new Side(TWO_SHARDS, "TXN", leader, List.of(0, 1)));
     for (Side side : sides) {
       var _ = side.run(cluster, CONNECTIONS, effort.choose(2, 1));
     }
-    Table table =
-        new Table(
-            "request",
-            "one client: p50, µs",
-            "p99, µs",
-            CONNECTIONS + " clients: requests/s",
-            "CPU a request, µs");
     Map<Side, List<Result>> ofMany = new HashMap<>();
     Map<Side, List<Result>> ofOne = new HashMap<>();
     for (int round = effort.choose(3, 1); round > 0; round--) {
@@ -76,15 +78,32 @@ public final class ShardCosts {
         ofOne.computeIfAbsent(side, _ -> new ArrayList<>()).add(side.run(cluster, 1, 1));
       }
     }
+    List<Cost> costs = new ArrayList<>();
     for (Side side : sides) {
       Result many = middle(ofMany.getOrDefault(side, List.of()));
       Result one = middle(ofOne.getOrDefault(side, List.of()));
+      costs.add(new Cost(side.name(), one, many));
+    }
+    return costs;
+  }
+
+  private static String markdown(List<Cost> costs) {
+    Table table =
+        new Table(
+            "request",
+            "one client: p50, µs",
+            "p99, µs",
+            CONNECTIONS + " clients: requests/s",
+            "CPU a request, µs",
+            "commands per entry");
+    for (Cost cost : costs) {
       table.row(
-          side.name(),
-          Figure.of(one.p50Micros()),
-          Figure.of(one.p99Micros()),
-          Figure.of(many.perSecond()),
-          Figure.of(many.cpuMicros()));
+          cost.name(),
+          Figure.of(cost.one().p50Micros()),
+          Figure.of(cost.one().p99Micros()),
+          Figure.of(cost.many().perSecond()),
+          Figure.of(cost.many().cpuMicros()),
+          Figure.of(cost.many().commandsPerEntry()));
     }
     return table.markdown();
   }

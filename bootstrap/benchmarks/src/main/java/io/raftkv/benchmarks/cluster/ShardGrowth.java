@@ -18,6 +18,9 @@ public final class ShardGrowth {
   private static final int CONNECTIONS_OF_SLICE = 16;
   private static final int REPLICAS = 3;
 
+  /** The measurements with one number of shards. The sizes are those of one node. */
+  record Step(int shards, Result puts, Result gets, long keyBytes, long residentBytes) {}
+
   private ShardGrowth() {}
 
   /** Measures, and returns the section of the report. */
@@ -28,6 +31,7 @@ public final class ShardGrowth {
             "shards",
             "puts/s",
             "CPU a put, µs",
+            "commands per entry",
             "gets/s",
             "CPU a get, µs",
             "keys of a node, MB",
@@ -35,17 +39,20 @@ public final class ShardGrowth {
     String model = "";
     for (int nodes : effort.choose(List.of(3, 5, 7), List.of(5))) {
       try (ShardedServers cluster = new ShardedServers(nodes)) {
-        cluster.start(SLICES);
-        var _ = measure(cluster, nodes, 0, effort, table);
-        for (int slice = 0; slice < SLICES; slice += 2) {
-          cluster.split(slice, slice + 2);
+        List<Step> steps = grow(cluster, effort);
+        for (Step step : steps) {
+          table.row(
+              Figure.of(nodes),
+              Figure.of(step.shards()),
+              Figure.of(step.puts().perSecond()),
+              Figure.of(step.puts().cpuMicros()),
+              Figure.of(step.puts().commandsPerEntry()),
+              Figure.of(step.gets().perSecond()),
+              Figure.of(step.gets().cpuMicros()),
+              Figure.megabytes(step.keyBytes()),
+              Figure.megabytes(step.residentBytes()));
         }
-        var _ = measure(cluster, nodes, SLICES / 2, effort, table);
-        for (int slice = 1; slice < SLICES; slice += 2) {
-          cluster.split(slice, slice + 1);
-        }
-        Result puts = measure(cluster, nodes, SLICES, effort, table);
-        model = model(nodes, puts, cluster.idleCores(Duration.ofSeconds(2)));
+        model = model(nodes, steps.getLast().puts(), cluster.idleCores(Duration.ofSeconds(2)));
       }
     }
     return "### As nodes and shards are added\n\n"
@@ -54,8 +61,22 @@ public final class ShardGrowth {
         + model;
   }
 
-  private static Result measure(
-      ShardedServers cluster, int nodes, int shards, Effort effort, Table table)
+  /** Starts the cluster, and measures it with 0, 6 and 12 shards. */
+  static List<Step> grow(ShardedServers cluster, Effort effort)
+      throws IOException, InterruptedException {
+    cluster.start(SLICES);
+    Step none = measure(cluster, 0, effort);
+    for (int slice = 0; slice < SLICES; slice += 2) {
+      cluster.split(slice, slice + 2);
+    }
+    Step half = measure(cluster, SLICES / 2, effort);
+    for (int slice = 1; slice < SLICES; slice += 2) {
+      cluster.split(slice, slice + 1);
+    }
+    return List.of(none, half, measure(cluster, SLICES, effort));
+  }
+
+  private static Step measure(ShardedServers cluster, int shards, Effort effort)
       throws IOException, InterruptedException {
     cluster.awaitRest();
     Map<Integer, List<Integer>> led = new TreeMap<>();
@@ -69,16 +90,8 @@ public final class ShardGrowth {
     var _ = cluster.run("PUT", loads, effort.choose(3, 1));
     Result puts = cluster.run("PUT", loads, effort.choose(4, 2));
     Result gets = cluster.run("GET", loads, effort.choose(2, 1));
-    table.row(
-        Figure.of(nodes),
-        Figure.of(shards),
-        Figure.of(puts.perSecond()),
-        Figure.of(puts.cpuMicros()),
-        Figure.of(gets.perSecond()),
-        Figure.of(gets.cpuMicros()),
-        Figure.megabytes(cluster.mean("kvstore_storage_memory_bytes")),
-        Figure.megabytes(cluster.residentBytes()));
-    return puts;
+    return new Step(
+        shards, puts, gets, cluster.mean("kvstore_storage_memory_bytes"), cluster.residentBytes());
   }
 
   /** Extends the last measurement to more nodes. docs/benchmarks.md states the assumptions. */

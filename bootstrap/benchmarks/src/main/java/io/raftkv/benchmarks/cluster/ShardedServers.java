@@ -40,7 +40,12 @@ final class ShardedServers implements AutoCloseable {
   record Load(int node, List<Integer> slices, int connections) {}
 
   /** The result of loads that ran at the same time. The latencies are those of the first load. */
-  record Result(double perSecond, double cpuMicros, double p50Micros, double p99Micros) {}
+  record Result(
+      double perSecond,
+      double cpuMicros,
+      double p50Micros,
+      double p99Micros,
+      double commandsPerEntry) {}
 
   ShardedServers(int nodes) throws IOException {
     folder = WorkFolder.create("shards");
@@ -153,7 +158,8 @@ final class ShardedServers implements AutoCloseable {
   }
 
   /** Runs the loads at the same time. Fails if a request fails, since failures would look fast. */
-  Result run(String kind, List<Load> loads, int seconds) throws InterruptedException {
+  Result run(String kind, List<Load> loads, int seconds) throws IOException, InterruptedException {
+    Shared countedBefore = counters();
     Duration before = servers.cpu();
     List<Generated> all = new ArrayList<>();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
@@ -175,7 +181,20 @@ final class ShardedServers implements AutoCloseable {
             / 1e3
             / all.stream().mapToDouble(Generated::requests).sum(),
         all.getFirst().p50Micros(),
-        all.getFirst().p99Micros());
+        all.getFirst().p99Micros(),
+        kind.equals("GET") ? Double.NaN : counters().since(countedBefore).commandsPerEntry());
+  }
+
+  /** Counts the commands and entries of all replicas, since a node may lack some shards. */
+  private Shared counters() throws IOException, InterruptedException {
+    double commands = 0;
+    double entries = 0;
+    for (int node = 0; node < servers.count(); node++) {
+      Metrics metrics = servers.metrics(node);
+      commands += metrics.sum("raftkv_raft_batch_size_sum");
+      entries += metrics.sum("raftkv_raft_batch_size_count");
+    }
+    return new Shared(commands, entries, 0, 0, 0);
   }
 
   private Generated generate(String kind, Load load, int seconds) throws InterruptedException {

@@ -11,10 +11,10 @@ package io.raftkv.benchmarks.cluster;
  * @param confirmations the number of confirmations for these reads
  * @param failures the number of failed requests, as the servers count them
  */
-record Shared(
+public record Shared(
     double commands, double entries, double reads, double confirmations, double failures) {
   /** Returns the difference from earlier counters. */
-  Shared since(Shared before) {
+  public Shared since(Shared before) {
     return new Shared(
         commands - before.commands,
         entries - before.entries,
@@ -23,7 +23,7 @@ record Shared(
         failures - before.failures);
   }
 
-  double commandsPerEntry() {
+  public double commandsPerEntry() {
     return commands / entries;
   }
 

@@ -1,8 +1,10 @@
 package io.raftkv.benchmarks.store;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -34,6 +36,20 @@ public final class WorkFolder implements AutoCloseable {
 
   public Path path() {
     return path;
+  }
+
+  /**
+   * Copies the files named {@code *.log} to a folder of this name, which outlasts the benchmark.
+   * The system property {@code raftkv.bench.logs} names its parent.
+   */
+  public static void keepLogs(Path folder, String name) throws IOException {
+    Path kept = Path.of(System.getProperty("raftkv.bench.logs", "target/benchmarks-logs"), name);
+    Files.createDirectories(kept);
+    try (DirectoryStream<Path> logs = Files.newDirectoryStream(folder, "*.log")) {
+      for (Path log : logs) {
+        Files.copy(log, kept.resolve(log.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
   }
 
   /** Returns the sum of the lengths of all files in a folder. */

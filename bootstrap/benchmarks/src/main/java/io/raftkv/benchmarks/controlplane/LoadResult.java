@@ -1,0 +1,64 @@
+package io.raftkv.benchmarks.controlplane;
+
+import io.raftkv.benchmarks.cluster.Program;
+import io.raftkv.benchmarks.cluster.Servers;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * One run of the program in {@code bootstrap/benchmarks/control-plane}.
+ *
+ * @param json the line that the program printed
+ * @param usage the cost for the servers
+ */
+record LoadResult(String json, Usage usage) {
+  /** The seconds after which the program is ended. Its requests have no deadline. */
+  private static final int TIMEOUT_SECONDS = 120;
+
+  /** Runs a load at all nodes. The system property {@code raftkv.bench.load} names the program. */
+  static LoadResult measure(Servers servers, String name, int keys, int seconds)
+      throws IOException, InterruptedException {
+    String endpoints =
+        servers.etcdUris().stream().map(URI::getAuthority).collect(Collectors.joining(","));
+    Usage.Meter meter = Usage.start(servers);
+    String json =
+        Program.output(
+            List.of(
+                "timeout",
+                "--verbose",
+                TIMEOUT_SECONDS + "s",
+                System.getProperty("raftkv.bench.load"),
+                "-at=" + endpoints,
+                "-do=" + name,
+                "-keys=" + keys,
+                "-size=500",
+                "-seconds=" + seconds));
+    return new LoadResult(json, meter.stop());
+  }
+
+  /** Returns a number that the program printed. Latencies are in ms. */
+  double field(String field) {
+    Matcher number = Pattern.compile("\"" + field + "\":([-+.e\\d]+)").matcher(json);
+    if (!number.find()) {
+      throw new IllegalStateException("the load printed no " + field + ": " + json);
+    }
+    return Double.parseDouble(number.group(1));
+  }
+
+  double perSecond() {
+    return field("rate");
+  }
+
+  /** Returns the servers' processor time for each successful request. */
+  double cpuMicros() {
+    return usage.cpuSeconds() * 1e6 / field("n");
+  }
+
+  long failed() {
+    return (long) field("failed");
+  }
+}
