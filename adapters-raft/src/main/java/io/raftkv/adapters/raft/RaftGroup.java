@@ -254,7 +254,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
                 limit,
                 network.shardTransport(),
                 threads,
-                new EarlyElection(options.group(), node.nodeId(), current, threads)));
+                new EarlyElection(
+                    options.group(), node.nodeId(), current, threads, options.heartbeatTimeout())));
   }
 
   @Override

@@ -3,11 +3,10 @@ package io.raftkv.adapters.raft.lifecycle;
 import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.replica.Replica;
-import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Replaces a leader whose process has ended, without waiting for the election timeout. The
@@ -18,66 +17,91 @@ public final class EarlyElection {
   /** The time in which the other followers notice the loss too. */
   private static final Duration FIRST_DELAY = Duration.ofMillis(30);
 
-  /** The time that each follower has for its election. */
-  private static final Duration TURN = Duration.ofMillis(150);
-
-  /** The turns of each follower. After them, the election timeout applies. */
-  private static final int ROUNDS = 2;
+  /** The time for a follower's first election. It doubles each round, since a disk may be slow. */
+  private static final Duration FIRST_TURN = Duration.ofMillis(150);
 
   private final String group;
   private final String nodeId;
   private final CurrentReplica current;
   private final RaftThreads threads;
+  private final Duration timeout;
 
-  public EarlyElection(String group, String nodeId, CurrentReplica current, RaftThreads threads) {
+  /** The number of times that the turns have begun. Only the latest turns go on. */
+  private final AtomicLong attempts = new AtomicLong();
+
+  /**
+   * One chance of a follower to stand.
+   *
+   * @param delay the time from its previous turn, or from the loss
+   * @param quiet the time that it leaves to a candidate for which it has voted
+   */
+  record Turn(Duration delay, Duration quiet) {}
+
+  /** Creates the election of one group. After the timeout, Raft's own timer takes over. */
+  public EarlyElection(
+      String group, String nodeId, CurrentReplica current, RaftThreads threads, Duration timeout) {
+    this.timeout = timeout;
     this.group = group;
     this.nodeId = nodeId;
     this.current = current;
     this.threads = threads;
   }
 
-  /** Notes that the connection to this address has ended, and that no new one can be opened. */
+  /**
+   * Notes that this address accepts no connections. A message that was still under way may make the
+   * node follow that leader again, so the caller repeats this for a while.
+   */
   public void peerLost(String address) {
-    threads.after(Duration.ZERO, () -> begin(address));
+    Replica replica = current.get();
+    String leader = replica == null ? null : replica.leaderId();
+    if (replica != null && leader != null && address.equals(replica.members().address(leader))) {
+      threads.afterAtDisk(Duration.ZERO, () -> begin(replica, leader));
+    }
   }
 
-  private void begin(String address) {
-    Replica replica = current.get();
-    ReplicaInfo info = current.info();
-    String leader = info == null ? null : info.leaderId();
-    if (replica == null
-        || info == null
-        || leader == null
-        || !address.equals(info.members().address(leader))) {
+  private void begin(Replica replica, String leader) {
+    long term = replica.term();
+    if (replica.forgetLeader(leader, term)) {
+      List<String> followers = new ArrayList<>(replica.members().names());
+      followers.remove(leader);
+      stand(replica, term, attempts.incrementAndGet(), turns(group, followers, nodeId, timeout));
+    }
+  }
+
+  /** Schedules one turn at a time, so that a pause of the process does not use up several. */
+  private void stand(Replica replica, long term, long attempt, List<Turn> turns) {
+    if (turns.isEmpty()) {
       return;
     }
-    Runnable forget = () -> replica.forgetLeader(leader, info.term());
-    threads.afterAtDisk(Duration.ZERO, forget);
-    threads.afterAtDisk(FIRST_DELAY.dividedBy(2), forget); // its last message may have come late
-    List<String> followers = new ArrayList<>(info.members().names());
-    followers.remove(leader);
-    for (Duration delay : turns(group, followers, nodeId)) {
-      threads.afterAtDisk(
-          delay,
-          () -> {
-            // A follower that has just voted leaves time to that candidate.
-            boolean isFirst = delay.equals(FIRST_DELAY) && replica.term() == info.term();
-            if (isFirst) {
-              forget.run(); // a late timer starts all tasks at once
-            }
-            replica.campaign(isFirst ? Duration.ZERO : TURN.minus(FIRST_DELAY));
-          });
-    }
+    Turn turn = turns.getFirst();
+    threads.afterAtDisk(
+        turn.delay(),
+        () -> {
+          if (attempts.get() == attempt && replica.leaderId() == null) {
+            boolean isFirst = turn.delay().equals(FIRST_DELAY) && replica.term() == term;
+            replica.campaign(isFirst ? Duration.ZERO : turn.quiet());
+            stand(replica, term, attempt, turns.subList(1, turns.size()));
+          }
+        });
   }
 
-  /** Returns when a node stands. The order differs between groups, which spreads their leaders. */
-  static List<Duration> turns(String group, List<String> followers, String nodeId) {
+  /** Returns a node's turns. The order differs between groups, which spreads their leaders. */
+  static List<Turn> turns(String group, List<String> followers, String nodeId, Duration timeout) {
     if (!followers.contains(nodeId)) {
       return List.of();
     }
     int rank = Math.floorMod((long) group.hashCode() + followers.indexOf(nodeId), followers.size());
-    return LongStream.range(0, ROUNDS)
-        .mapToObj(round -> FIRST_DELAY.plus(TURN.multipliedBy(round * followers.size() + rank)))
-        .toList();
+    List<Turn> turns = new ArrayList<>();
+    Duration roundStart = FIRST_DELAY;
+    Duration previous = Duration.ZERO;
+    for (Duration length = FIRST_TURN;
+        roundStart.compareTo(timeout) < 0;
+        length = length.multipliedBy(2)) {
+      Duration start = roundStart.plus(length.multipliedBy(rank));
+      turns.add(new Turn(start.minus(previous), length.minus(FIRST_DELAY)));
+      previous = start;
+      roundStart = roundStart.plus(length.multipliedBy(followers.size()));
+    }
+    return turns;
   }
 }

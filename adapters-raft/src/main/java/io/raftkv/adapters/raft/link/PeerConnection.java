@@ -39,6 +39,8 @@ public final class PeerConnection implements AutoCloseable {
   private static final int CONNECT_MILLIS = 1_000;
 
   private static final int GREETING_MILLIS = 5_000;
+  private static final long LOSS_PAUSE_MILLIS_MIN = 15;
+  private static final long LOSS_PAUSE_MILLIS_MAX = 2_000;
 
   private final String address;
   private final String host;
@@ -98,20 +100,31 @@ public final class PeerConnection implements AutoCloseable {
     open().send(pending);
   }
 
-  /** Sets what runs when an open connection has ended, and a new one fails without a timeout. */
+  /**
+   * Sets what runs when an open connection has ended, and a new one fails without a timeout. It
+   * runs again for some seconds, as long as new ones fail so.
+   */
   public void onLoss(Runnable action) {
     onLoss = action;
   }
 
-  private void checkLoss(Runnable action) {
+  private void checkLoss(Runnable action, long pauseMillis) {
+    if (!closed && isRefused()) {
+      action.run();
+      if (pauseMillis <= LOSS_PAUSE_MILLIS_MAX) {
+        threads.startAfter(pauseMillis, () -> checkLoss(action, 2 * pauseMillis));
+      }
+    }
+  }
+
+  private boolean isRefused() {
     try {
       dial().close();
+      return false;
     } catch (IOException e) {
       LOG.debug("the node at {} accepts no connection", address, e);
       Throwable why = e instanceof LegacyPeerException ? e.getCause() : e;
-      if (!(why instanceof SocketTimeoutException || why instanceof UnknownHostException)) {
-        action.run();
-      }
+      return !(why instanceof SocketTimeoutException || why instanceof UnknownHostException);
     }
   }
 
@@ -284,6 +297,9 @@ public final class PeerConnection implements AutoCloseable {
         NonBlockingSocket greeted = dial();
         FrameLoop reading = new FrameLoop(greeted, this);
         loop = reading;
+        if (closed) {
+          throw new IOException("this node stops"); // close() found no loop to end
+        }
         synchronized (this) {
           for (PendingRequest request : early) {
             greeted.send(request.kind(), request.id(), request.payload());
@@ -365,7 +381,7 @@ public final class PeerConnection implements AutoCloseable {
       }
       Runnable action = onLoss;
       if (action != null && socket != null && !closed) {
-        threads.start(() -> checkLoss(action));
+        threads.start(() -> checkLoss(action, LOSS_PAUSE_MILLIS_MIN));
       }
       open.values().forEach(request -> fail(request, why));
     }

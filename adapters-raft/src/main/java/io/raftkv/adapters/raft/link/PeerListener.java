@@ -228,6 +228,9 @@ public final class PeerListener implements AutoCloseable {
     void run() throws IOException {
       open.add(this);
       try {
+        if (!listening.isOpen()) {
+          throw new ClosedChannelException(); // a greeting would say that this node is alive
+        }
         socket.handshake(GREETING_MILLIS);
         socket.send(Frame.HELLO, 0, Payload.NONE);
       } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.link;
 
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -30,6 +31,11 @@ public final class PeerThreads implements AutoCloseable {
   /** Runs the task on a thread of its own, where it may block. */
   void start(Runnable task) {
     var _ = Thread.ofPlatform().name("raftkv-peer").daemon().start(task);
+  }
+
+  /** Calls {@link #start} after the delay. */
+  void startAfter(long millis, Runnable task) {
+    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, this::start).execute(task);
   }
 
   /** Runs the task ten times a second until it is removed. It must not block or fail. */

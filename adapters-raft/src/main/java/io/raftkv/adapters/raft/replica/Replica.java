@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -315,12 +316,25 @@ public final class Replica implements Closeable {
     }
   }
 
-  /** Stops following the leader of the term until it is heard again. May wait for the disk. */
-  public void forgetLeader(String leader, long term) {
+  /** Returns the leader that this replica knows, or null. Does not wait for the disk. */
+  public @Nullable String leaderId() {
     RaftServer.Division open = division;
-    if (open != null) {
-      Elections.forgetLeader(open, leader, term);
-    }
+    return open == null ? null : Objects.toString(open.getInfo().getLeaderId(), null);
+  }
+
+  /** Returns the members that this replica knows. Does not wait for the disk. */
+  public Members members() {
+    RaftServer.Division open = division;
+    return open == null ? Members.NONE : Members.of(open.getRaftConf());
+  }
+
+  /**
+   * Stops following the leader of the term until it is heard again. Returns whether this node
+   * followed it. May wait for the disk.
+   */
+  public boolean forgetLeader(String leader, long term) {
+    RaftServer.Division open = division;
+    return open != null && Elections.forgetLeader(open, leader, term);
   }
 
   /**

@@ -78,11 +78,12 @@ final class PeerConnectionTest {
   }
 
   @Test
-  void theEndOfTheOtherNodeIsReportedWithoutAFurtherRequest() throws InterruptedException {
-    CountDownLatch lost = new CountDownLatch(1);
+  void theEndOfTheOtherNodeIsReportedRepeatedlyWithoutAFurtherRequest()
+      throws InterruptedException {
+    CountDownLatch lost = new CountDownLatch(3);
     peerConnection.onLoss(lost::countDown);
     var _ = sendRequest(ECHO, new byte[1]).join();
-    assertEquals(1, lost.getCount());
+    assertEquals(3, lost.getCount());
 
     port.close();
 

@@ -23,8 +23,11 @@ public final class Elections {
     return division.getRaftServer().getProperties().getBoolean(IN_TURNS, false);
   }
 
-  /** Makes a follower of this leader and term grant pre-votes, until it hears from a leader. */
-  public static void forgetLeader(RaftServer.Division division, String leader, long term) {
+  /**
+   * Makes a follower of this leader and term grant pre-votes, until it hears from a leader. Returns
+   * whether it was such a follower.
+   */
+  public static boolean forgetLeader(RaftServer.Division division, String leader, long term) {
     RaftServerImpl server = (RaftServerImpl) division;
     synchronized (server) {
       ServerState state = server.getState();
@@ -32,7 +35,9 @@ public final class Elections {
           && state.getCurrentTerm() == term
           && RaftPeerId.valueOf(leader).equals(state.getLeaderId())) {
         state.setLeader(null, "the leader cannot be reached");
+        return true;
       }
+      return false;
     }
   }
 
