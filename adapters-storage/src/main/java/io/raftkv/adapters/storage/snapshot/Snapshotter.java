@@ -27,24 +27,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Snapshotter {
   private static final Logger LOG = LogManager.getLogger(Snapshotter.class);
-  private static final int LOG_SHARE = 4;
 
   /** The number of further images to try if keys move from shard to shard. */
   private static final int ATTEMPTS = 100;
 
-  private static final long LONG_LOG_BYTES = 256L << 20;
-
-  /** Values that go to files pay for a snapshot once they are this many times its size. */
-  private static final int VALUES_PER_SNAPSHOT = 4;
-
-  /**
-   * The most bytes of such values that a start should write again, unless the snapshot has more.
-   */
-  private static final long VALUE_BYTES_MAX = 1L << 30;
-
   private final SnapshotFolder snapshots;
   private final CompactableLog log;
-  private final long every;
+  private final SnapshotPolicy policy;
   private final SnapshotObserver observer;
   private final ReplicatedState state;
   private final Executor executor;
@@ -52,11 +41,6 @@ public final class Snapshotter {
   private final List<CompletableFuture<SnapshotReply>> waiting = new ArrayList<>();
   private List<CompletableFuture<SnapshotReply>> currentCallers = List.of();
   private @Nullable Snapshot newest; // used by the executor's thread only
-  private volatile long newestBytes;
-  private volatile long historyBytes; // in the newest snapshot; 0 if an earlier process took it
-  private long writesSince;
-  private long logBytesSince;
-  private long valueBytesBefore; // at the last snapshot, as the value log counts them
   private boolean hasUnusedFiles;
   private boolean running;
   private volatile boolean closing;
@@ -93,7 +77,7 @@ public final class Snapshotter {
       Runnable whenEnded) {
     this.snapshots = snapshots;
     this.log = log;
-    this.every = every;
+    policy = new SnapshotPolicy(every, () -> snapshots.values().addedBytes());
     this.observer = observer;
     this.state = state;
     this.executor = executor;
@@ -102,39 +86,10 @@ public final class Snapshotter {
 
   /** Counts applied writes and their bytes in the log, and starts a snapshot if it is due. */
   public void applied(long writes, long logBytes) {
-    writesSince += writes;
-    logBytesSince += logBytes;
-    if (!running && (isDue() || isLogLong() || hasManyNewValues() || hasUnusedFiles)) {
+    policy.applied(writes, logBytes);
+    if (!running && (policy.isDue() || hasUnusedFiles)) {
       startSnapshot();
     }
-  }
-
-  private boolean isDue() {
-    return writesSince >= every && (isWorthwhile() || valueBytesSince() >= worthwhileValueBytes());
-  }
-
-  /** Returns whether a few large writes have made the log too long for a quick start. */
-  private boolean isLogLong() {
-    return otherBytesSince() >= longestInterval(newestBytes);
-  }
-
-  /** Returns whether a start would write many values again, such as those of a loaded snapshot. */
-  private boolean hasManyNewValues() {
-    return valueBytesSince() >= Math.max(LONG_LOG_BYTES, worthwhileValueBytes());
-  }
-
-  private long worthwhileValueBytes() {
-    long snapshot = newestBytes;
-    return Math.max(snapshot, Math.min(VALUES_PER_SNAPSHOT * snapshot, VALUE_BYTES_MAX));
-  }
-
-  private long valueBytesSince() {
-    return snapshots.values().addedBytes() - valueBytesBefore;
-  }
-
-  /** Returns the growth of the log without the values that went to files. */
-  private long otherBytesSince() {
-    return Math.max(0, logBytesSince - valueBytesSince());
   }
 
   /**
@@ -144,29 +99,18 @@ public final class Snapshotter {
    * @param snapshotBytes the size of the newest snapshot
    */
   public static long longestInterval(long snapshotBytes) {
-    return Math.max(LONG_LOG_BYTES, snapshotBytes);
-  }
-
-  /**
-   * Returns whether the log has grown by a quarter of the newest snapshot's state, and by all of
-   * its history. If a large state changes little, more snapshots would write far more than the log
-   * itself.
-   */
-  private boolean isWorthwhile() {
-    long history = historyBytes;
-    return otherBytesSince() >= (newestBytes - history) / LOG_SHARE + history;
+    return SnapshotPolicy.longestInterval(snapshotBytes);
   }
 
   /** Counts the entries that the start found after the newest snapshot, each as one write. */
   public void recovered(long entries, long logBytes) throws IOException {
     List<SnapshotFolder.Stored> stored = snapshots.newestFirst();
     if (!stored.isEmpty()) {
-      newestBytes = snapshots.bytes(stored.getFirst());
+      policy.newestHas(snapshots.bytes(stored.getFirst()), 0);
     }
-    observer.snapshots(stored.size(), newestBytes);
+    observer.snapshots(stored.size(), policy.newestBytes());
     hasUnusedFiles = snapshots.values().hasUnused(); // only a snapshot lets these files go
-    writesSince = entries;
-    logBytesSince = logBytes;
+    policy.applied(entries, logBytes);
   }
 
   /** Requests a snapshot of everything that has been applied by now. */
@@ -201,9 +145,7 @@ public final class Snapshotter {
   }
 
   private void startSnapshot() {
-    writesSince = 0;
-    logBytesSince = 0;
-    valueBytesBefore = snapshots.values().addedBytes();
+    policy.snapshotStarted();
     hasUnusedFiles = false;
     List<CompletableFuture<SnapshotReply>> callers = List.copyOf(waiting);
     currentCallers = callers;
@@ -260,8 +202,7 @@ public final class Snapshotter {
     Snapshot taken;
     try {
       SnapshotFolder.Written written = snapshots.writeOwn(image, System.currentTimeMillis());
-      newestBytes = written.bytes();
-      historyBytes = written.historyBytes();
+      policy.newestHas(written.bytes(), written.historyBytes());
       SnapshotFolder.Stored stored = written.stored();
       taken =
           new Snapshot(
@@ -289,7 +230,7 @@ public final class Snapshotter {
     log.snapshotTaken(image.view());
 
     observer.snapshotTaken(System.nanoTime() - began);
-    LOG.debug("snapshot {} of {} keys, {} bytes", taken.name(), taken.keys(), newestBytes);
+    LOG.debug("snapshot {} of {} keys, {} bytes", taken.name(), taken.keys(), policy.newestBytes());
     removeUnneeded();
     return new SnapshotReply.Taken(taken);
   }
@@ -309,7 +250,7 @@ public final class Snapshotter {
     try {
       snapshots.keepNewest(SnapshotFolder.KEPT);
       List<SnapshotFolder.Stored> kept = snapshots.newestFirst();
-      observer.snapshots(kept.size(), newestBytes);
+      observer.snapshots(kept.size(), policy.newestBytes());
       if (kept.size() == SnapshotFolder.KEPT) {
         log.compact(kept.getLast().index());
       }

@@ -1,0 +1,115 @@
+package io.raftkv.adapters.storage.snapshot;
+
+import java.util.function.LongSupplier;
+
+/** Decides when a snapshot is due. For the log's thread, except for {@link #newestHas}. */
+final class SnapshotPolicy {
+  private static final int LOG_SHARE = 4;
+  private static final long LONG_LOG_BYTES = 256L << 20;
+
+  /** Values that go to files pay for a snapshot once they are this many times its size. */
+  private static final int VALUES_PER_SNAPSHOT = 4;
+
+  /**
+   * The most bytes of such values that a start should write again, unless the snapshot has more.
+   */
+  private static final long VALUE_BYTES_MAX = 1L << 30;
+
+  /** The least bytes of such values that make a burst. */
+  private static final long BURST_BYTES = 32L << 20;
+
+  /** The number of appends in a row without such a value that end a burst. */
+  private static final int QUIET_APPENDS = 100;
+
+  private final long every;
+  private final LongSupplier addedValueBytes;
+  private volatile long newestBytes;
+  private volatile long historyBytes;
+  private long writesSince;
+  private long logBytesSince;
+  private long valueBytesBefore; // at the last snapshot
+  private long valueBytesSince;
+  private long quietAppends;
+
+  /**
+   * Creates the policy of one log.
+   *
+   * @param every the number of writes after which a snapshot is due, if it is worthwhile
+   * @param addedValueBytes supplies the bytes that this process has written to value files
+   */
+  SnapshotPolicy(long every, LongSupplier addedValueBytes) {
+    this.every = every;
+    this.addedValueBytes = addedValueBytes;
+  }
+
+  static long longestInterval(long snapshotBytes) {
+    return Math.max(LONG_LOG_BYTES, snapshotBytes);
+  }
+
+  /** Notes the size of the newest snapshot, and of the history in it; 0 if that is unknown. */
+  void newestHas(long bytes, long history) {
+    newestBytes = bytes;
+    historyBytes = history;
+  }
+
+  long newestBytes() {
+    return newestBytes;
+  }
+
+  void applied(long writes, long logBytes) {
+    writesSince += writes;
+    logBytesSince += logBytes;
+    long valueBytes = addedValueBytes.getAsLong() - valueBytesBefore;
+    quietAppends = valueBytes == valueBytesSince ? quietAppends + 1 : 0;
+    valueBytesSince = valueBytes;
+  }
+
+  void snapshotStarted() {
+    writesSince = 0;
+    logBytesSince = 0;
+    valueBytesSince = 0;
+    valueBytesBefore = addedValueBytes.getAsLong();
+  }
+
+  boolean isDue() {
+    return hasManyWrites() || isLogLong() || hasManyNewValues();
+  }
+
+  private boolean hasManyWrites() {
+    return writesSince >= every && (isWorthwhile() || valueBytesSince >= worthwhileValueBytes());
+  }
+
+  /** Returns whether a few large writes have made the log too long for a quick start. */
+  private boolean isLogLong() {
+    return otherBytesSince() >= longestInterval(newestBytes);
+  }
+
+  /**
+   * Returns whether a start would write many values again. During a burst the limit is higher,
+   * since each snapshot shortens the log from which a slow follower can catch up.
+   */
+  private boolean hasManyNewValues() {
+    long least = quietAppends >= QUIET_APPENDS ? BURST_BYTES : LONG_LOG_BYTES;
+    return valueBytesSince >= Math.max(least, worthwhileValueBytes());
+  }
+
+  private long worthwhileValueBytes() {
+    long snapshot = newestBytes;
+    return Math.max(snapshot, Math.min(VALUES_PER_SNAPSHOT * snapshot, VALUE_BYTES_MAX));
+  }
+
+  /** Returns the growth of the log without the values that went to files. */
+  private long otherBytesSince() {
+    return Math.max(0, logBytesSince - valueBytesSince);
+  }
+
+  /**
+   * Returns whether the log has grown by a quarter of the newest snapshot's state, and by all of
+   * its history. If a large state changes little, more snapshots would write far more than the log
+   * itself.
+   */
+  private boolean isWorthwhile() {
+    long history = historyBytes;
+    return otherBytesSince() >= (newestBytes - history) / LOG_SHARE + history;
+  }
+}
