@@ -83,6 +83,12 @@ section() {
     jmh) measure jmh -Xms3g -Xmx3g --sun-misc-unsafe-memory-access=allow ;;
     # The prober's own optimizing compiler would take processor time from the servers.
     kubernetes) measure kubernetes -XX:TieredStopAtLevel=1 ;;
+    # The bare gRPC server runs in this process, with the servers' settings of Netty.
+    control-plane)
+      netty=-Dio.grpc.netty.shaded.io.netty
+      measure control-plane --sun-misc-unsafe-memory-access=allow "$netty.leakDetection.level=disabled" \
+        "$netty.jfr.enabled=false" "$netty.eventLoopThreads=$(nproc)"
+      ;;
     redis)
       if [ "$effort" = quick ]; then
         SECONDS_EACH=1 WARM=2 bootstrap/benchmarks/redis.sh "$dist" "$folder"

@@ -8,6 +8,7 @@ module io.raftkv.benchmarks {
   requires io.raftkv.application;
   requires io.raftkv.bootstrap;
   requires io.raftkv.bootstrap.access;
+  requires io.raftkv.protocol.etcd;
   requires java.management;
   requires java.net.http;
   requires jmh.core;

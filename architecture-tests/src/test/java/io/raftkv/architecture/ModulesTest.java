@@ -69,7 +69,12 @@ final class ModulesTest {
                   "client")),
           Map.entry(
               "benchmarks",
-              Set.of("application", "adapters.storage", "bootstrap", "bootstrap.access")));
+              Set.of(
+                  "application",
+                  "adapters.storage",
+                  "bootstrap",
+                  "bootstrap.access",
+                  "protocol.etcd")));
 
   private static Map<String, Set<String>> graph() {
     Map<String, Set<String>> graph = new TreeMap<>();

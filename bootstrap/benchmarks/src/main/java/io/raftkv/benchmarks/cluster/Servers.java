@@ -290,11 +290,14 @@ public abstract class Servers implements AutoCloseable {
 
   /** Returns the processor time of all nodes, including their processes before a restart. */
   public Duration cpu() {
-    Duration sum = cpuOfEnded;
-    for (Process process : processes) {
-      sum = sum.plus(process.info().totalCpuDuration().orElse(Duration.ZERO));
-    }
-    return sum;
+    return cpuByNode().stream().reduce(cpuOfEnded, Duration::plus);
+  }
+
+  /** Returns the processor time of each node's current process. */
+  List<Duration> cpuByNode() {
+    return processes.stream()
+        .map(process -> process.info().totalCpuDuration().orElse(Duration.ZERO))
+        .toList();
   }
 
   /** Returns the part of {@link #cpu} that JIT compilers used. All nodes must be running. */

@@ -17,11 +17,15 @@ public final class ShardGoals {
   /** Measures, and returns the section of the report. */
   public static String section(Effort effort) throws IOException, InterruptedException {
     GoalTable table = new GoalTable("baseline");
-    try (ShardedServers cluster = new ShardedServers(ClusterComparison.NODES)) {
-      List<Step> steps = ShardGrowth.grow(cluster, effort);
-      String what = "put with " + steps.getLast().shards() + " shards against none";
-      rows(table, what, steps.getLast().puts(), steps.getFirst().puts(), 1.5);
-    }
+    List<Step> steps = grow(ClusterComparison.NODES, effort);
+    Result sharded = steps.getLast().puts();
+    String what = "put with " + steps.getLast().shards() + " shards";
+    rows(table, what + " against none", sharded, steps.getFirst().puts(), 1.5);
+    table.row(
+        what + " on six nodes against three, CPU µs of the busiest node",
+        grow(2 * ClusterComparison.NODES, effort).getLast().puts().busiestNodeMicros(),
+        sharded.busiestNodeMicros(),
+        Goal.ratioAtMost(0.75));
     List<Idle> idle = ManyShards.measure(effort);
     Idle many = idle.getLast();
     Idle none = idle.getFirst();
@@ -41,6 +45,13 @@ public final class ShardGoals {
           3);
     }
     return "### The cost of shards\n\n" + table.markdown();
+  }
+
+  private static List<Step> grow(int nodes, Effort effort)
+      throws IOException, InterruptedException {
+    try (ShardedServers cluster = new ShardedServers(nodes)) {
+      return ShardGrowth.grow(cluster, effort);
+    }
   }
 
   private static Result find(List<Cost> costs, String name) {

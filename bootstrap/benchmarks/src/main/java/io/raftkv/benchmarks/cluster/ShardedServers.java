@@ -6,6 +6,7 @@ import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,7 @@ final class ShardedServers implements AutoCloseable {
   record Result(
       double perSecond,
       double cpuMicros,
+      double busiestNodeMicros,
       double p50Micros,
       double p99Micros,
       double commandsPerEntry) {}
@@ -160,7 +162,7 @@ final class ShardedServers implements AutoCloseable {
   /** Runs the loads at the same time. Fails if a request fails, since failures would look fast. */
   Result run(String kind, List<Load> loads, int seconds) throws IOException, InterruptedException {
     Shared countedBefore = counters();
-    Duration before = servers.cpu();
+    List<Duration> before = servers.cpuByNode();
     List<Generated> all = new ArrayList<>();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (Future<Generated> one :
@@ -175,11 +177,16 @@ final class ShardedServers implements AutoCloseable {
     if (all.stream().anyMatch(one -> one.failed() > 0)) {
       throw new IllegalStateException(kind + " requests have failed: " + all);
     }
+    List<Duration> after = servers.cpuByNode();
+    double requests = all.stream().mapToDouble(Generated::requests).sum();
+    DoubleSummaryStatistics micros =
+        IntStream.range(0, after.size())
+            .mapToDouble(node -> after.get(node).minus(before.get(node)).toNanos() / 1e3 / requests)
+            .summaryStatistics();
     return new Result(
         all.stream().mapToDouble(one -> one.requests() / one.seconds()).sum(),
-        servers.cpu().minus(before).toNanos()
-            / 1e3
-            / all.stream().mapToDouble(Generated::requests).sum(),
+        micros.getSum(),
+        micros.getMax(),
         all.getFirst().p50Micros(),
         all.getFirst().p99Micros(),
         kind.equals("GET") ? Double.NaN : counters().since(countedBefore).commandsPerEntry());

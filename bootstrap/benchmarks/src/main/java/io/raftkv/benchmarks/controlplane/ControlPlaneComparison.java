@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
@@ -72,7 +73,9 @@ public final class ControlPlaneComparison {
       return "### The loads of a control plane\n\n"
           + comparison.summary()
           + "\n"
-          + comparison.details();
+          + comparison.details()
+          + "\n"
+          + comparison.floors(effort);
     }
   }
 
@@ -81,10 +84,11 @@ public final class ControlPlaneComparison {
     try (servers) {
       servers.startCold();
       double empty = megabytes(servers);
-      int keys = effort.choose(100_000, 5_000);
+
       for (Load load : Load.values()) {
         LoadResult result =
-            LoadResult.measure(servers, load.argument, keys, effort.choose(load.seconds, 1));
+            LoadResult.measure(
+                servers, load.argument, keys(effort), effort.choose(load.seconds, 1));
         results.put(load, result);
         Files.writeString(servers.folder().resolve(label(load) + ".log"), result.json());
         // The pause keeps the work that a load leaves behind out of the next load's figures.
@@ -96,6 +100,10 @@ public final class ControlPlaneComparison {
     } finally {
       WorkFolder.keepLogs(servers.folder(), "control-plane-" + servers.folder().getFileName());
     }
+  }
+
+  private static int keys(Effort effort) {
+    return effort.choose(100_000, 5_000);
   }
 
   private static double megabytes(Servers servers) throws IOException {
@@ -177,6 +185,34 @@ public final class ControlPlaneComparison {
           load.writes ? Figure.of(a.usage().commandsPerEntry()) : Figure.NONE,
           Figure.of(a.failed()),
           Figure.of(b.failed()));
+    }
+    return table.markdown();
+  }
+
+  /** Measures gRPC-Java alone, and compares it with both stores. */
+  private String floors(Effort effort) throws IOException, InterruptedException {
+    Table table =
+        new Table(
+            "load",
+            "bare gRPC, requests/s",
+            "bare gRPC, CPU µs each",
+            "CPU against RaftKV's",
+            "CPU against etcd's");
+    try (BareGrpcServer server = new BareGrpcServer()) {
+      for (Load load : EnumSet.range(Load.UPDATE, Load.COUNT)) {
+        int seconds = effort.choose(load.seconds, 1);
+        var _ = LoadResult.measure(server, load.argument, keys(effort), seconds); // warms up
+        LoadResult bare = LoadResult.measure(server, load.argument, keys(effort), seconds);
+        if (bare.failed() > 0) {
+          throw new IllegalStateException("requests to the bare server failed: " + bare.json());
+        }
+        table.row(
+            label(load),
+            Figure.of(bare.perSecond()),
+            Figure.of(bare.cpuMicros()),
+            Figure.times(bare.cpuMicros(), ours.of(load).cpuMicros()),
+            Figure.times(bare.cpuMicros(), theirs.of(load).cpuMicros()));
+      }
     }
     return table.markdown();
   }

@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
  * @param usage the cost for the servers
  */
 record LoadResult(String json, Usage usage) {
+  static final int VALUE_BYTES = 500;
+
   /** The seconds after which the program is ended. Its requests have no deadline. */
   private static final int TIMEOUT_SECONDS = 120;
 
@@ -25,19 +27,34 @@ record LoadResult(String json, Usage usage) {
     String endpoints =
         servers.etcdUris().stream().map(URI::getAuthority).collect(Collectors.joining(","));
     Usage.Meter meter = Usage.start(servers);
-    String json =
-        Program.output(
-            List.of(
-                "timeout",
-                "--verbose",
-                TIMEOUT_SECONDS + "s",
-                System.getProperty("raftkv.bench.load"),
-                "-at=" + endpoints,
-                "-do=" + name,
-                "-keys=" + keys,
-                "-size=500",
-                "-seconds=" + seconds));
-    return new LoadResult(json, meter.stop());
+    return new LoadResult(run(endpoints, name, keys, seconds), meter.stop());
+  }
+
+  /** Runs a load at a server in this process. */
+  static LoadResult measure(BareGrpcServer server, String name, int keys, int seconds)
+      throws InterruptedException {
+    double before = ownCpuSeconds();
+    String json = run(server.address(), name, keys, seconds);
+    return new LoadResult(json, new Usage(ownCpuSeconds() - before, Double.NaN, Double.NaN));
+  }
+
+  private static double ownCpuSeconds() {
+    return Usage.seconds(ProcessHandle.current().info().totalCpuDuration().orElseThrow());
+  }
+
+  private static String run(String endpoints, String name, int keys, int seconds)
+      throws InterruptedException {
+    return Program.output(
+        List.of(
+            "timeout",
+            "--verbose",
+            TIMEOUT_SECONDS + "s",
+            System.getProperty("raftkv.bench.load"),
+            "-at=" + endpoints,
+            "-do=" + name,
+            "-keys=" + keys,
+            "-size=" + VALUE_BYTES,
+            "-seconds=" + seconds));
   }
 
   /** Returns a number that the program printed. Latencies are in ms. */
