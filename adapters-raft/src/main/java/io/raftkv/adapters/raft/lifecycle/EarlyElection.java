@@ -95,13 +95,16 @@ public final class EarlyElection {
     Duration roundStart = FIRST_DELAY;
     Duration previous = Duration.ZERO;
     for (Duration length = FIRST_TURN;
-        roundStart.compareTo(timeout) < 0;
+        roundStart.plus(length.multipliedBy(rank)).compareTo(timeout) < 0;
         length = length.multipliedBy(2)) {
       Duration start = roundStart.plus(length.multipliedBy(rank));
       turns.add(new Turn(start.minus(previous), length.minus(FIRST_DELAY)));
       previous = start;
       roundStart = roundStart.plus(length.multipliedBy(followers.size()));
     }
+    // Each failed turn restarts Raft's own timer. By now, voters that missed the loss time out.
+    Duration last = timeout.plus(FIRST_TURN.multipliedBy(rank + 1));
+    turns.add(new Turn(last.minus(previous), FIRST_TURN.minus(FIRST_DELAY)));
     return turns;
   }
 }

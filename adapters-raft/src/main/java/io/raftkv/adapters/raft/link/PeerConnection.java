@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.link;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
@@ -101,30 +102,28 @@ public final class PeerConnection implements AutoCloseable {
   }
 
   /**
-   * Sets what runs when an open connection has ended, and a new one fails without a timeout. It
-   * runs again for some seconds, as long as new ones fail so.
+   * Sets what runs when an open connection has ended, and the other node's port is closed. It runs
+   * again for some seconds while the port stays closed.
    */
   public void onLoss(Runnable action) {
     onLoss = action;
   }
 
   private void checkLoss(Runnable action, long pauseMillis) {
-    if (!closed && isRefused()) {
-      action.run();
-      if (pauseMillis <= LOSS_PAUSE_MILLIS_MAX) {
-        threads.startAfter(pauseMillis, () -> checkLoss(action, 2 * pauseMillis));
-      }
+    if (closed) {
+      return;
     }
-  }
-
-  private boolean isRefused() {
     try {
       dial().close();
-      return false;
+      return;
+    } catch (ConnectException refused) {
+      action.run();
     } catch (IOException e) {
-      LOG.debug("the node at {} accepts no connection", address, e);
-      Throwable why = e instanceof LegacyPeerException ? e.getCause() : e;
-      return !(why instanceof SocketTimeoutException || why instanceof UnknownHostException);
+      // The node may be ending. It may also be alive, and have no room or refuse the certificate.
+      LOG.debug("the node at {} does not greet", address, e);
+    }
+    if (pauseMillis <= LOSS_PAUSE_MILLIS_MAX) {
+      threads.startAfter(pauseMillis, () -> checkLoss(action, 2 * pauseMillis));
     }
   }
 

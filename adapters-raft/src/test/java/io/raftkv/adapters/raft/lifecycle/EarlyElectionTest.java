@@ -66,7 +66,7 @@ final class EarlyElectionTest {
     ArgumentCaptor<Duration> quiet = ArgumentCaptor.captor();
     verify(replica, atLeastOnce()).campaign(quiet.capture());
     assertEquals(
-        List.of(0L, 270L, 570L, 1_170L, 2_370L, 4_770L),
+        List.of(0L, 270L, 570L, 1_170L, 2_370L, 4_770L, 120L),
         quiet.getAllValues().stream().map(Duration::toMillis).toList());
   }
 

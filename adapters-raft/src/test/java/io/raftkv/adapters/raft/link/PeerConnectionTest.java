@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
 import io.raftkv.application.admission.ConnectionLimit;
 import java.io.IOException;
@@ -88,6 +91,33 @@ final class PeerConnectionTest {
     port.close();
 
     assertTrue(lost.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+  }
+
+  @Test
+  void aNodeThatAcceptsConnectionsButEndsThemIsNotLost() throws Exception {
+    CountDownLatch lost = new CountDownLatch(1);
+    CountDownLatch turnedAway = new CountDownLatch(3);
+    ConnectionLimit full = mock();
+    when(full.admit(any()))
+        .thenReturn(mock())
+        .thenAnswer(
+            _ -> {
+              turnedAway.countDown();
+              return null;
+            });
+    InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    PeerListener.Service ending =
+        (_, _) -> {
+          throw new IOException("ends the connection");
+        };
+    try (PeerListener busy = PeerListener.open(anyPort, full, null, threads, ending, mock());
+        PeerConnection caller = new PeerConnection("127.0.0.1:" + busy.number(), null, threads)) {
+      caller.onLoss(lost::countDown);
+      var _ = caller.sendRequest(ECHO, Payload.NONE, TIMEOUT);
+
+      assertTrue(turnedAway.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+      assertEquals(1, lost.getCount());
+    }
   }
 
   @Test
