@@ -119,4 +119,15 @@ final class ServerHeapTest {
     assertEquals(inlinesLess, arguments.contains("-XX:MaxInlineLevel=5"));
     assertEquals(isYoungSmall, arguments.contains("-XX:MaxNewSize=48m"));
   }
+
+  @Test
+  void aYoungGenerationBesideTheCollectorIsKept() throws Exception {
+    Map<String, String> flags =
+        Map.of("KVSTORE_GC", "-XX:+UseG1GC -Xmn200m", "KVSTORE_OPTS", "-XX:ActiveProcessorCount=2");
+    assertEquals(
+        List.of("-Xmn200m"),
+        jvm.run(folder, flags, "dist/bin/kvstore").lines().stream()
+            .filter(flag -> flag.matches("-Xmn.*|.*NewSize.*"))
+            .toList());
+  }
 }
