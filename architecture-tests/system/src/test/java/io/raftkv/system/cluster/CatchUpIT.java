@@ -131,6 +131,7 @@ final class CatchUpIT {
   /** Checks that the late node forms a quorum with one other node, and survives a restart. */
   private void assertServes() throws IOException {
     cluster.without(late).getFirst().kill();
+    cluster.awaitLeader();
     assertEquals(201, late.client().put("again", "x").status());
     late.kill();
     late.restart();

@@ -138,6 +138,7 @@ final class MembershipIT {
     assertHas(out, "without");
     assertEquals(3, members(out));
     leader.kill();
+    cluster.awaitLeader();
     put(out, "counts-again");
     leader.restart();
     cluster.awaitReady(cluster.nodes());

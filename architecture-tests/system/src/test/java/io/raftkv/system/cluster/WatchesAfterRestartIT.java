@@ -35,6 +35,7 @@ final class WatchesAfterRestartIT {
       snapshot(node); // which alone would not have the history that the watch needs
       if (killed) {
         node.kill();
+        cluster.awaitLeader();
       } else {
         assertEquals(0, node.stop());
       }

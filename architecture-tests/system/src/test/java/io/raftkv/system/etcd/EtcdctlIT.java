@@ -31,6 +31,7 @@ final class EtcdctlIT {
   private static final Pattern REVISION = Pattern.compile("\"revision\":(\\d+)");
   private static final Pattern MEMBER = Pattern.compile("\"member_id\":(\\d+)");
   private static final Pattern KEY = Pattern.compile("\"key\":\"([^\"]+)\"");
+  private static final Pattern LAST_KEY = Pattern.compile("\"dy8z\""); // w/3 in Base64
   private static final Pattern LOCKED = Pattern.compile("^job/");
   private static final Pattern FIRST = Pattern.compile("^first$");
   private static final Pattern SECOND = Pattern.compile("^second$");
@@ -72,14 +73,16 @@ final class EtcdctlIT {
 
       killServing(watch, etcdctl, nodes.cluster());
       for (String key : List.of("w/1", "w/2", "w/3")) {
-        Await.until(
-            ClusterProcesses.AGREEMENT,
-            "a write",
-            () -> etcdctl.run("put", key, "x").endsWith("OK"));
+        Await.until(ClusterProcesses.AGREEMENT, "a write", () -> createOnce(etcdctl, key));
       }
+      watch.await(LAST_KEY, 1); // a line may have several events
+
       assertEquals(
           List.of("w/0", "w/1", "w/2", "w/3"),
-          watch.await(KEY, 4).stream().map(EtcdctlIT::key).toList());
+          KEY.matcher(String.join("", watch.lines(KEY)))
+              .results()
+              .map(event -> key(event.group()))
+              .toList());
       renewals.await(RENEWED, renewals.lines(RENEWED).size() + 2);
       assertEquals("x", etcdctl.run("get", "leased", "--print-value-only"));
       assertEquals(List.of(), transferTarget.lines(LOCKED));
@@ -89,6 +92,14 @@ final class EtcdctlIT {
       chair.interrupt();
       successor.await(SECOND, 1);
     }
+  }
+
+  /** Returns whether the key exists now. A repeated attempt causes no second event. */
+  private static boolean createOnce(Etcdctl etcdctl, String key) throws IOException {
+    return etcdctl
+            .runWith("ver(\"%s\") = \"0\"\n\nput %s x\n\n\n".formatted(key, key), "txn")
+            .exitCode()
+        == 0;
   }
 
   private static String found(Pattern pattern, String text) {

@@ -44,16 +44,23 @@ final class LostLeaderTest {
   void aCrashedLeaderIsReplacedBeforeAnyTimeoutCouldEnd() throws IOException {
     try (TestNodes nodes = cluster()) {
       String leader = nodes.leader();
-      long beforeLastContact = System.nanoTime();
       putAtEach(nodes);
+      long beforeLastContact = System.nanoTime();
+      put(nodes, leader);
 
       nodes.get(leader).network().close();
-      nodes.stop(leader);
-      String next = nodes.leader();
+      TestNodes.await(
+          "another leader",
+          () ->
+              nodes.names().stream()
+                  .anyMatch(
+                      name -> !name.equals(leader) && nodes.get(name).node().cluster().leads()));
 
       assertTrue(System.nanoTime() - beforeLastContact < HEARTBEAT_TIMEOUT.toNanos());
+      nodes.stop(leader);
+      String next = nodes.leader();
       put(nodes, next);
-      assertEquals(4, nodes.get(next).state().view().revision());
+      assertEquals(5, nodes.get(next).state().view().revision());
     }
   }
 
@@ -72,7 +79,8 @@ final class LostLeaderTest {
             nodes.get(follower).network().groups().peerLost(nodes.address(leader));
             return view.leadership().leaderId() == null;
           });
-      put(nodes, follower); // waits for the leader's next heartbeat
+      TestNodes.await("the next heartbeat", () -> view.leadership().leaderId() != null);
+      put(nodes, follower);
 
       assertEquals(leader, nodes.leader());
       assertEquals(term, view.leadership().term());
@@ -100,7 +108,6 @@ final class LostLeaderTest {
   }
 
   private static void put(TestNodes nodes, String name) {
-
     assertInstanceOf(
         AppendReply.Applied.class,
         nodes.get(name).node().append(new CommandBatch(1, List.of(PUT))).join());

@@ -58,6 +58,7 @@ final class ShardMembersIT {
             "--config=" + settings,
             "--shards.balance-every=0s",
             "--storage.snapshot-every=200",
+            "--wal.batch-size=1", // so that each write is an entry
             "--wal.compaction-margin=10");
     cluster.nodes().forEach(node -> node.identify(API_KEY, ADMIN_KEY));
   }

@@ -4,6 +4,7 @@ import io.raftkv.system.harness.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -58,15 +59,32 @@ final class Nemesis {
       case DROP_FRAMES -> onAllLinks(victim, Link::drops, time);
       case REPEAT_FRAMES -> onAllLinks(victim, Link::repeats, time);
       case DELAY_FRAMES -> onAllLinks(victim, Link::delays, time);
-      case RESET_CONNECTIONS -> network.reset(connection -> connection.connects(victim));
+      case RESET_CONNECTIONS -> {
+        network.reset(connection -> connection.connects(victim));
+        reportLoss(victim);
+      }
       case HOLD_SYNCS -> victim.disk().syncs().begin(time);
       case HOLD_APPENDS -> victim.appends().begin(time);
       case TRANSFER_LEADERSHIP -> transfer(victim.running(), other.name());
-      case CUT_POWER -> victim.cutPower();
+      case CUT_POWER -> {
+        victim.cutPower();
+        reportLoss(victim);
+      }
       case CUT_POWER_OF_ALL -> {
         for (SimulatedNode node : nodes) {
           node.cutPower();
         }
+      }
+    }
+  }
+
+  /** Starts early elections, whether or not the node is alive. Its proxy's port never closes. */
+  private void reportLoss(SimulatedNode victim) {
+    String address = Objects.requireNonNull(network.addresses().get(victim.name()));
+    for (SimulatedNode other : othersThan(victim)) {
+      SimulatedNode.Running running = other.running();
+      if (running != null) {
+        running.network().groups().peerLost(address);
       }
     }
   }

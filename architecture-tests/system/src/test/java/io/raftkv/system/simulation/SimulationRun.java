@@ -111,9 +111,9 @@ final class SimulationRun implements AutoCloseable {
     awaitWrite();
     nemesis.cause(Fault.CUT_POWER_OF_ALL); // a new term closes the open segment
     awaitWrite();
-    int enough = history.committedWrites() + ENTRIES_TO_PURGE;
+    int enough = history.committedEntries() + ENTRIES_TO_PURGE;
     writers.start(20, Duration.ofMillis(50));
-    await("many writes succeed", () -> history.committedWrites() >= enough);
+    await("many writes succeed", () -> history.committedEntries() >= enough);
     writers.stop();
     for (int i = 0; i < 2; i++) { // a log is purged up to the older snapshot
       awaitWrite();

@@ -65,4 +65,9 @@ final class WriteHistory {
   synchronized int committedWrites() {
     return indexes.size();
   }
+
+  /** Returns the number of entries with such writes. */
+  synchronized int committedEntries() {
+    return entries.size();
+  }
 }
