@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 
 /**
  * Answers the loads of a control plane with fixed messages of the real sizes. It has no store, no
- * Raft and no metrics, so its processor time is a floor for a server on gRPC-Java.
+ * Raft and no metrics, so its processor time is that of gRPC-Java alone.
  */
 final class BareGrpcServer implements AutoCloseable {
   private static final KeyValue ENTRY =
