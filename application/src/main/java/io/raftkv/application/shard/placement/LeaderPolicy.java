@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,22 +18,17 @@ import org.jspecify.annotations.Nullable;
  * groups. It only computes. For one thread.
  *
  * <p>Each transfer lowers the sum of the squares of all nodes' loads and numbers, even if each load
- * is wrong by {@link #TOLERANCE}. So the transfers end while the loads vary by no more than that.
+ * is {@linkplain LoadGain slightly wrong}. So the transfers end while the loads vary by no more
+ * than that.
  */
 public final class LeaderPolicy {
   /** The load, in keys a second, that weighs as much as leading one more group. */
   private static final double UNIT_LOAD = 100;
 
-  private static final double TOLERANCE = 0.1;
-
   /** The least gain of a transfer. An idle shard gains 1 at a node that leads two groups less. */
   private static final double GAIN_MIN = 0.5;
 
-  /** The time over which loads are averaged. */
-  private static final Duration SMOOTHING = Duration.ofMinutes(1);
-
-  private Map<Long, Double> loads = Map.of(); // by group, in units
-  private long measuredNanos;
+  private final AverageLoads loads = new AverageLoads(Duration.ofMinutes(1));
 
   /** The groups that a node leads, and their load in units. */
   private record Share(int groups, double load) {
@@ -51,15 +45,14 @@ public final class LeaderPolicy {
    * happen.
    */
   public List<ReplicaMove> next(ClusterView view, Predicate<Shard> mayMove, long nowNanos) {
-    measure(view, nowNanos);
+    loads.add(view, nowNanos);
     Map<String, Share> present = new TreeMap<>();
-    loads.forEach(
-        (id, load) -> {
-          String leader = view.group(id).leaderId();
-          if (leader != null) {
-            present.merge(leader, new Share(1, load), Share::plus);
-          }
-        });
+    for (long id : loads.groups()) {
+      String leader = view.group(id).leaderId();
+      if (leader != null) {
+        present.merge(leader, new Share(1, loads.of(id) / UNIT_LOAD), Share::plus);
+      }
+    }
     List<Shard> free =
         view.map().live().stream()
             .filter(
@@ -80,21 +73,8 @@ public final class LeaderPolicy {
     return round;
   }
 
-  private void measure(ClusterView view, long nowNanos) {
-    double weight = 1 - Math.exp((double) (measuredNanos - nowNanos) / SMOOTHING.toNanos());
-    Map<Long, Double> next = new TreeMap<>();
-    for (long id :
-        Stream.concat(Stream.of(0L), view.map().live().stream().map(Shard::id)).toList()) {
-      double now = view.group(id).load() / UNIT_LOAD;
-      Double before = loads.get(id);
-      next.put(id, before == null ? now : before + weight * (now - before));
-    }
-    loads = next;
-    measuredNanos = nowNanos;
-  }
-
   private double loadOf(Shard shard) {
-    return loads.getOrDefault(shard.id(), 0.0);
+    return loads.of(shard.id()) / UNIT_LOAD;
   }
 
   private @Nullable ReplicaMove bestMove(
@@ -119,7 +99,6 @@ public final class LeaderPolicy {
 
   /** Returns half of the least amount by which the transfer lowers the sum of the squares. */
   private static double gain(double load, Share from, Share to) {
-    double byLoad = load * ((1 - TOLERANCE) * (from.load - load) - (1 + TOLERANCE) * to.load);
-    return from.groups - 1 - to.groups + byLoad - TOLERANCE * Math.abs(byLoad);
+    return from.groups - 1 - to.groups + LoadGain.of(load, from.load, to.load);
   }
 }

@@ -25,6 +25,8 @@ public final class RebalancePolicy {
   private final Cooldowns<Long> movedByOthers = new Cooldowns<>(OPERATOR_COOLDOWN);
   private final Cooldowns<String> relieved = new Cooldowns<>(OPERATOR_COOLDOWN);
   private final Map<Long, Map<String, String>> planned = new HashMap<>();
+  // A replica is dearer to move than a leadership, so its load must have lasted longer.
+  private final AverageLoads loads = new AverageLoads(Duration.ofMinutes(5));
   private ShardMap seen = ShardMap.EMPTY;
   private long balancedNanos;
 
@@ -40,6 +42,7 @@ public final class RebalancePolicy {
   public void standBy(ShardMap map, long nowNanos) {
     observe(map, nowNanos);
     silent.clear();
+    loads.clear();
     balancedNanos = nowNanos;
   }
 
@@ -62,6 +65,7 @@ public final class RebalancePolicy {
   /** Returns the changes that are due. */
   public List<BalancerAction.Change> next(ClusterView view, long now) {
     observe(view.map(), now);
+    loads.add(view, now);
     List<String> lost =
         silent.sustained(
             view.nodes().stream()
@@ -70,7 +74,7 @@ public final class RebalancePolicy {
                 .toList(),
             options.lostAfter(),
             now);
-    ReplicaAllocator allocator = new ReplicaAllocator(view, options.replicas());
+    ReplicaAllocator allocator = new ReplicaAllocator(view, options.replicas(), loads::of);
     int free = options.movesAtOnce() - view.changing();
     List<BalancerAction.Change> changes = new ArrayList<>();
     for (Shard shard :

@@ -13,12 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongToDoubleFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the nodes for the replicas of shards. The replicas of a shard go to different zones
- * first. Then the nodes get about equal numbers of shards and equal memory.
+ * first. Then the nodes get about equal numbers of shards, equal memory and equal load.
  *
  * <p>An object counts its own choices, so that several in a row do not all go to one node. It has
  * no clock and changes nothing else. For one thread.
@@ -33,6 +34,9 @@ public final class ReplicaAllocator {
    */
   private static final long UNIT_BYTES_MIN = 4 << 20;
 
+  /** The least unit of load likewise, in keys a second. */
+  private static final double UNIT_LOAD_MIN = 500;
+
   /** The least gain of a move. It keeps replicas from going back and forth as sizes change. */
   private static final double GAIN_MIN = 0.5;
 
@@ -40,10 +44,18 @@ public final class ReplicaAllocator {
   private final List<Node> nodes;
   private final int replicas;
   private final double unitBytes;
+  private final LongToDoubleFunction shardLoads;
+  private final double unitLoad;
+  private final Map<String, Double> loads = new HashMap<>(); // in units
   private final Map<String, Integer> counts = new HashMap<>();
   private final Map<String, Long> bytes = new HashMap<>();
   private final Map<String, Integer> ended = new HashMap<>();
   private final Set<Long> moved = new HashSet<>();
+
+  /** What a replica needs of its node. The load is in units. */
+  private record Demand(long bytes, double load) {
+    static final Demand NONE = new Demand(0, 0);
+  }
 
   /** A replica that is to leave one node for another. */
   public record ReplicaMove(Shard shard, String from, Node to) {
@@ -56,16 +68,26 @@ public final class ReplicaAllocator {
   }
 
   /**
-   * Starts from the nodes that the shard map names.
+   * Starts from the nodes that the shard map names, and ignores load.
    *
    * @param replicas the number of nodes that are to have a shard, if there are so many
    */
   public ReplicaAllocator(ClusterView view, int replicas) {
+    this(view, replicas, _ -> 0);
+  }
+
+  /** Creates an allocator that also weighs the load of each shard, in keys a second by its id. */
+  ReplicaAllocator(ClusterView view, int replicas, LongToDoubleFunction shardLoads) {
+    this.shardLoads = shardLoads;
     this.view = view;
     this.nodes = view.nodes();
     this.replicas = replicas;
     List<Shard> live = view.map().live();
-    live.forEach(shard -> shard.replicas().keySet().forEach(node -> count(node, 1, size(shard))));
+    unitLoad =
+        Math.max(
+            UNIT_LOAD_MIN,
+            live.stream().mapToLong(Shard::id).mapToDouble(shardLoads).average().orElse(0));
+    live.forEach(shard -> shard.replicas().keySet().forEach(node -> count(node, 1, demand(shard))));
     view.map().all().stream()
         .filter(shard -> !shard.isLive())
         .flatMap(shard -> shard.replicas().keySet().stream())
@@ -78,9 +100,18 @@ public final class ReplicaAllocator {
     return view.group(shard.id()).bytes();
   }
 
-  private void count(String node, int sign, long size) {
+  private Demand demand(Shard shard) {
+    return new Demand(size(shard), shardLoads.applyAsDouble(shard.id()) / unitLoad);
+  }
+
+  private double loadOf(String node) {
+    return loads.getOrDefault(node, 0.0);
+  }
+
+  private void count(String node, int sign, Demand demand) {
     counts.merge(node, sign, Integer::sum);
-    bytes.merge(node, sign * size, Long::sum);
+    bytes.merge(node, sign * demand.bytes, Long::sum);
+    loads.merge(node, sign * demand.load, Double::sum);
   }
 
   /** Returns the number of shards with keys that the node is to have. */
@@ -130,6 +161,10 @@ public final class ReplicaAllocator {
     return shardsOf(node) + (size / unitBytes) * (bytesOf(node) / unitBytes);
   }
 
+  private double costWithLoad(String node, Demand demand) {
+    return cost(node, demand.bytes) + demand.load * loadOf(node);
+  }
+
   /** Returns how many of the other nodes are in the node's zone. */
   private int sameZoneCount(String id, Collection<String> others) {
     Node node = view.node(id);
@@ -139,26 +174,26 @@ public final class ReplicaAllocator {
         : 0;
   }
 
-  private Comparator<String> bestFirst(Collection<String> others, long size) {
+  private Comparator<String> bestFirst(Collection<String> others, Demand demand) {
     return Comparator.comparingInt((String id) -> sameZoneCount(id, others))
-        .thenComparingDouble(id -> cost(id, size));
+        .thenComparingDouble(id -> costWithLoad(id, demand));
   }
 
-  private @Nullable Node best(Collection<String> others, long size, Predicate<Node> may) {
+  private @Nullable Node best(Collection<String> others, Demand demand, Predicate<Node> may) {
     Node best = null;
     int leastRank = Integer.MAX_VALUE;
     double leastCost = 0;
     List<String> zones = zonesOf(others);
     for (Node node : nodes) {
       int rank = Collections.frequency(zones, node.zone()) + (node.isWell() ? 0 : nodes.size());
-      if ((rank < leastRank || (rank == leastRank && cost(node.id(), size) < leastCost))
+      if ((rank < leastRank || (rank == leastRank && costWithLoad(node.id(), demand) < leastCost))
           && node.answers()
           && !others.contains(node.id())
-          && takes(node, size)
+          && takes(node, demand.bytes)
           && may.test(node)) {
         best = node;
         leastRank = rank;
-        leastCost = cost(node.id(), size);
+        leastCost = costWithLoad(node.id(), demand);
       }
     }
     return best;
@@ -180,14 +215,15 @@ public final class ReplicaAllocator {
    * has room.
    */
   Map<String, String> ofNew(long size) {
+    Demand demand = new Demand(size, 0);
     Map<String, String> chosen = new TreeMap<>();
     while (chosen.size() < replicas) {
-      Node node = best(chosen.keySet(), size, _ -> true);
+      Node node = best(chosen.keySet(), demand, _ -> true);
       if (node == null) {
         break;
       }
       chosen.put(node.id(), node.address());
-      count(node.id(), 1, size);
+      count(node.id(), 1, demand);
     }
     return 2 * chosen.size() > Math.min(replicas, nodes.size()) ? chosen : Map.of();
   }
@@ -209,11 +245,11 @@ public final class ReplicaAllocator {
     List<String> sound = next.keySet().stream().filter(isLost.negate()).toList();
     if (next.size() <= replicas && sound.size() < replicas) {
       // After a move to a node that died, the old replica is still there.
-      Node member = best(sound, 0, node -> view.holders(shard).contains(node.id()));
-      Node node = member != null ? member : best(sound, size(shard), _ -> true);
+      Node member = best(sound, Demand.NONE, node -> view.holders(shard).contains(node.id()));
+      Node node = member != null ? member : best(sound, demand(shard), _ -> true);
       if (node != null) {
         next.put(node.id(), node.address());
-        count(node.id(), 1, size(shard));
+        count(node.id(), 1, demand(shard));
       }
     }
     if (next.size() > replicas) {
@@ -222,16 +258,16 @@ public final class ReplicaAllocator {
               next.keySet(),
               Comparator.comparing((String id) -> isLost.test(id))
                   .thenComparing(id -> !view.answers(id))
-                  .thenComparing(bestFirst(sound, size(shard))));
+                  .thenComparing(bestFirst(sound, demand(shard))));
       next.remove(worst);
-      count(worst, -1, size(shard));
+      count(worst, -1, demand(shard));
     }
     return next;
   }
 
   /** Returns the best move of this replica; null if no other node can take it. */
   @Nullable ReplicaMove away(Shard shard, String from) {
-    Node to = best(others(shard, from), size(shard), node -> !node.id().equals(from));
+    Node to = best(others(shard, from), demand(shard), node -> !node.id().equals(from));
     return to == null ? null : counted(new ReplicaMove(shard, from, to));
   }
 
@@ -240,8 +276,8 @@ public final class ReplicaAllocator {
   }
 
   private ReplicaMove counted(ReplicaMove move) {
-    count(move.from(), -1, size(move.shard()));
-    count(move.to().id(), 1, size(move.shard()));
+    count(move.from(), -1, demand(move.shard()));
+    count(move.to().id(), 1, demand(move.shard()));
     moved.add(move.shard().id());
     return move;
   }
@@ -271,19 +307,25 @@ public final class ReplicaAllocator {
       if (moved.contains(shard.id()) || !mayMove.test(shard) || !view.isCalm(shard)) {
         continue;
       }
-      long size = size(shard);
+      Demand demand = demand(shard);
+      long size = demand.bytes;
       for (String from : shard.replicas().keySet()) {
         List<String> others = others(shard, from);
         Node to =
             best(
                 others,
-                size,
+                demand,
                 node -> node.isWell() && !node.id().equals(from) && mayTake.test(node.id()));
         if (to == null) {
           continue;
         }
         int zones = sameZoneCount(from, others) - sameZoneCount(to.id(), others);
-        double gain = cost(from, size) - cost(to.id(), size) - 1 - Math.pow(size / unitBytes, 2);
+        double gain =
+            cost(from, size)
+                - cost(to.id(), size)
+                - 1
+                - Math.pow(size / unitBytes, 2)
+                + LoadGain.of(demand.load, loadOf(from), loadOf(to.id()));
         if (zones > bestZones || (zones == bestZones && gain > bestGain)) {
           best = new ReplicaMove(shard, from, to);
           bestZones = zones;

@@ -1,7 +1,6 @@
 package io.raftkv.application.shard.placement;
 
-import static io.raftkv.application.shard.placement.SimulatedCluster.options;
-import static io.raftkv.application.shard.placement.SimulatedCluster.range;
+import static io.raftkv.application.shard.placement.SimulatedCluster.withShards;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,19 +12,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests that leaders spread by load, and then stay. Shard n has the load of cell n - 1. */
 final class LeaderPolicyTest {
-  private static SimulatedCluster withShards(int nodes, int shards) {
-    SimulatedCluster cluster = new SimulatedCluster(options(3, 0, 0), nodes, 0);
-    IntStream.range(0, shards)
-        .forEach(i -> cluster.execute(planner -> planner.split(range(i, i + 1), 0, false)));
-    cluster.runMinutes(2);
-    cluster.changes.clear();
-    return cluster;
-  }
 
   private static List<Long> ledBy(SimulatedCluster cluster, String node) {
     ClusterView view = cluster.clusterView();

@@ -75,6 +75,16 @@ public final class SimulatedCluster {
     join(count, zones);
   }
 
+  /** Returns a cluster at rest, in which shard n has cell n - 1. */
+  static SimulatedCluster withShards(int nodes, int shards) {
+    SimulatedCluster cluster = new SimulatedCluster(options(3, 0, 0), nodes, 0);
+    IntStream.range(0, shards)
+        .forEach(i -> cluster.execute(planner -> planner.split(range(i, i + 1), 0, false)));
+    cluster.runMinutes(2);
+    cluster.changes.clear();
+    return cluster;
+  }
+
   static BalancerOptions options(int replicas, long splitBytes, long splitLoad) {
     return new BalancerOptions(
         replicas,
