@@ -321,13 +321,20 @@ public final class RangeTransferWorker {
       return List.of();
     }
     KeyRanges others = state.ownership().ownedRanges().complement();
+    if (withKeys(others, state).isEmpty()) {
+      return List.of(); // the usual case, in which no group needs to go through all shards
+    }
     for (Shard shard : shards()) {
       if (shard.occupies(id) || (shard.source() == id && age(shard) < settling.toMillis())) {
         others = others.without(shard.range());
       }
     }
+    return withKeys(others, state);
+  }
+
+  private static List<KeyRange> withKeys(KeyRanges ranges, StateMachine state) {
     long revision = state.view().revision();
-    return others.parts().stream()
+    return ranges.parts().stream()
         .filter(range -> state.counter().count(range, revision) > 0)
         .toList();
   }
