@@ -26,6 +26,15 @@ public final class ShardGoals {
         grow(2 * ClusterComparison.NODES, effort).getLast().puts().busiestNodeMicros(),
         sharded.busiestNodeMicros(),
         Goal.ratioAtMost(0.75));
+    Result onThree = ShardGrowth.balanced(ClusterComparison.NODES, effort);
+    Result onSix = ShardGrowth.balanced(2 * ClusterComparison.NODES, effort);
+    table.row(
+        "… with balanced leaders",
+        onSix.busiestNodeMicros(),
+        onThree.busiestNodeMicros(),
+        Goal.ratioAtMost(0.75));
+    table.row("… CPU µs of all nodes", onSix.cpuMicros(), onThree.cpuMicros());
+    table.row("… commands per entry", onSix.commandsPerEntry(), onThree.commandsPerEntry());
     List<Idle> idle = ManyShards.measure(effort);
     Idle many = idle.getLast();
     Idle none = idle.getFirst();

@@ -17,6 +17,8 @@ public final class ShardGrowth {
   private static final int SLICES = 12;
   private static final int CONNECTIONS_OF_SLICE = 16;
   private static final int REPLICAS = 3;
+  private static final int WARM_UP_ROUNDS = 2;
+  private static final int BALANCE_ROUNDS_MAX = 60;
 
   /** The measurements with one number of shards. The sizes are those of one node. */
   record Step(int shards, Result puts, Result gets, long keyBytes, long residentBytes) {}
@@ -76,7 +78,26 @@ public final class ShardGrowth {
     return List.of(none, half, measure(cluster, SLICES, effort));
   }
 
-  private static Step measure(ShardedServers cluster, int shards, Effort effort)
+  /** Starts the cluster, and measures puts with 12 shards once each node leads equally many. */
+  static Result balanced(int nodes, Effort effort) throws IOException, InterruptedException {
+    try (ShardedServers cluster = new ShardedServers(nodes)) {
+      cluster.start(SLICES, Duration.ofSeconds(1));
+      for (int slice = 0; slice < SLICES; slice++) {
+        cluster.split(slice, slice + 1);
+      }
+      for (int round = 0; round < BALANCE_ROUNDS_MAX; round++) {
+        List<Load> loads = loadsAtLeaders(cluster);
+        Result puts = cluster.run("PUT", loads, effort.choose(6, 2));
+        boolean isEven = loads.stream().allMatch(load -> load.slices().size() == SLICES / nodes);
+        if (round >= WARM_UP_ROUNDS && isEven && loads.equals(loadsAtLeaders(cluster))) {
+          return puts;
+        }
+      }
+      throw new IllegalStateException("the leaders do not spread: " + loadsAtLeaders(cluster));
+    }
+  }
+
+  private static List<Load> loadsAtLeaders(ShardedServers cluster)
       throws IOException, InterruptedException {
     cluster.awaitRest();
     Map<Integer, List<Integer>> led = new TreeMap<>();
@@ -86,6 +107,12 @@ public final class ShardGrowth {
     List<Load> loads = new ArrayList<>();
     led.forEach(
         (node, slices) -> loads.add(new Load(node, slices, CONNECTIONS_OF_SLICE * slices.size())));
+    return loads;
+  }
+
+  private static Step measure(ShardedServers cluster, int shards, Effort effort)
+      throws IOException, InterruptedException {
+    List<Load> loads = loadsAtLeaders(cluster);
     var _ = cluster.run("GET", loads, 1);
     var _ = cluster.run("PUT", loads, effort.choose(3, 1));
     Result puts = cluster.run("PUT", loads, effort.choose(4, 2));

@@ -59,6 +59,11 @@ final class ShardedServers implements AutoCloseable {
    * Starts the nodes, and fills this number of slices. Replicas and leaders stay where they are.
    */
   void start(int slices) throws IOException, InterruptedException {
+    start(slices, Duration.ZERO);
+  }
+
+  /** Starts likewise, but lets each node pass on a leadership at this interval. */
+  void start(int slices, Duration balanceLeadersEvery) throws IOException, InterruptedException {
     // On a few cores, the optimising compilers of seven JVMs would work for longer than the run.
     servers.start(
         Map.of(
@@ -67,7 +72,7 @@ final class ShardedServers implements AutoCloseable {
             "RAFTKV_SHARDS__BALANCE_EVERY",
             "0s",
             "RAFTKV_SHARDS__BALANCE_LEADERS_EVERY",
-            "0s"));
+            balanceLeadersEvery.toSeconds() + "s"));
     for (int first = 0; first < slices * KEYS; first += BATCH) {
       var _ =
           send(
