@@ -38,7 +38,7 @@ final class EtcdLoad implements AutoCloseable {
   private static final ByteString PREFIX = ByteString.copyFromUtf8("/training/");
   private static final ByteString END = ByteString.copyFromUtf8("/training0");
   private static final int KEYS = 2_000;
-  private static final int WATCHES = 50;
+  private static final int WATCHES = 100; // enough for batched deliveries
   private static final int PUTS_TOGETHER = 50;
   private static final int CALLS_UNDER_WAY = 8;
 

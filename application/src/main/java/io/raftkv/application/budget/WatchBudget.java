@@ -115,6 +115,21 @@ final class WatchBudget {
     }
   }
 
+  /**
+   * Counts events behind a full transport, and returns whether half of the budget is still free.
+   */
+  synchronized boolean countAhead(WatchBuffer buffer, long bytes) {
+    if (!buffer.isClosed) {
+      add(buffer, bytes);
+      buffer.readDeadline += bytes * READ_NANOS_PER_BYTE;
+    }
+    boolean isSpare = waiting.isEmpty() && taken <= limit / 2;
+    if (!isSpare) {
+      checkLater(); // idle streams may have read their events long ago
+    }
+    return isSpare && !buffer.isClosed;
+  }
+
   synchronized void stopWaiting(Waiter waiter) {
     waiting.remove(waiter);
   }

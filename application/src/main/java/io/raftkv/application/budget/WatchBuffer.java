@@ -35,6 +35,9 @@ public final class WatchBuffer {
   /** The approximate size of the small events in a transport that takes no more. */
   private static final int FULL_BYTES = 96 << 10;
 
+  /** The size up to which a stream may send ahead of its client. */
+  private static final int AHEAD_BYTES_MAX = 1 << 20;
+
   /** The bytes in the heap at which a batch of signals ends. */
   private static final int BATCH_HEAP_BYTES = 64 << 10;
 
@@ -100,6 +103,14 @@ public final class WatchBuffer {
     Watch watch = watches.open(query, counted);
     counted.watch.complete(watch);
     return watch;
+  }
+
+  /**
+   * Counts events that were sent although the transport was full. Returns whether more may follow.
+   */
+  public boolean sentAhead(long eventBytes) {
+    budget.countFull(this, FULL_BYTES);
+    return budget.countAhead(this, eventBytes) && bytes < AHEAD_BYTES_MAX;
   }
 
   boolean isRead() {

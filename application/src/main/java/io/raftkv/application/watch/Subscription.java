@@ -8,6 +8,7 @@ import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one watch in the {@link WatchLoop}. Only the loop's thread may call its methods. */
@@ -15,7 +16,9 @@ final class Subscription {
   final WatchQuery query;
   final WatchPermit permit;
   private final Watcher watcher;
+  private final boolean wantsAllKinds;
   private List<KeyRange> ranges = List.of();
+  private List<WatchSignal.Changed> due = List.of();
   private State state = State.OPENING;
   private long nextRevision; // the first revision that has not been reported
   private long openedAt = -1; // the store's revision when a watch from now on was opened
@@ -40,6 +43,7 @@ final class Subscription {
     this.query = query;
     this.permit = permit;
     this.watcher = watcher;
+    this.wantsAllKinds = Stream.of(KeyChange.Kind.values()).allMatch(query::wants);
   }
 
   State state() {
@@ -108,6 +112,24 @@ final class Subscription {
     return nanos - lastDeliveredNanos >= query.progressInterval().toNanos();
   }
 
+  boolean hasDue() {
+    return !due.isEmpty();
+  }
+
+  void addDue(WatchSignal.Changed signal) {
+    if (due.isEmpty()) {
+      due = new ArrayList<>();
+    }
+    due.add(signal);
+  }
+
+  /** Removes and returns the changes that were collected for this watch. */
+  List<WatchSignal.Changed> takeDue() {
+    List<WatchSignal.Changed> taken = due;
+    due = List.of();
+    return taken;
+  }
+
   void deliver(WatchSignal signal, long nanos) {
     lastDeliveredNanos = nanos;
     watcher.next(signal);
@@ -122,8 +144,10 @@ final class Subscription {
 
   /** Notifies the watcher that it gets no more signals in this turn. */
   void endTurn() {
-    inTurn = false;
-    watcher.pause();
+    if (inTurn) {
+      inTurn = false;
+      watcher.pause();
+    }
   }
 
   /**
@@ -154,7 +178,7 @@ final class Subscription {
   /** Returns whether to report a change, given that the watcher may see the key. */
   boolean wants(Changes changes, KeyChange change, int position) {
     return changes.revision() >= nextRevision
-        && query.wants(change.kind())
+        && (wantsAllKinds || query.wants(change.kind()))
         && (changes.revision() != query.startRevision() || position >= query.delivered());
   }
 }

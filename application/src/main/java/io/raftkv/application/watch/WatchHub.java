@@ -65,7 +65,7 @@ public final class WatchHub implements PermittedWatches {
       WatchObserver observer,
       LongSupplier nanoTime) {
     this.stateMachine = stateMachine;
-    this.loop = new WatchLoop(stateMachine, this::execute, observer, nanoTime);
+    this.loop = new WatchLoop(stateMachine, this::schedule, observer, nanoTime);
     this.gate = gate;
     this.observer = observer;
     this.open = open;
@@ -119,7 +119,7 @@ public final class WatchHub implements PermittedWatches {
       execute(
           () -> {
             woken.set(false); // reset first: a later publication wakes the loop again
-            loop.dispatch();
+            loop.dispatchBatched();
           });
     }
   }
@@ -181,8 +181,16 @@ public final class WatchHub implements PermittedWatches {
   }
 
   private void execute(Runnable task) {
+    schedule(Duration.ZERO, task);
+  }
+
+  private void schedule(Duration delay, Runnable task) {
     try {
-      executor.execute(() -> run(task));
+      if (delay.isZero()) {
+        executor.execute(() -> run(task));
+      } else {
+        var _ = executor.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+      }
     } catch (RejectedExecutionException stopped) {
       // The node is about to exit, which closes the connections of all watchers.
       assert stopping;
@@ -207,6 +215,7 @@ public final class WatchHub implements PermittedWatches {
   /** The handle through which a watcher controls its watch. */
   private final class Handle implements Watch {
     private final Subscription subscription;
+    private final AtomicBoolean isResuming = new AtomicBoolean();
 
     Handle(Subscription subscription) {
       this.subscription = subscription;
@@ -214,7 +223,13 @@ public final class WatchHub implements PermittedWatches {
 
     @Override
     public void ready() {
-      execute(() -> loop.ready(subscription));
+      if (isResuming.compareAndSet(false, true)) {
+        execute(
+            () -> {
+              isResuming.set(false);
+              loop.ready(subscription);
+            });
+      }
     }
 
     @Override

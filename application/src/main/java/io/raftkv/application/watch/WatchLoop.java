@@ -9,11 +9,14 @@ import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.state.StateMachine;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,7 @@ final class WatchLoop {
 
   private final StateMachine stateMachine;
   private final Executor later;
+  private final DeliveryBatcher batcher;
   private final WatchObserver observer;
   private final LongSupplier nanoTime;
   private final Set<Subscription> all = new LinkedHashSet<>();
@@ -38,17 +42,21 @@ final class WatchLoop {
   private final List<Subscription> matching = new ArrayList<>();
   private final List<Subscription> deliveredInTurn = new ArrayList<>();
   private volatile int count;
-  private long dispatched; // synced watches have received everything up to this revision
+  private long dispatched; // up to here, each change of a synced watch is delivered or due
 
   /**
    * Creates a loop without watches.
    *
-   * @param later runs a task on the same thread, after the other watches had a turn
+   * @param timer runs a task on the same thread, after a time and the turns of the other watches
    */
   WatchLoop(
-      StateMachine stateMachine, Executor later, WatchObserver observer, LongSupplier nanoTime) {
+      StateMachine stateMachine,
+      BiConsumer<Duration, Runnable> timer,
+      WatchObserver observer,
+      LongSupplier nanoTime) {
     this.stateMachine = stateMachine;
-    this.later = later;
+    this.later = task -> timer.accept(Duration.ZERO, task);
+    this.batcher = new DeliveryBatcher(timer, watch -> step(watch, this::deliverDue));
     this.observer = observer;
     this.nanoTime = nanoTime;
   }
@@ -104,6 +112,17 @@ final class WatchLoop {
 
   /** Reports everything that was published to the synced watches. */
   void dispatch() {
+    collect();
+    batcher.deliverAll();
+  }
+
+  /** Reports what was published, except for changes that {@link DeliveryBatcher} delays. */
+  void dispatchBatched() {
+    collect();
+    batcher.deliverUndelayed();
+  }
+
+  private void collect() {
     if (all.isEmpty()) {
       return;
     }
@@ -116,6 +135,7 @@ final class WatchLoop {
         dispatched =
             Math.min(next - 1, published); // the rest of a revision bump may not be applied yet
       } else if (changes == null) { // dropped too early, or skipped by an installed snapshot
+        batcher.deliverAll();
         long floor = Math.max(history.floor(), dispatched + 1);
         for (Subscription watch : List.copyOf(all)) {
           if (watch.state() == Subscription.State.SYNCED && watch.nextRevision() <= floor) {
@@ -126,56 +146,53 @@ final class WatchLoop {
         dispatched = floor;
       } else {
         dispatched = changes.revision();
-        dispatch(changes);
+        collect(changes);
       }
     }
   }
 
-  private void dispatch(Changes changes) {
+  private void collect(Changes changes) {
     List<KeyChange> each = changes.changes();
     if (each.size() > 1) {
-      dispatchParts(changes);
+      Map<Subscription, List<KeyChange>> shown = synced.shown(changes);
+      batcher.add(
+          changes,
+          shown.keySet(),
+          watch -> new WatchSignal.Changed(changes, List.copyOf(shown.get(watch))));
       return;
     }
     KeyChange change = each.getFirst();
     matching.clear();
-    synced.visit(change.key(), matching::add);
-    WatchSignal.Changed signal = new WatchSignal.Changed(changes, each); // shared by all
-    int delivered = 0;
-    for (Subscription watch : matching) {
-      if (watch.wants(changes, change, 0) && deliverIfReady(watch, signal)) {
-        delivered++;
+    synced.visit(
+        change.key(),
+        watch -> {
+          if (watch.wants(changes, change, 0)) {
+            matching.add(watch);
+          }
+        });
+    WatchSignal.Changed shared = new WatchSignal.Changed(changes, each);
+    batcher.add(changes, matching, _ -> shared);
+  }
+
+  /** Ends the watch's turn at once, since a stream has no room for what all its watches collect. */
+  private void deliverDue(Subscription watch) {
+    int events = 0;
+    for (WatchSignal.Changed signal : watch.takeDue()) {
+      if (watch.state() != Subscription.State.SYNCED || !deliverOrLeaveBehind(watch, signal)) {
+        break;
       }
+      events += signal.shown().size();
     }
-    observer.delivered(delivered, 1);
+    observer.delivered(1, events);
+    watch.endTurn();
   }
 
-  private void dispatchParts(Changes changes) {
-    synced
-        .shown(changes)
-        .forEach(
-            (watch, seen) -> {
-              if (deliverIfReady(watch, new WatchSignal.Changed(changes, List.copyOf(seen)))) {
-                observer.delivered(1, seen.size());
-              }
-            });
-  }
-
-  /** Returns whether the signal was delivered. If not, it is behind from here on, or has ended. */
-  private boolean deliverIfReady(Subscription watch, WatchSignal.Changed signal) {
-    step(watch, one -> deliverOrLeaveBehind(one, signal));
-    return watch.state() == Subscription.State.SYNCED;
-  }
-
-  private void deliverOrLeaveBehind(Subscription watch, WatchSignal.Changed signal) {
-    if (watch.state()
-        != Subscription.State.SYNCED) { // ended or fell behind during the delivery to others
-      return;
-    }
+  /** Returns whether the signal was delivered. If not, the watch is behind, or has ended. */
+  private boolean deliverOrLeaveBehind(Subscription watch, WatchSignal.Changed signal) {
     boolean current = watch.permit.isCurrent();
     if (current && watch.isReady() && deliver(watch, signal)) {
       watch.nextRevision(signal.of().revision() + 1);
-      return;
+      return true;
     }
     if (watch.state() == Subscription.State.SYNCED) {
       watch.nextRevision(Math.max(watch.nextRevision(), signal.of().revision()));
@@ -184,6 +201,7 @@ final class WatchLoop {
         later.execute(() -> resume(watch));
       }
     }
+    return false;
   }
 
   private void fallBehind(Subscription watch) {
@@ -348,6 +366,7 @@ final class WatchLoop {
   }
 
   void endAll(WatchSignal.Ended why) {
+    batcher.deliverAll();
     List.copyOf(all).forEach(watch -> end(watch, why));
   }
 

@@ -409,4 +409,14 @@ final class WatchBufferTest {
     assertEquals(
         2, catchUp(new Client(), revision -> revision == 1 ? ColdValues.of(10) : large).size());
   }
+
+  @Test
+  void eventsAheadOfAClientTakeOnlySpareMemoryUntilTheyAreRead() {
+    Client client = new Client().deliver(change(1, 10));
+    assertTrue(client.buffer.sentAhead(1_000));
+    assertFalse(client.buffer.sentAhead(1_000));
+    client.hasRead = true;
+    run();
+    assertTrue(new Client().deliver(change(1, 10)).buffer.sentAhead(1_000));
+  }
 }

@@ -25,12 +25,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WatchFollowersTest extends WatchLoopTestCase {
   /** The watchers see different keys. They become slow, or lose their watch, at random. */
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void everyCopyMatchesTheState(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<Follower> followers = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       followers.add(new Follower("k" + (i % 4 == 0 ? "" : i % 4)));
+    }
+    for (int i = 0; seed % 2 == 0 && i < DeliveryBatcher.MANY_WATCHES; i++) {
+      var _ = begin(query("k1", 0, false), new Recorder()); // these changes may be delayed
     }
     for (int step = 0; step < 3_000; step++) {
       if (random.nextInt(3) == 0) {
@@ -46,7 +49,12 @@ final class WatchFollowersTest extends WatchLoopTestCase {
         case 0 -> one.ready = false;
         case 1 -> one.becomeReady();
         case 2 -> one.cut();
-        case 3 -> loop.dispatch();
+        case 3 -> {
+          if (!timers.isEmpty() && random.nextInt(4) == 0) {
+            timers.remove().run();
+          }
+          loop.dispatchBatched();
+        }
         default -> {
           if (!turns.isEmpty()) {
             turns.remove().run();

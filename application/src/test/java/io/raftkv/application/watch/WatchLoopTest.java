@@ -53,7 +53,7 @@ final class WatchLoopTest extends WatchLoopTestCase {
     loop.endTurn();
     apply(put("a/1", "x"), put("a/2", "x"));
     run();
-    assertEquals(1, watcher.pauses, "the turn goes on");
+    assertEquals(2, watcher.pauses, "both revisions came in one turn");
     loop.endTurn();
     loop.endTurn();
     assertEquals(2, watcher.pauses);

@@ -28,9 +28,15 @@ import java.util.Set;
 abstract class WatchLoopTestCase {
   final StateMachine machine = new StateMachine(new Retention(50, 1 << 20), ChangeListener.NONE);
   final ArrayDeque<Runnable> turns = new ArrayDeque<>();
+  final ArrayDeque<Runnable> timers = new ArrayDeque<>();
   long nanos;
   final WatchObserver observer = mock(WatchObserver.class);
-  final WatchLoop loop = new WatchLoop(machine, turns::add, observer, () -> nanos);
+  final WatchLoop loop =
+      new WatchLoop(
+          machine,
+          (delay, task) -> (delay.isZero() ? turns : timers).add(task),
+          observer,
+          () -> nanos);
   long index;
 
   /** Records the signals that it gets. */

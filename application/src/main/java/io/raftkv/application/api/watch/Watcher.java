@@ -28,9 +28,9 @@ public interface Watcher {
   }
 
   /**
-   * Notes that no further signal is due for now. It follows each turn, and each {@link
-   * Watch#ready}. A watcher may wait for this call in order to send several signals in one message.
-   * The same rules apply as for {@link #next}.
+   * Notes that no further signal is due for now. It follows the signals of each turn, and each
+   * {@link Watch#ready}. A watcher may wait for this call in order to send several signals in one
+   * message. The same rules apply as for {@link #next}.
    */
   default void pause() {}
 }

@@ -5,17 +5,24 @@ import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.protocol.etcd.Event;
 import io.raftkv.protocol.etcd.KeyValue;
+import java.lang.ref.WeakReference;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the events that etcd's Watch service reports. Thousands of watches may report the same
- * change, one after the other, so they share the message of the latest change. Thread-safe.
+ * changes, one after the other, so they share the messages of the latest revisions. Thread-safe.
  */
 final class ChangeEvents {
+  private static final int REVISIONS = 64;
+
   private record Made(KeyChange of, Event event) {}
 
-  private volatile @Nullable Made latest;
-  private volatile @Nullable Made latestWithPrevious;
+  /**
+   * Two slots for each revision: without and with previous values. Weak, since values may be large.
+   */
+  private final AtomicReferenceArray<@Nullable WeakReference<Made>> latest =
+      new AtomicReferenceArray<>(2 * REVISIONS);
 
   /**
    * Returns the event for a change.
@@ -25,16 +32,14 @@ final class ChangeEvents {
    */
   @SuppressWarnings("ReferenceEquality") // a change is one object, for all watches
   Event of(KeyChange change, long revision, boolean previous) {
-    Made known = previous ? latestWithPrevious : latest;
+    int slot = 2 * Math.floorMod(revision, REVISIONS) + (previous ? 1 : 0);
+    WeakReference<Made> kept = latest.get(slot);
+    Made known = kept == null ? null : kept.get();
     if (known != null && known.of() == change) {
       return known.event();
     }
     Made made = new Made(change, make(change, revision, previous));
-    if (previous) {
-      latestWithPrevious = made;
-    } else {
-      latest = made;
-    }
+    latest.set(slot, new WeakReference<>(made));
     return made.event();
   }
 

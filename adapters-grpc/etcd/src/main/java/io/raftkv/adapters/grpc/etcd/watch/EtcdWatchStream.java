@@ -39,12 +39,20 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
    */
   private static final int OPEN_REQUESTS_MAX = 1024;
 
+  /**
+   * The number of watches from which a stream may send ahead of its client. One write fills the
+   * transport of such a stream, and to resume a watch costs more than to send its event.
+   */
+  private static final int MANY_WATCHES = 32;
+
   private final ServerCallStreamObserver<WatchResponse> client;
   private final WatchBuffer buffer;
   private final CallContext callContext;
   private final ResponseHeaders responseHeaders;
   private final ChangeEvents events;
   private final AtomicInteger collectedBytes = new AtomicInteger();
+  private volatile boolean maySendAhead; // written under the lock of this
+
   // Guarded by this.
   private final Map<Long, KeyWatch> watches = new HashMap<>();
   private final Queue<Reply> replies = new ArrayDeque<>();
@@ -110,17 +118,21 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     if (client.isReady()) {
       unreadReplies = 0;
       progress.begin();
-      // One at a time: all at once would find the client busy again, and cost their number squared.
-      if (resumed == null && !waiting.isEmpty()) {
-        resumed = waiting.removeFirst();
-        resumed.ready();
-      }
+    }
+    // One at a time: all at once would find the client busy again, and cost their number squared.
+    if (resumed == null && !waiting.isEmpty() && hasRoom()) {
+      resumed = waiting.removeFirst();
+      resumed.ready();
     }
     readRequest();
     if (halfClosed && !ended && watches.isEmpty() && replies.isEmpty()) {
       ended = true;
       client.onCompleted();
     }
+  }
+
+  private boolean hasRoom() {
+    return maySendAhead || client.isReady();
   }
 
   private void readRequest() {
@@ -255,7 +267,13 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     // The earlier header may have been that of another shard.
     long earlier =
         newestHeader > revision ? Math.min(newestHeader, group.readYourWrites().last()) : 0;
-    send(watch, events.setHeader(group.at(Math.max(revision, earlier))).build(), revision);
+    WatchResponse response = events.setHeader(group.at(Math.max(revision, earlier))).build();
+    boolean wasReady = client.isReady();
+    send(watch, response, revision);
+    maySendAhead =
+        wasReady
+            ? watches.size() >= MANY_WATCHES
+            : maySendAhead && buffer.sentAhead(response.getSerializedSize());
   }
 
   private void send(WatchResponse response) {
@@ -269,7 +287,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
 
   /** Returns whether the watch may send events. If not, it is notified when it may. */
   boolean isReady(KeyWatch watch) {
-    return (watch.reply().isSent && client.isReady()) || !holdBack(watch);
+    return (watch.reply().isSent && hasRoom()) || !holdBack(watch);
   }
 
   private synchronized boolean holdBack(KeyWatch watch) {

@@ -248,6 +248,25 @@ final class EtcdWatchStreamTest {
   }
 
   @Test
+  void manyWatchesSendABoundedAmountAheadOfTheClient() {
+    int watches = 300;
+    client.take(ALL);
+    for (long id = 1; id <= watches; id++) {
+      create(watch(id, "a"));
+    }
+    client.await("all are created", ALL, () -> count(WatchResponse::getCreated) == watches);
+    client.take(1);
+    put("a", 10_000);
+    ScriptedWatchClient other = new ScriptedWatchClient(served);
+    other.send(WatchRequest.newBuilder().setCreateRequest(watch(1, "b")));
+    other.await("a new watch, which follows the delivery", ALL, () -> !other.responses().isEmpty());
+    long ahead = count(one -> one.getEventsCount() > 0);
+    assertTrue(ahead > 50 && ahead < 110, ahead + " events");
+    client.await("all events", ALL, () -> client.responses().size() == 2 * watches);
+    checkOrder();
+  }
+
+  @Test
   void watchesThatKnowPartsDoNotOverrunASlowClient() {
     client.take(ALL);
     for (long id = 1; id <= 100; id++) {
