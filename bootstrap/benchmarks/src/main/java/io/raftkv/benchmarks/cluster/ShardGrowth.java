@@ -8,6 +8,7 @@ import io.raftkv.benchmarks.report.Table;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,8 +18,8 @@ public final class ShardGrowth {
   private static final int SLICES = 12;
   private static final int CONNECTIONS_OF_SLICE = 16;
   private static final int REPLICAS = 3;
-  private static final int WARM_UP_ROUNDS = 2;
-  private static final int BALANCE_ROUNDS_MAX = 60;
+  private static final int ROUNDS = 3;
+  private static final int BALANCE_ROUNDS_MAX = 30;
 
   /** The measurements with one number of shards. The sizes are those of one node. */
   record Step(int shards, Result puts, Result gets, long keyBytes, long residentBytes) {}
@@ -78,22 +79,25 @@ public final class ShardGrowth {
     return List.of(none, half, measure(cluster, SLICES, effort));
   }
 
-  /** Starts the cluster, and measures puts with 12 shards once each node leads equally many. */
+  /** Starts the cluster, and measures puts with 12 shards once balancing has ended. */
   static Result balanced(int nodes, Effort effort) throws IOException, InterruptedException {
     try (ShardedServers cluster = new ShardedServers(nodes)) {
       cluster.start(SLICES, Duration.ofSeconds(1));
       for (int slice = 0; slice < SLICES; slice++) {
         cluster.split(slice, slice + 1);
       }
+      List<Result> rounds = new ArrayList<>();
       for (int round = 0; round < BALANCE_ROUNDS_MAX; round++) {
         List<Load> loads = loadsAtLeaders(cluster);
-        Result puts = cluster.run("PUT", loads, effort.choose(6, 2));
-        boolean isEven = loads.stream().allMatch(load -> load.slices().size() == SLICES / nodes);
-        if (round >= WARM_UP_ROUNDS && isEven && loads.equals(loadsAtLeaders(cluster))) {
-          return puts;
+        rounds.add(cluster.run("PUT", loads, effort.choose(6, 2)));
+        if (!loads.equals(loadsAtLeaders(cluster))) {
+          rounds.clear();
+        } else if (rounds.size() == ROUNDS) {
+          rounds.sort(Comparator.comparingDouble(Result::busiestNodeMicros));
+          return rounds.get(ROUNDS / 2);
         }
       }
-      throw new IllegalStateException("the leaders do not spread: " + loadsAtLeaders(cluster));
+      throw new IllegalStateException("the leaders keep moving: " + loadsAtLeaders(cluster));
     }
   }
 
