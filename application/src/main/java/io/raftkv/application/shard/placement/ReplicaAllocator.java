@@ -52,7 +52,7 @@ public final class ReplicaAllocator {
   private final Map<String, Integer> ended = new HashMap<>();
   private final Set<Long> moved = new HashSet<>();
 
-  /** What a replica needs of its node. The load is in units. */
+  /** The memory of a replica, and its load in units. */
   private record Demand(long bytes, double load) {
     static final Demand NONE = new Demand(0, 0);
   }
