@@ -38,6 +38,9 @@ public final class WatchBuffer {
   /** The size up to which a stream may send ahead of its client. */
   private static final int AHEAD_BYTES_MAX = 1 << 20;
 
+  /** The approximate memory of a message in a transport, besides its content. */
+  private static final int MESSAGE_BYTES = 256;
+
   /** The bytes in the heap at which a batch of signals ends. */
   private static final int BATCH_HEAP_BYTES = 64 << 10;
 
@@ -106,11 +109,11 @@ public final class WatchBuffer {
   }
 
   /**
-   * Counts events that were sent although the transport was full. Returns whether more may follow.
+   * Counts a message that is sent although the transport is full. Returns whether more may follow.
    */
-  public boolean sentAhead(long eventBytes) {
+  public boolean sentAhead(long size) {
     budget.countFull(this, FULL_BYTES);
-    return budget.countAhead(this, eventBytes) && bytes < AHEAD_BYTES_MAX;
+    return budget.countAhead(this, MESSAGE_BYTES + size) && bytes < AHEAD_BYTES_MAX;
   }
 
   boolean isRead() {

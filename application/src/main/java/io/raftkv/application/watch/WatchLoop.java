@@ -183,7 +183,7 @@ final class WatchLoop {
       }
       events += signal.shown().size();
     }
-    observer.delivered(1, events);
+    observer.delivered(events);
     watch.endTurn();
   }
 
@@ -280,7 +280,7 @@ final class WatchLoop {
         if (!deliver(watch, new WatchSignal.Changed(changes, shown))) {
           return;
         }
-        observer.delivered(1, shown.size());
+        observer.delivered(shown.size());
       }
       watch.nextRevision(changes.revision() + 1);
     }

@@ -11,7 +11,7 @@ public interface WatchObserver {
   WatchObserver NONE =
       new WatchObserver() {
         @Override
-        public void delivered(int watchers, int changes) {}
+        public void delivered(int changes) {}
 
         @Override
         public void ended(String why) {}
@@ -20,13 +20,8 @@ public interface WatchObserver {
         public void failed(RuntimeException error) {}
       };
 
-  /**
-   * Notes that watchers received a revision, or part of the history.
-   *
-   * @param watchers the number of watchers
-   * @param changes the number of changes that each watcher received
-   */
-  void delivered(int watchers, int changes);
+  /** Notes that a watcher received this number of changes. */
+  void delivered(int changes);
 
   /** Notes that the loop has ended a watch. */
   default void ended(WatchSignal.Ended why) {

@@ -34,8 +34,8 @@ public final class WatchMeters implements WatchObserver {
   }
 
   @Override
-  public void delivered(int watchers, int changes) {
-    delivered.increment((double) watchers * changes);
+  public void delivered(int changes) {
+    delivered.increment(changes);
   }
 
   @Override

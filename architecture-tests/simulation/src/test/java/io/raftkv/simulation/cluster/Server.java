@@ -170,7 +170,7 @@ public final class Server implements ReplicaFactory {
   /** Ends the run if a watch fails, which only a bug causes. */
   private record FailingWatchObserver(Simulator simulator) implements WatchObserver {
     @Override
-    public void delivered(int watchers, int changes) {}
+    public void delivered(int changes) {}
 
     @Override
     public void ended(String why) {}

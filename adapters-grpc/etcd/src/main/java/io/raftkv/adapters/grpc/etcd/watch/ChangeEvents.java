@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * changes, one after the other, so they share the messages of the latest revisions. Thread-safe.
  */
 final class ChangeEvents {
-  private static final int REVISIONS = 64;
+  private static final int REVISIONS = 256;
 
   private record Made(KeyChange of, Event event) {}
 

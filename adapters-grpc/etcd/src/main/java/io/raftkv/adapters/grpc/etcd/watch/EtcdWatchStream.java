@@ -267,13 +267,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     // The earlier header may have been that of another shard.
     long earlier =
         newestHeader > revision ? Math.min(newestHeader, group.readYourWrites().last()) : 0;
-    WatchResponse response = events.setHeader(group.at(Math.max(revision, earlier))).build();
-    boolean wasReady = client.isReady();
-    send(watch, response, revision);
-    maySendAhead =
-        wasReady
-            ? watches.size() >= MANY_WATCHES
-            : maySendAhead && buffer.sentAhead(response.getSerializedSize());
+    send(watch, events.setHeader(group.at(Math.max(revision, earlier))).build(), revision);
   }
 
   private void send(WatchResponse response) {
@@ -281,6 +275,11 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
       long revision = ResponseHeaders.fromEtcd(response.getHeader().getRevision());
       newestHeader = Math.max(newestHeader, revision);
       progress.sent(revision);
+      if (client.isReady()) {
+        maySendAhead = response.getEventsCount() > 0 && watches.size() >= MANY_WATCHES;
+      } else if (maySendAhead) {
+        maySendAhead = buffer.sentAhead(response.getSerializedSize());
+      }
       client.onNext(response);
     }
   }

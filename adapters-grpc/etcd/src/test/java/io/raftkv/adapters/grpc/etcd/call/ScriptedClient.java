@@ -111,10 +111,11 @@ public class ScriptedClient<Q, R> extends ServerCallStreamObserver<R> {
 
   @Override
   public void onNext(R response) {
+    window.decrementAndGet(); // first: a test may set a new window once it sees the response
+
     synchronized (responses) {
       responses.add(response);
     }
-    window.decrementAndGet();
   }
 
   @Override

@@ -256,14 +256,35 @@ final class EtcdWatchStreamTest {
     }
     client.await("all are created", ALL, () -> count(WatchResponse::getCreated) == watches);
     client.take(1);
-    put("a", 10_000);
-    ScriptedWatchClient other = new ScriptedWatchClient(served);
-    other.send(WatchRequest.newBuilder().setCreateRequest(watch(1, "b")));
-    other.await("a new watch, which follows the delivery", ALL, () -> !other.responses().isEmpty());
+    putAndAwaitDelivery(10_000);
     long ahead = count(one -> one.getEventsCount() > 0);
     assertTrue(ahead > 50 && ahead < 110, ahead + " events");
     client.await("all events", ALL, () -> client.responses().size() == 2 * watches);
     checkOrder();
+  }
+
+  /** Progress notifications would otherwise pile up for ever behind a client that reads nothing. */
+  @Test
+  void responsesWithoutEventsAlsoUseUpWhatMayBeSentAhead() {
+    client.take(ALL);
+    for (long id = 1; id <= 50; id++) {
+      create(watch(id, "a"));
+    }
+    client.await("all are created", ALL, () -> count(WatchResponse::getCreated) == 50);
+    client.take(1);
+    putAndAwaitDelivery(16_000); // nearly all that may be sent ahead
+    for (int i = 0; i < 500; i++) {
+      create(watch(99, "a").setStartRevision(-1));
+    }
+    putAndAwaitDelivery(1);
+    assertEquals(50, count(one -> one.getEventsCount() > 0));
+  }
+
+  private void putAndAwaitDelivery(int bytes) {
+    put("a", bytes);
+    ScriptedWatchClient later = new ScriptedWatchClient(served);
+    later.send(WatchRequest.newBuilder().setCreateRequest(watch(1, "b")));
+    later.await("a new watch, which follows the delivery", ALL, () -> !later.responses().isEmpty());
   }
 
   @Test
