@@ -70,9 +70,9 @@ bench: dist         ## measure one server for half an hour; each benchmark write
 	DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-quick: dist   ## the same, but short, only to see that the benchmarks work
 	DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-goals: dist   ## measure the goals beside etcd in 24 minutes; DOCS=docs/benchmarks.md also updates the manual
+bench-goals: dist   ## measure the goals beside etcd in 27 minutes; DOCS=docs/benchmarks.md also updates the manual
 	SECTIONS="$(SECTIONS)" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
-bench-goals-quick: dist  ## the same in seven minutes, only to see that the benchmark works
+bench-goals-quick: dist  ## the same in ten minutes, only to see that the benchmark works
 	SECTIONS="$(SECTIONS)" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
 bench-cluster: dist ## compare three nodes with three of etcd for half an hour
 	SECTIONS="machine cluster" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
