@@ -4,6 +4,7 @@ import io.raftkv.protocol.v1.AddMemberRequest;
 import io.raftkv.protocol.v1.ClusterGrpc;
 import io.raftkv.protocol.v1.ListElectionsRequest;
 import io.raftkv.protocol.v1.ListMembersRequest;
+import io.raftkv.protocol.v1.PromoteMemberRequest;
 import io.raftkv.protocol.v1.RemoveMemberRequest;
 import io.raftkv.protocol.v1.StatusRequest;
 import io.raftkv.protocol.v1.StatusResponse;
@@ -119,10 +120,32 @@ public final class AsyncCluster {
    * @param address the address where the other nodes reach the new one, {@code host:port}
    */
   public CompletableFuture<@Nullable Void> addMember(String nodeId, String address) {
+    return add(nodeId, address, false);
+  }
+
+  /** Makes a node a member that gets all data and serves clients, but has no vote. */
+  public CompletableFuture<@Nullable Void> addLearner(String nodeId, String address) {
+    return add(nodeId, address, true);
+  }
+
+  private CompletableFuture<@Nullable Void> add(String nodeId, String address, boolean learner) {
     AddMemberRequest request =
-        AddMemberRequest.newBuilder().setNodeId(nodeId).setAddress(address).build();
+        AddMemberRequest.newBuilder()
+            .setNodeId(nodeId)
+            .setAddress(address)
+            .setLearner(learner)
+            .build();
     return RetriedCall.start(
         core, CallSpec.change(ClusterGrpc.getAddMemberMethod(), request, done -> null), deadline);
+  }
+
+  /** Gives a learner a vote. Fails with {@code learner_not_ready} until it has caught up. */
+  public CompletableFuture<@Nullable Void> promoteMember(String nodeId) {
+    PromoteMemberRequest request = PromoteMemberRequest.newBuilder().setNodeId(nodeId).build();
+    return RetriedCall.start(
+        core,
+        CallSpec.change(ClusterGrpc.getPromoteMemberMethod(), request, done -> null),
+        deadline);
   }
 
   /** Removes a member, even if it is the leader. */

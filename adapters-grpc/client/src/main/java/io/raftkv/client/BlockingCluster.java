@@ -38,6 +38,16 @@ public final class BlockingCluster {
     Blocking.of(async.addMember(nodeId, address));
   }
 
+  /** Makes a node a member that gets all data and serves clients, but has no vote. */
+  public void addLearner(String nodeId, String address) {
+    Blocking.of(async.addLearner(nodeId, address));
+  }
+
+  /** Gives a learner a vote. Fails with {@code learner_not_ready} until it has caught up. */
+  public void promoteMember(String nodeId) {
+    Blocking.of(async.promoteMember(nodeId));
+  }
+
   /** Removes a member, even if it is the leader. */
   public void removeMember(String nodeId) {
     Blocking.of(async.removeMember(nodeId));

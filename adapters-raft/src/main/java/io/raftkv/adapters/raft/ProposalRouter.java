@@ -282,7 +282,7 @@ final class ProposalRouter {
   private boolean isTooNewForMembers(ByteBuffer encoded) {
     int format = codec.formatOf(encoded);
     return format > formatInUse.getAsInt()
-        && format > identity.commonFormat(current.members().voters());
+        && format > identity.commonFormat(current.members().replicas());
   }
 
   /**

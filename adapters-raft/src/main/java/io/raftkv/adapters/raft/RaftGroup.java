@@ -23,6 +23,7 @@ import io.raftkv.adapters.raft.membership.AddressUpdater;
 import io.raftkv.adapters.raft.membership.MembershipChanger;
 import io.raftkv.adapters.raft.membership.MembershipClient;
 import io.raftkv.adapters.raft.membership.RaftClusterAdmin;
+import io.raftkv.adapters.raft.membership.RegisteredNodes;
 import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.options.NetworkOptions;
@@ -109,6 +110,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final RaftMetricsPoller metricsPoller;
   private final MembershipClient changes;
   private final AddressUpdater addressUpdater;
+  private final RegisteredNodes registered;
   private final RaftClusterAdmin cluster;
 
   /**
@@ -223,6 +225,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             gossip,
             threads,
             (nodeId, address) -> changes.changeOnLeader(ChangeKind.JOIN, nodeId, address));
+    registered = new RegisteredNodes(current, peers, gossip, membership, threads);
     cluster =
         new RaftClusterAdmin(
             network,
@@ -381,6 +384,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     }
     gossip.pollAll();
     addressUpdater.tick();
+    registered.tick();
     clocks.tick();
     metricsPoller.compareFollowers();
     applied.forgetAbandoned();

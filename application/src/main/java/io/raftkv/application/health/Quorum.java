@@ -10,8 +10,9 @@ import java.util.List;
  * @param silent the names of those that do not
  */
 public record Quorum(List<String> responding, List<String> silent) {
-  /** Sorts the members. */
-  public static Quorum of(List<Member> members) {
+  /** Sorts the voters among the members. */
+  public static Quorum of(List<Member> all) {
+    List<Member> members = all.stream().filter(Member::voter).toList();
     return new Quorum(
         members.stream().filter(Member::responds).map(Member::id).toList(),
         members.stream().filter(member -> !member.responds()).map(Member::id).toList());

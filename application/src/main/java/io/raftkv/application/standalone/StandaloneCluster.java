@@ -7,6 +7,7 @@ import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import io.raftkv.application.api.admin.Cluster.Member;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.Registration;
 import io.raftkv.domain.hash.AppliedState;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +132,21 @@ public final class StandaloneCluster implements Cluster {
 
   @Override
   public CompletableFuture<ChangeReply> remove(String member) {
+    return alone();
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> promote(String learner) {
+    return alone();
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> register(Registration registration) {
+    return alone();
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> unregister(Registration registration) {
     return alone();
   }
 

@@ -2,6 +2,7 @@ package io.raftkv.testkit;
 
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.Registration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -64,13 +65,36 @@ public final class ScriptedCluster implements Cluster {
 
   @Override
   public CompletableFuture<ChangeReply> join(JoinRequest request) {
-    requests.add("join " + request.nodeId() + " " + request.address());
+    requests.add(
+        "join "
+            + request.nodeId()
+            + " "
+            + request.address()
+            + (request.learner() ? " as learner" : ""));
     return reply;
   }
 
   @Override
   public CompletableFuture<ChangeReply> remove(String nodeId) {
     requests.add("remove " + nodeId);
+    return reply;
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> promote(String learner) {
+    requests.add("promote " + learner);
+    return reply;
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> register(Registration registration) {
+    requests.add("register " + registration.urls());
+    return reply;
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> unregister(Registration registration) {
+    requests.add("unregister " + registration.number());
     return reply;
   }
 

@@ -98,6 +98,7 @@ public final class MethodRules {
         KVStoreGrpc.getStepdownMethod(),
         KVStoreGrpc.getTransferLeadershipMethod(),
         ClusterGrpc.getAddMemberMethod(),
+        ClusterGrpc.getPromoteMemberMethod(),
         ClusterGrpc.getRemoveMemberMethod(),
         ClusterGrpc.getTransferLeadershipMethod());
     table.require(Action.COPY_STATE, ClusterGrpc.getTakeSnapshotMethod());

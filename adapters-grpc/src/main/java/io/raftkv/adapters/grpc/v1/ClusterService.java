@@ -27,6 +27,8 @@ import io.raftkv.protocol.v1.ListElectionsResponse;
 import io.raftkv.protocol.v1.ListMembersRequest;
 import io.raftkv.protocol.v1.ListMembersResponse;
 import io.raftkv.protocol.v1.Member;
+import io.raftkv.protocol.v1.PromoteMemberRequest;
+import io.raftkv.protocol.v1.PromoteMemberResponse;
 import io.raftkv.protocol.v1.RemoveMemberRequest;
 import io.raftkv.protocol.v1.RemoveMemberResponse;
 import io.raftkv.protocol.v1.StatusRequest;
@@ -180,12 +182,28 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
           }
           String nodeId = ClusterCalls.nodeId(request.getNodeId());
           responder.respond(
-              useCases.cluster().join(new JoinRequest(nodeId, request.getAddress())),
+              useCases
+                  .cluster()
+                  .join(new JoinRequest(nodeId, request.getAddress(), request.getLearner())),
               reply -> {
                 var _ = ClusterCalls.done(reply);
                 return AddMemberResponse.getDefaultInstance();
               });
         });
+  }
+
+  @Override
+  public void promoteMember(
+      PromoteMemberRequest request, StreamObserver<PromoteMemberResponse> client) {
+    UnaryResponder.handle(
+        client,
+        responder ->
+            responder.respond(
+                useCases.cluster().promote(ClusterCalls.nodeId(request.getNodeId())),
+                reply -> {
+                  var _ = ClusterCalls.done(reply);
+                  return PromoteMemberResponse.getDefaultInstance();
+                }));
   }
 
   @Override

@@ -343,6 +343,9 @@ public final class AllRoutes {
                 .longLived()
                 .on(Methods.POST, Rule.JOIN, "add a node to the cluster", changes::join))
         .add(
+            Route.at("/cluster/promote")
+                .on(Methods.POST, Rule.MANAGE_CLUSTER, "give a learner a vote", changes::promote))
+        .add(
             Route.at("/cluster/remove")
                 .on(
                     Methods.POST,

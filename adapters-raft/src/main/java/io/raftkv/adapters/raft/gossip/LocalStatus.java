@@ -66,7 +66,7 @@ public final class LocalStatus {
         info == null ? -1 : info.commitIndex(),
         applied.get(),
         members.index(),
-        members.names(),
+        List.copyOf(members.all().keySet()),
         refusal != null ? ServingState.code(refusal) : serving.isDiskStalled() ? DISK_STALLED : "",
         samples,
         clock.millis(),

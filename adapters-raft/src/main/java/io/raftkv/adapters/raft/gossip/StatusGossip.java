@@ -91,7 +91,7 @@ public final class StatusGossip {
 
   /** Returns the addresses of the other members that this node knows, by name. */
   private Map<String, String> others() {
-    Map<String, String> known = current.members().addresses();
+    Map<String, String> known = current.members().all();
     Map<String, String> members =
         !known.isEmpty()
             ? known
@@ -226,7 +226,7 @@ public final class StatusGossip {
         threads.work(() -> changeMember(Member::markedJoined));
       }
       DivergenceDetector.Verdict verdict =
-          divergence.compare(report, info.members().addresses().size(), fromLeader);
+          divergence.compare(report, info.members().all().size(), fromLeader);
       if (verdict == DivergenceDetector.Verdict.WRONG) {
         serving.stop(
             Refusal.DIVERGED,
@@ -313,7 +313,7 @@ public final class StatusGossip {
         && report.clusterId() != null
         && !mine.equals(report.clusterId())
         && report.members().contains(identity.nodeId())
-        && current.members().addresses().size() <= 1;
+        && current.members().all().size() <= 1;
   }
 
   /**
@@ -378,7 +378,7 @@ public final class StatusGossip {
       return;
     }
     List<String> former = new ArrayList<>(member.peers().keySet());
-    former.removeAll(info.members().voters());
+    former.removeAll(info.members().replicas());
     former.removeAll(newcomers);
     if (!former.isEmpty() && info.commitIndex() >= info.members().index()) {
       threads.work(

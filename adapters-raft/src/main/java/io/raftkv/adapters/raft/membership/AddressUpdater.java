@@ -61,7 +61,7 @@ public final class AddressUpdater {
       return;
     }
     info.members()
-        .addresses()
+        .all()
         .forEach(
             (name, known) -> {
               PeerStatus report = reports.recent(name, StatusGossip.RECENT);

@@ -7,6 +7,7 @@ import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.message.RegistrationText;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.AdminResult;
 import io.raftkv.adapters.raft.replica.Members;
@@ -14,6 +15,7 @@ import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Registration;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,6 +42,11 @@ public final class MembershipChanger {
   private static final Logger LOG = LogManager.getLogger(MembershipChanger.class);
   private static final Duration PREPARE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
+
+  /** The most committed entries that a learner may not have applied at its promotion. */
+  private static final long PROMOTION_LAG_MAX = 100;
+
+  private static final int PENDING_MAX = 16;
 
   private final String group;
   private final LocalIdentity identity;
@@ -81,7 +88,17 @@ public final class MembershipChanger {
         return null;
       }
       return switch (kind) {
-        case JOIN -> join(replica, info.members(), nodeId, address);
+        case JOIN -> join(replica, info.members(), nodeId, address, false);
+        case ADMIT ->
+            info.members().registration(one -> one.hasAddress(address)) == null
+                ? notMember(info.members(), nodeId)
+                : join(replica, info.members(), nodeId, address, false);
+        case JOIN_AS_LEARNER -> join(replica, info.members(), nodeId, address, true);
+        case PROMOTE -> promote(replica, info, nodeId);
+        case REGISTER ->
+            register(replica, info.members(), RegistrationText.parse(address).getFirst());
+        case UNREGISTER ->
+            unregister(replica, info.members(), RegistrationText.parse(address).getFirst());
         case REMOVE -> remove(replica, info.members(), nodeId);
         case TRANSFER -> transfer(replica, info.members(), nodeId);
         case STEP_DOWN -> stepDown(replica, info.members());
@@ -91,11 +108,72 @@ public final class MembershipChanger {
     }
   }
 
+  private @Nullable ChangeReply promote(Replica replica, ReplicaInfo info, String nodeId) {
+    Members members = info.members();
+    String address = members.learners().get(nodeId);
+    if (address == null) {
+      return members.contains(nodeId)
+          ? new ChangeReply.Refused("not_a_learner", nodeId + " has a vote already")
+          : notMember(members, nodeId);
+    }
+    PeerStatus report = gossip.poll(nodeId, address).join();
+    if (report == null
+        || !report.nodeId().equals(nodeId)
+        || !report.unavailableReason().isEmpty()
+        || report.term() != info.term()
+        || report.appliedIndex() < info.commitIndex() - PROMOTION_LAG_MAX) {
+      return new ChangeReply.Refused(
+          "learner_not_ready", nodeId + " has not caught up with the leader; retry when it has");
+    }
+    ChangeReply reply = change(replica, members, members.with(nodeId, address, false), nodeId);
+    if (reply instanceof ChangeReply.Done) {
+      LOG.info("the learner {} is now a voter", nodeId);
+    }
+    return reply;
+  }
+
+  private static ChangeReply notMember(Members members, String nodeId) {
+    return new ChangeReply.NotMember(nodeId, List.copyOf(members.all().keySet()));
+  }
+
+  private @Nullable ChangeReply register(Replica replica, Members members, Registration asked) {
+    Registration known = members.registration(one -> one.number() == asked.number());
+    Registration next = known == null ? asked : known.withUrls(asked.urls());
+    if (!next.isPending() && !members.contains(next.nodeId())) {
+      return notMember(members, next.nodeId());
+    }
+    Members others = (next.isPending() ? members : members.without(next.nodeId())).without(next);
+    for (String url : next.urls()) {
+      String address = Registration.addressOf(url);
+      if (others.all().containsValue(address)
+          || others.registration(one -> one.hasAddress(address)) != null) {
+        return new ChangeReply.Refused(
+            "address_taken", address + " is the address of another member");
+      }
+    }
+    if (next.isPending()
+        && others.registrations().stream().filter(Registration::isPending).count() >= PENDING_MAX) {
+      return new ChangeReply.Refused(
+          "too_many_pending", "too many members have not started; start or remove them first");
+    }
+    return change(replica, members, members.with(next), next.nodeId());
+  }
+
+  private @Nullable ChangeReply unregister(Replica replica, Members members, Registration asked) {
+    Registration known = members.registration(one -> one.number() == asked.number());
+    if (known == null) {
+      return notMember(members, asked.address());
+    }
+    return known.isPending()
+        ? change(replica, members, members.without(known), "")
+        : remove(replica, members, known.nodeId());
+  }
+
   private @Nullable ChangeReply join(
-      Replica replica, Members members, String nodeId, String address) {
+      Replica replica, Members members, String nodeId, String address, boolean learner) {
     String known = members.address(nodeId);
     if (known == null) {
-      return admit(replica, members, nodeId, address);
+      return admit(replica, members, nodeId, address, learner);
     }
     if (!known.equals(address)) {
       return hasMoved(nodeId, known, address)
@@ -140,8 +218,16 @@ public final class MembershipChanger {
     if (refusal != null) {
       return refusal;
     }
-    Map<String, String> next = new HashMap<>(members.addresses());
-    String before = next.put(nodeId, address);
+    String before = members.address(nodeId);
+    Members next = members.with(nodeId, address, members.isLearner(nodeId));
+    Registration outdated =
+        members.registration(one -> one.nodeId().equals(nodeId) && !one.hasAddress(address));
+    if (outdated != null) {
+      next =
+          next.with(
+              outdated.withUrls(
+                  List.of(outdated.urls().getFirst().replace(outdated.address(), address))));
+    }
     ChangeReply reply = change(replica, members, next, nodeId);
     if (reply instanceof ChangeReply.Done) {
       LOG.info(
@@ -151,7 +237,7 @@ public final class MembershipChanger {
   }
 
   private static @Nullable ChangeReply refusalIfAddressTaken(Members members, String address) {
-    for (Map.Entry<String, String> member : members.addresses().entrySet()) {
+    for (Map.Entry<String, String> member : members.all().entrySet()) {
       if (member.getValue().equals(address)) {
         return new ChangeReply.Refused(
             "address_taken",
@@ -162,7 +248,7 @@ public final class MembershipChanger {
   }
 
   private @Nullable ChangeReply admit(
-      Replica replica, Members members, String nodeId, String address) {
+      Replica replica, Members members, String nodeId, String address, boolean learner) {
     ChangeReply taken = refusalIfAddressTaken(members, address);
     if (taken != null) {
       return taken;
@@ -170,20 +256,27 @@ public final class MembershipChanger {
     gossip.setJoining(nodeId, true);
     try {
       ChangeReply refusal = prepare(members, nodeId, address);
-      return refusal == null ? add(replica, members, nodeId, address) : refusal;
+      return refusal == null ? add(replica, members, nodeId, address, learner) : refusal;
     } finally {
       gossip.setJoining(nodeId, false);
     }
   }
 
   private @Nullable ChangeReply add(
-      Replica replica, Members members, String nodeId, String address) {
-    Map<String, String> next = new HashMap<>(members.addresses());
-    next.put(nodeId, address);
+      Replica replica, Members members, String nodeId, String address, boolean learner) {
+    Registration pending = members.registration(one -> one.isPending() && one.hasAddress(address));
+    Members next =
+        pending == null
+            ? members.with(nodeId, address, learner)
+            : members.with(nodeId, address, pending.learner()).with(pending.withNodeId(nodeId));
     ChangeReply reply = change(replica, members, next, nodeId);
     if (reply instanceof ChangeReply.Done) {
       LOG.info(
-          "{} at {} is now a member{}", nodeId, address, group.isEmpty() ? "" : " of " + group);
+          "{} at {} is now a {}{}",
+          nodeId,
+          address,
+          next.isLearner(nodeId) ? "learner" : "member",
+          group.isEmpty() ? "" : " of " + group);
     }
     return reply;
   }
@@ -212,7 +305,7 @@ public final class MembershipChanger {
     } else {
       LOG.warn("{} was removed from {}: it has lost its data, and joins again", nodeId, group);
     }
-    return admit(replica, info.members(), nodeId, address);
+    return admit(replica, info.members(), nodeId, address, members.isLearner(nodeId));
   }
 
   /** Asks the node to get ready to join. Returns the refusal, or null if the node is ready. */
@@ -248,14 +341,17 @@ public final class MembershipChanger {
   }
 
   private @Nullable ChangeReply change(
-      Replica replica, Members members, Map<String, String> next, String nodeId) {
+      Replica replica, Members members, Members next, String nodeId) {
     return switch (replica.change(members, next).join()) {
       case AdminResult.Done _ -> new ChangeReply.Done(nodeId);
       case AdminResult.NotLeader _ ->
           new ChangeReply.Unknown("leadership was lost while the change was under way");
       case AdminResult.Failed(String reason) -> {
         ReplicaInfo info = current.info();
-        yield info != null && info.members().addresses().equals(members.addresses())
+        yield info != null
+                && info.members().addresses().equals(members.addresses())
+                && info.members().learners().equals(members.learners())
+                && info.members().registrations().equals(members.registrations())
             ? new ChangeReply.Refused("not_changed", reason)
             : new ChangeReply.Unknown(reason);
       }
@@ -264,9 +360,9 @@ public final class MembershipChanger {
 
   private @Nullable ChangeReply remove(Replica replica, Members members, String nodeId) {
     if (!members.contains(nodeId)) {
-      return new ChangeReply.NotMember(nodeId, members.names());
+      return notMember(members, nodeId);
     }
-    if (members.addresses().size() == 1) {
+    if (members.addresses().size() == 1 && !members.isLearner(nodeId)) {
       return new ChangeReply.Refused(
           "last_member", nodeId + " is the only member, and holds all data");
     }
@@ -291,9 +387,7 @@ public final class MembershipChanger {
     if (refusal != null) {
       return refusal;
     }
-    Map<String, String> next = new HashMap<>(members.addresses());
-    next.remove(nodeId);
-    return change(replica, members, next, nodeId);
+    return change(replica, members, members.without(nodeId), nodeId);
   }
 
   /**
@@ -302,9 +396,7 @@ public final class MembershipChanger {
    */
   private static @Nullable ChangeReply refusalIfQuorumLost(
       Members members, String nodeId, Set<String> reachable) {
-    Map<String, String> next = new HashMap<>(members.addresses());
-    next.remove(nodeId);
-    Members rest = new Members(next, Map.of(), members.index());
+    Members rest = members.without(nodeId);
     if (!members.isQuorum(reachable::contains) || !rest.isQuorum(reachable::contains)) {
       return new ChangeReply.Refused(
           "would_lose_quorum",
@@ -352,7 +444,11 @@ public final class MembershipChanger {
 
   private @Nullable ChangeReply transfer(Replica replica, Members members, String nodeId) {
     if (!members.contains(nodeId)) {
-      return new ChangeReply.NotMember(nodeId, members.names());
+      return notMember(members, nodeId);
+    }
+    if (members.isLearner(nodeId)) {
+      return new ChangeReply.Refused(
+          "is_learner", nodeId + " is a learner and cannot lead; promote it first");
     }
     if (nodeId.equals(identity.nodeId())) {
       return new ChangeReply.Done(nodeId);

@@ -9,16 +9,19 @@ import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.message.AdvertisedAddresses;
 import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
 import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.message.RegistrationText;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Cluster.Election;
 import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.Registration;
 import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.hash.AppliedState;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * to the leader.
  */
 public final class RaftClusterAdmin implements Cluster {
+  /** The batch format by which version 1.0.0 is recognized. */
+  private static final int FORMAT_WITH_LEARNERS = 6;
+
   private final PeerNetwork network;
   private final LocalIdentity identity;
   private final CurrentReplica current;
@@ -154,10 +161,18 @@ public final class RaftClusterAdmin implements Cluster {
 
   @Override
   public CompletableFuture<List<Member>> members() {
+    return askMembers(true);
+  }
+
+  /**
+   * Asks each member. If one knows a later change, this node may wait for it a moment, and ask
+   * again.
+   */
+  private CompletableFuture<List<Member>> askMembers(boolean mayWait) {
     Members members = current.members();
     List<CompletableFuture<@Nullable PeerStatus>> responses = new ArrayList<>();
     members
-        .addresses()
+        .all()
         .forEach(
             (name, address) ->
                 responses.add(
@@ -165,11 +180,22 @@ public final class RaftClusterAdmin implements Cluster {
                         ? CompletableFuture.completedFuture(gossip.ownReport())
                         : gossip.poll(name, address)));
     return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-        .thenApply(
+        .thenCompose(
             _ -> {
               List<@Nullable PeerStatus> answered = new ArrayList<>();
               responses.forEach(response -> answered.add(response.join()));
-              return toMembers(members, answered);
+              long newest =
+                  answered.stream()
+                      .mapToLong(report -> report == null ? -1 : report.configurationIndex())
+                      .max()
+                      .orElse(-1);
+              return mayWait && newest > members.index()
+                  ? applied
+                      .reached(newest)
+                      .orTimeout(1, TimeUnit.SECONDS)
+                      .handle((_, _) -> false)
+                      .thenComposeAsync(this::askMembers)
+                  : CompletableFuture.completedFuture(toMembers(members, answered));
             });
   }
 
@@ -177,7 +203,7 @@ public final class RaftClusterAdmin implements Cluster {
   public List<Member> lastReported() {
     Members members = current.members();
     List<@Nullable PeerStatus> own = new ArrayList<>();
-    for (String name : members.names()) {
+    for (String name : members.all().keySet()) {
       own.add(name.equals(identity.nodeId()) ? gossip.ownReport() : null);
     }
     return toMembers(members, own);
@@ -195,8 +221,9 @@ public final class RaftClusterAdmin implements Cluster {
       committed = report == null ? committed : Math.max(committed, report.commitIndex());
     }
     List<Member> listed = new ArrayList<>();
+    List<String> names = List.copyOf(members.all().keySet());
     for (int i = 0; i < answered.size(); i++) {
-      String name = members.names().get(i);
+      String name = names.get(i);
       String address = String.valueOf(members.address(name));
       // A node that takes no part in Raft may send reports although it cannot be asked.
       PeerStatus report =
@@ -208,7 +235,7 @@ public final class RaftClusterAdmin implements Cluster {
           new Member(
               name,
               address,
-              true,
+              !members.isLearner(name),
               report == null ? Member.UNREACHABLE : report.role(),
               last == null ? null : emptyToNull(last.clients().http()),
               last == null ? null : last.release().version(),
@@ -224,12 +251,49 @@ public final class RaftClusterAdmin implements Cluster {
 
   @Override
   public CompletableFuture<ChangeReply> join(JoinRequest newcomer) {
-    return changes.change(ChangeKind.JOIN, newcomer.nodeId(), newcomer.address());
+    return newcomer.learner()
+        ? changeIfUpgraded(ChangeKind.JOIN_AS_LEARNER, newcomer.nodeId(), newcomer.address())
+        : changes.change(ChangeKind.JOIN, newcomer.nodeId(), newcomer.address());
   }
 
   @Override
   public CompletableFuture<ChangeReply> remove(String nodeId) {
     return changes.change(ChangeKind.REMOVE, nodeId, "");
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> promote(String learner) {
+    return changeIfUpgraded(ChangeKind.PROMOTE, learner, "");
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> register(Registration registration) {
+    return changeIfUpgraded(ChangeKind.REGISTER, "", RegistrationText.of(List.of(registration)));
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> unregister(Registration registration) {
+    return changeIfUpgraded(ChangeKind.UNREGISTER, "", RegistrationText.of(List.of(registration)));
+  }
+
+  @Override
+  public List<Registration> registrations() {
+    return current.members().registrations();
+  }
+
+  @Override
+  public boolean isLearner() {
+    return current.members().isLearner(identity.nodeId());
+  }
+
+  /** Makes a change that a leader of an earlier version would not understand, or would undo. */
+  private CompletableFuture<ChangeReply> changeIfUpgraded(
+      ChangeKind kind, String nodeId, String address) {
+    var own = identity.member();
+    return own != null
+            && own.peers().values().stream().anyMatch(peer -> peer.format() < FORMAT_WITH_LEARNERS)
+        ? CompletableFuture.completedFuture(new ChangeReply.Unavailable(Refusal.UPGRADING))
+        : changes.change(kind, nodeId, address);
   }
 
   @Override

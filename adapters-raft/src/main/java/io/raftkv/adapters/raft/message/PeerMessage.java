@@ -110,7 +110,7 @@ public sealed interface PeerMessage {
   /** Says that the node is ready to join; or why it cannot join, if the reason is not empty. */
   record Prepared(String reason) implements NodeMessage {}
 
-  /** Asks the leader for a change: join, remove, step down or transfer. */
+  /** Asks the leader for a change of the members or of the leadership. */
   record Change(UUID clusterId, ChangeKind kind, String nodeId, String address)
       implements NodeMessage {}
 
@@ -123,7 +123,17 @@ public sealed interface PeerMessage {
     /** The leader transfers the leadership to a member of its choice. */
     STEP_DOWN,
     /** The leader transfers the leadership to the named member. */
-    TRANSFER
+    TRANSFER,
+    /** A node becomes a member without a vote. Versions before 1.0.0 know no kind from here on. */
+    JOIN_AS_LEARNER,
+    /** A node joins or moves, if its address is still registered. */
+    ADMIT,
+    /** A learner gets a vote. */
+    PROMOTE,
+    /** A registration is stored. Its {@link RegistrationText} stands in place of the address. */
+    REGISTER,
+    /** A registration, in the same form, is removed. */
+    UNREGISTER
   }
 
   /** Says what became of the change. */

@@ -3,7 +3,6 @@ package io.raftkv.adapters.raft.replica;
 import io.raftkv.adapters.raft.support.Futures;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.logging.log4j.LogManager;
@@ -38,7 +37,7 @@ final class Administration {
   }
 
   /** Changes the members, if this node leads and the members are still {@code from}. */
-  CompletableFuture<AdminResult> change(RaftGroupId groupId, Members from, Map<String, String> to) {
+  CompletableFuture<AdminResult> change(RaftGroupId groupId, Members from, Members to) {
     return request(
         () ->
             server.setConfigurationAsync(
@@ -50,7 +49,9 @@ final class Administration {
                     SetConfigurationRequest.Arguments.newBuilder()
                         .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                         .setServersInCurrentConf(Members.peers(from.addresses()))
-                        .setServersInNewConf(Members.peers(to, newPriority(groupId)))
+                        .setListenersInCurrentConf(Members.peers(from.learners()))
+                        .setServersInNewConf(to.votingPeers(newPriority(groupId)))
+                        .setListenersInNewConf(Members.peers(to.learners()))
                         .build())));
   }
 

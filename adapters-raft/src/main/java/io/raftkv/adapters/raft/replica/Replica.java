@@ -31,6 +31,7 @@ import org.apache.ratis.rpc.InjectedRpcType;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Configurations;
 import org.apache.ratis.server.impl.Elections;
 import org.apache.ratis.server.impl.Followers;
 import org.apache.ratis.server.impl.ServerPools;
@@ -141,6 +142,7 @@ public final class Replica implements Closeable {
     RaftServer.Division open = server.getDivision(group);
     division = open;
     ServerPools.trim(open);
+    Configurations.actAsFollower(open);
     RaftLog log = open.getRaftLog();
     LongSupplier flushIndex =
         () -> stateMachine.isTruncating() ? RaftLog.INVALID_LOG_INDEX : log.getFlushIndex();
@@ -325,7 +327,7 @@ public final class Replica implements Closeable {
   /** Returns the members that this replica knows. Does not wait for the disk. */
   public Members members() {
     RaftServer.Division open = division;
-    return open == null ? Members.NONE : Members.of(open.getRaftConf());
+    return open == null ? Members.NONE : members(open.getRaftConf());
   }
 
   /**
@@ -385,11 +387,13 @@ public final class Replica implements Closeable {
   }
 
   /** Changes the members, if this node leads and the members are still {@code from}. */
-  public CompletableFuture<AdminResult> change(Members from, Map<String, String> to) {
+  public CompletableFuture<AdminResult> change(Members from, Members to) {
     RaftServer.Division open = division;
     return open == null
         ? CompletableFuture.completedFuture(new AdminResult.NotLeader())
-        : administration.change(open.getMemberId().getGroupId(), from, to);
+        : administration
+            .change(open.getMemberId().getGroupId(), from, to)
+            .whenComplete((_, _) -> Configurations.endStaging(open));
   }
 
   /** Transfers the leadership to the member. Completes when that has succeeded or failed. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.RETURNS_MOCKS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.times;
@@ -25,8 +26,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
@@ -39,6 +43,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -46,12 +51,14 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ApplyThreads;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.ProtoUtils;
+import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -68,7 +75,12 @@ final class NewReplicaTest {
 
   private final RaftGroupId group = RaftGroupId.randomId();
   private final PeerGroups groups = new PeerGroups();
-  private final PeerChannel channel = mock();
+  private final PeerChannel channel =
+      mock(
+          call ->
+              call.getMethod().getReturnType() == CompletableFuture.class
+                  ? new CompletableFuture<>()
+                  : RETURNS_MOCKS.answer(call));
   private final ReplicatedState state = mock();
   private final BatchCodec codec = mock();
   @TempDir private Path folder;
@@ -79,26 +91,30 @@ final class NewReplicaTest {
   }
 
   private Replica create(Duration timeout) throws IOException {
-    PeerChannels connections = mock();
-    when(connections.to(any())).thenReturn(channel);
     groups.add("shard-1", mock());
-    Replica replica =
-        Replica.open(
-            new ReplicaOptions(
-                "n1", folder, timeout, timeout.plus(timeout), 1 << 16, 1 << 16, LogPosition.NONE),
-            new ReplicaPorts(
-                state,
-                mock(),
-                codec,
-                InvertingCipher.NONE,
-                new AppliedIndex(),
-                new VoteLimit(),
-                mock()),
-            new ReplicaNetwork("n1:1", "shard-1", groups, connections),
-            null,
-            MEMBERS);
+    Replica replica = open(timeout, null);
     replica.createGroup(group.getUuid(), MEMBERS);
     return replica;
+  }
+
+  private Replica open(Duration timeout, @Nullable UUID recovered) throws IOException {
+    PeerChannels connections = mock();
+    when(connections.to(any())).thenReturn(channel);
+
+    return Replica.open(
+        new ReplicaOptions(
+            "n1", folder, timeout, timeout.plus(timeout), 1 << 16, 1 << 16, LogPosition.NONE),
+        new ReplicaPorts(
+            state,
+            mock(),
+            codec,
+            InvertingCipher.NONE,
+            new AppliedIndex(),
+            new VoteLimit(),
+            mock()),
+        new ReplicaNetwork("n1:1", "shard-1", groups, connections),
+        recovered,
+        MEMBERS);
   }
 
   private GroupsService.Replica endpoint() {
@@ -398,5 +414,105 @@ final class NewReplicaTest {
 
   private AppendResult send(AppendEntriesRequestProto.Builder request) throws Exception {
     return endpoint().appendEntriesAsync(request.build()).get(30, TimeUnit.SECONDS).getResult();
+  }
+
+  /** Makes n2 send a first entry that names these members. */
+  private void configure(
+      List<String> voters, List<String> learners, List<String> oldVoters, List<String> oldLearners)
+      throws Exception {
+    var entry = LogEntryProto.newBuilder().setTerm(1);
+    entry
+        .getConfigurationEntryBuilder()
+        .addAllPeers(peers(voters))
+        .addAllListeners(peers(learners))
+        .addAllOldPeers(peers(oldVoters))
+        .addAllOldListeners(peers(oldLearners));
+    assertEquals(AppendResult.SUCCESS, send(append(1).setLeaderCommit(-1).addEntries(entry)));
+  }
+
+  private static List<RaftPeerProto> peers(List<String> names) {
+    return names.stream()
+        .map(
+            name ->
+                RaftPeer.newBuilder()
+                    .setId(name)
+                    .setAddress(name + ":1")
+                    .build()
+                    .getRaftPeerProto())
+        .toList();
+  }
+
+  /** Lets n1 win an election, and returns the nodes to which it sends entries. */
+  private Set<String> followersAfterElection(Replica replica) throws Exception {
+    when(channel.requestVote(any(), any()))
+        .thenAnswer(
+            call -> {
+              RequestVoteRequestProto request = call.getArgument(0);
+              var granted =
+                  RaftRpcReplyProto.newBuilder()
+                      .setReplyId(request.getServerRequest().getReplyId())
+                      .setSuccess(true);
+              return CompletableFuture.completedFuture(
+                  RequestVoteReplyProto.newBuilder().setServerReply(granted).build());
+            });
+    assertTrue(replica.forgetLeader("n2", 1));
+    replica.campaign(Duration.ZERO);
+    while (!replica.leads() && !Thread.currentThread().isInterrupted()) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    synchronized (divisionOf(replica)) {
+      return replica.followerIndexes().keySet();
+    }
+  }
+
+  /** With an appender left over, the node could never join again under this leader. */
+  @Test
+  void aLeaderThatIsElectedDuringARemovalForgetsTheRemovedNode() throws Exception {
+    try (Replica replica = create(Duration.ofHours(1))) {
+      configure(List.of("n1", "n2"), List.of(), List.of("n1", "n2", "n3"), List.of());
+      assertEquals(Set.of("n2"), followersAfterElection(replica));
+    }
+  }
+
+  @Test
+  void aLeaderCanBeElectedDuringAPromotion() throws Exception {
+    try (Replica replica = create(Duration.ofHours(1))) {
+      configure(List.of("n1", "n2", "n3"), List.of(), List.of("n1", "n2"), List.of("n3"));
+      assertEquals(Set.of("n2", "n3"), followersAfterElection(replica));
+    }
+  }
+
+  /** Ratis would begin an election, and close the replica because it has no vote. */
+  @Test
+  void aLearnerNeverStands() throws Exception {
+    try (Replica replica = create(Duration.ofHours(1))) {
+      assertTrue(wouldStand(replica));
+      configure(List.of("n2"), List.of("n1"), List.of(), List.of());
+      assertFalse(wouldStand(replica));
+    }
+  }
+
+  private static boolean wouldStand(Replica replica) throws Exception {
+    String name = divisionOf(replica).getMemberId() + "-FollowerState";
+    Thread timer =
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> thread.getName().equals(name))
+            .findAny()
+            .orElseThrow();
+    var isDue = timer.getClass().getDeclaredMethod("isDue", TimeDuration.class);
+    isDue.setAccessible(true);
+    return (boolean) isDue.invoke(timer, TimeDuration.ZERO);
+  }
+
+  @Test
+  void aRestartedLearnerVotesIfItHasMissedItsPromotion() throws Exception {
+    try (Replica _ = create(Duration.ofHours(1))) {
+      configure(List.of("n2"), List.of("n1"), List.of(), List.of());
+    }
+    try (Replica _ = open(Duration.ofHours(1), group.getUuid())) {
+      var request = RequestVoteRequestProto.newBuilder().setServerRequest(header());
+      request.setCandidateTerm(2).getCandidateLastEntryBuilder().setTerm(1).setIndex(1);
+      assertTrue(endpoint().requestVote(request.build()).getServerReply().getSuccess());
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.application.api.admin;
 
 import io.raftkv.application.api.Refusal;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -60,10 +61,40 @@ public interface Cluster {
   }
 
   /**
-   * Adds the node as a voting member. If the node is a member already, the reply is {@code Done}
+   * Adds the node as a voter or learner. If the node is a member already, the reply is {@code Done}
    * and nothing changes.
    */
   CompletableFuture<ChangeReply> join(JoinRequest request);
+
+  /** Gives a learner a vote, if it has caught up. */
+  CompletableFuture<ChangeReply> promote(String nodeId);
+
+  /** Returns the members that were added or updated by their URLs, started or not. */
+  default List<Registration> registrations() {
+    return List.of();
+  }
+
+  /** Stores the registration. If its number is known, only the URLs change. */
+  CompletableFuture<ChangeReply> register(Registration registration);
+
+  /** Removes a registration, and its member if that has started. */
+  CompletableFuture<ChangeReply> unregister(Registration registration);
+
+  /** Returns the number that stands for a member in etcd's API; never 0. */
+  default long numberOf(String nodeId) {
+    for (Registration registration : registrations()) {
+      if (registration.nodeId().equals(nodeId)) {
+        return registration.number();
+      }
+    }
+    return UUID.nameUUIDFromBytes(nodeId.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits()
+        | 1;
+  }
+
+  /** Returns whether this node is a member without a vote. */
+  default boolean isLearner() {
+    return false;
+  }
 
   /** Removes the member, even if it is the leader. */
   CompletableFuture<ChangeReply> remove(String nodeId);
@@ -78,8 +109,14 @@ public interface Cluster {
    * A node that asks to become a member.
    *
    * @param address where other nodes reach the node, {@code host:port}
+   * @param learner whether the node gets all data but no vote
    */
-  record JoinRequest(String nodeId, String address) {}
+  record JoinRequest(String nodeId, String address, boolean learner) {
+    /** Creates the request of a voter. */
+    public JoinRequest(String nodeId, String address) {
+      this(nodeId, address, false);
+    }
+  }
 
   /**
    * A member of the cluster.

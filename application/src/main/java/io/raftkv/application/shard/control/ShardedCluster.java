@@ -3,6 +3,7 @@ package io.raftkv.application.shard.control;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.Registration;
 import io.raftkv.application.shard.placement.ClusterView;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.RetryBudget;
@@ -109,6 +110,31 @@ public final class ShardedCluster implements Cluster {
   @Override
   public CompletableFuture<ChangeReply> join(JoinRequest newcomer) {
     return first.join(newcomer);
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> promote(String learner) {
+    return first.promote(learner);
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> register(Registration registration) {
+    return first.register(registration);
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> unregister(Registration registration) {
+    return first.unregister(registration);
+  }
+
+  @Override
+  public List<Registration> registrations() {
+    return first.registrations();
+  }
+
+  @Override
+  public boolean isLearner() {
+    return first.isLearner();
   }
 
   @Override

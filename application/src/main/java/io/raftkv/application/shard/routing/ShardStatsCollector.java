@@ -256,8 +256,11 @@ public final class ShardStatsCollector {
             otherwise);
   }
 
+  /** Returns the nodes that can have replicas. A learner has none, since a replica votes. */
   private List<Member> members() {
-    return groups.first().replication().cluster().lastReported();
+    return groups.first().replication().cluster().lastReported().stream()
+        .filter(Member::voter)
+        .toList();
   }
 
   /** Asks a replica of the group for a {@link StatsResponse.SplitPoint}. */

@@ -3,6 +3,7 @@ package io.raftkv.simulation.log;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.Registration;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.simulation.engine.Network;
 import io.raftkv.simulation.engine.RareEvent;
@@ -116,6 +117,21 @@ final class ReplicaAdmin implements Cluster {
   @Override
   public CompletableFuture<ChangeReply> transfer(String nodeId) {
     return onLeader(leader -> leader.handOver(nodeId::equals));
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> promote(String learner) {
+    throw new UnsupportedOperationException("the simulated log has only voters");
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> register(Registration registration) {
+    throw new UnsupportedOperationException("the simulated log has only voters");
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> unregister(Registration registration) {
+    throw new UnsupportedOperationException("the simulated log has only voters");
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.raftkv.application.problem.ClusterProblems;
 import io.raftkv.application.syntax.PeerAddress;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Routes below {@code /cluster} that change the cluster, for operators and joining nodes. */
@@ -21,11 +22,12 @@ public final class ClusterChangeRoutes {
   private static final String ADDRESS = "addr";
   private static final String HTTP_ADDRESS = "http_addr";
   private static final String GRPC_ADDRESS = "grpc_addr";
+  private static final String LEARNER = "learner";
   private static final String TARGET = "target_node_id";
 
   private static final Set<String> JOIN_FIELDS =
-      Set.of(NODE_ID, ADDRESS, HTTP_ADDRESS, GRPC_ADDRESS);
-  private static final Set<String> REMOVE_FIELDS = Set.of(NODE_ID);
+      Set.of(NODE_ID, ADDRESS, HTTP_ADDRESS, GRPC_ADDRESS, LEARNER);
+  private static final Set<String> MEMBER_FIELDS = Set.of(NODE_ID);
   private static final Set<String> TRANSFER_FIELDS = Set.of(TARGET);
 
   private final Cluster cluster;
@@ -68,20 +70,29 @@ public final class ClusterChangeRoutes {
     }
     var _ = RequestParser.text(body, HTTP_ADDRESS);
     var _ = RequestParser.text(body, GRPC_ADDRESS);
-    return new JoinRequest(nodeId, address);
+    return new JoinRequest(nodeId, address, RequestParser.flag(body, LEARNER));
+  }
+
+  public void promote(HttpCall call) {
+    changeMember(call, cluster::promote, "node promoted successfully");
   }
 
   public void remove(HttpCall call) {
+    changeMember(call, cluster::remove, "node removed successfully");
+  }
+
+  private static void changeMember(
+      HttpCall call, Function<String, CompletableFuture<ChangeReply>> change, String message) {
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          RequestParser.refuseUnknown(body, REMOVE_FIELDS);
+          RequestParser.refuseUnknown(body, MEMBER_FIELDS);
           changed(
               call,
-              cluster.remove(nodeId(body, NODE_ID)),
+              change.apply(nodeId(body, NODE_ID)),
               nodeId ->
                   json -> {
-                    json.writeStringField("message", "node removed successfully");
+                    json.writeStringField("message", message);
                     json.writeStringField(NODE_ID, nodeId);
                   });
         });

@@ -114,6 +114,7 @@ final class FollowerState extends Daemon {
     return !mustStop
         && server.isRunning()
         && server.getInfo().isFollower()
+        && !Configurations.isListener(server, server.getId())
         && messagesUnderWay.get() == 0
         && hasPassed(timeout, lastMessage)
         && (!hasLostMajority || hasPassed(server.getLeaderStepDownWaitTime(), created));

@@ -42,7 +42,7 @@ final class LeaderElection$ServerInterface$1 implements LeaderElection.ServerInt
   public void changeToLeader() {
     synchronized (server) {
       if (isCandidate() && getCurrentTerm() == electionTerm) {
-        server.changeToLeader();
+        Configurations.changeToLeader(server);
       }
     }
   }

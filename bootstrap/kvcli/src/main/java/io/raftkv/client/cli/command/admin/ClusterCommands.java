@@ -14,6 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code kvcli cluster} commands, which show and change the members and the leader. */
@@ -36,6 +37,7 @@ public final class ClusterCommands {
         .addSubcommand(new Status(cli))
         .addSubcommand(new Transfer(cli))
         .addSubcommand(new Join(cli))
+        .addSubcommand(new Promote(cli))
         .addSubcommand(new Remove(cli));
   }
 
@@ -272,19 +274,43 @@ public final class ClusterCommands {
             "address where the other nodes reach it, such as node2:7000: its --raft.raft-addr")
     private String address = "";
 
+    @Option(names = "--learner", description = "add the node without a vote")
+    private boolean learner;
+
     Join(CliContext cli) {
       this.cli = cli;
     }
 
     @Override
     public void run() {
-      JsonNode reply =
-          change(cli, "/cluster/join", PlainJson.fields(NODE_ID, node, "addr", address));
+      Map<String, Object> fields = PlainJson.fields(NODE_ID, node, "addr", address);
+      if (learner) { // earlier servers refuse the field
+        fields.put("learner", true);
+      }
+      JsonNode reply = change(cli, "/cluster/join", fields);
       if (cli.json()) {
         cli.out().println(reply);
       } else {
         cli.out().println("Added node '" + node + "' at " + address);
       }
+    }
+  }
+
+  @Command(name = "promote", description = "Gives a learner a vote, if it has caught up.")
+  static final class Promote implements Runnable {
+    private final CliContext cli;
+
+    @Parameters(paramLabel = "NODE", description = "ID of the learner, as in kvcli cluster nodes")
+    private String node = "";
+
+    Promote(CliContext cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      JsonNode reply = change(cli, "/cluster/promote", PlainJson.fields(NODE_ID, node));
+      cli.out().println(cli.json() ? reply : "Promoted node '" + node + "'");
     }
   }
 

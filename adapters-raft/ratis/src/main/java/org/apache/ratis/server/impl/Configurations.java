@@ -1,0 +1,91 @@
+package org.apache.ratis.server.impl;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Corrects what Ratis does when the members change, above all for listeners, which are our
+ * learners. This class is in Ratis's package because only that package can access a replica's
+ * state.
+ */
+public final class Configurations {
+  private static final MethodHandle UPDATE_SENDERS = updateSenders();
+
+  private Configurations() {}
+
+  private static MethodHandle updateSenders() {
+    try {
+      return MethodHandles.privateLookupIn(LeaderStateImpl.class, MethodHandles.lookup())
+          .findVirtual(
+              LeaderStateImpl.class,
+              "updateSenders",
+              MethodType.methodType(void.class, RaftConfigurationImpl.class));
+    } catch (ReflectiveOperationException e) {
+      throw new ExceptionInInitializerError(e);
+    }
+  }
+
+  /**
+   * Gives a restarted listener the role of a follower. In its own role it would refuse all votes,
+   * although a candidate asks only after a promotion, of which the listener may not have heard.
+   */
+  public static void actAsFollower(RaftServer.Division division) {
+    RaftServerImpl server = (RaftServerImpl) division;
+    synchronized (server) {
+      if (server.getInfo().isListener()) {
+        server.getRole().transitionRole(RaftPeerRole.FOLLOWER);
+      }
+    }
+  }
+
+  static boolean isListener(RaftServerImpl server, RaftPeerId member) {
+    return server.getRaftConf().containsInConf(member, RaftPeerRole.LISTENER);
+  }
+
+  /**
+   * Makes the leader treat its listeners as caught up. Ratis does that only for new voters, so each
+   * later change would wait for a listener.
+   */
+  public static void endStaging(RaftServer.Division division) {
+    RaftServerImpl server = (RaftServerImpl) division;
+    synchronized (server) {
+      server.getRole().getLeaderState().stream()
+          .flatMap(LeaderStateImpl::getLogAppenders)
+          .filter(appender -> isListener(server, appender.getFollowerId()))
+          .forEach(appender -> ((FollowerInfoImpl) appender.getFollower()).catchUp());
+    }
+  }
+
+  /**
+   * Makes the winner of an election the leader, also in the middle of a change. Ratis would create
+   * two appenders for a promoted listener, and keep that of a removed member for good. The caller
+   * holds the replica's lock.
+   */
+  static void changeToLeader(RaftServerImpl server) {
+    RaftConfigurationImpl joint = server.getRaftConf();
+    if (!joint.getPreviousPeers(RaftPeerRole.LISTENER).isEmpty()) {
+      server.getState().truncate(joint.getLogEntryIndex()); // only the configuration in memory
+      server
+          .getState()
+          .setRaftConf(
+              RaftConfigurationImpl.newBuilder()
+                  .setConf(joint.getConf())
+                  .setOldConf(joint.getPreviousPeers(), List.of())
+                  .setLogEntryIndex(joint.getLogEntryIndex())
+                  .build());
+    }
+    server.changeToLeader(); // its first entry names only the new members
+    try {
+      UPDATE_SENDERS.invokeExact(server.getRole().getLeaderStateNonNull(), server.getRaftConf());
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IllegalStateException("the method throws no checked exception", e);
+    }
+  }
+}
