@@ -11,6 +11,7 @@
 #  enable_grpc: true
 #  trusted_proxies: ""
 #  cors_origins: ""
+#  enable_http: true
 
 #storage:
 #  data_dir: ./data
@@ -41,6 +42,9 @@
 # ":2379" serves clients of etcd at their usual port. Leave it empty on machines that run etcd.
 #etcd:
 #  addr: ""
+#  listen_urls: ""
+#  metrics_urls: ""
+#  max_request_bytes: 1572864
 
 #raft:
 #  enabled: false

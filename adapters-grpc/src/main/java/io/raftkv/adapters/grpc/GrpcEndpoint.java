@@ -101,9 +101,12 @@ public final class GrpcEndpoint {
             MethodRules.TABLE,
             UnaryResponder::error,
             services(options, useCases, scans, routes, health),
-            List.of(routes, streams, new AuthInterceptor(useCases.admissionControl())),
-            (builder, _) -> configure(builder, options));
-    GrpcServer server = new GrpcServer(api, options, useCases, observer);
+            List.of(routes, streams, new AuthInterceptor(useCases.admissionControl())));
+    GrpcServer.Port port =
+        new GrpcServer.Port(
+            options.host(), options.port(), false, (builder, _) -> configure(builder, options));
+    GrpcServer server =
+        new GrpcServer(api, List.of(port), options.maxConnections(), useCases, observer);
     GrpcEndpoint endpoint = new GrpcEndpoint(server, useCases, health, streams, routes);
     endpoint.tick();
     server.start();
@@ -151,7 +154,7 @@ public final class GrpcEndpoint {
   }
 
   public InetSocketAddress address() {
-    return server.address();
+    return server.addresses().getFirst();
   }
 
   /** Updates the health service with the node's current state. Called regularly. */

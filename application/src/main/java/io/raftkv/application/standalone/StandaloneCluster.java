@@ -63,7 +63,7 @@ public final class StandaloneCluster implements Cluster {
 
   /** Sets the addresses at which clients reach the node; that of gRPC is empty if unused. */
   void servesClientsAt(String httpAddress, String grpcAddress) {
-    http = httpAddress;
+    http = httpAddress.isEmpty() ? null : httpAddress;
     grpc = grpcAddress.isEmpty() ? null : grpcAddress;
   }
 

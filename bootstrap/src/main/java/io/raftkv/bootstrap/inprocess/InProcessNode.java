@@ -4,6 +4,7 @@ import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.node.Node;
@@ -75,7 +76,7 @@ public final class InProcessNode implements AutoCloseable {
 
   /** Returns the URL of the HTTP API. */
   public URI httpUri() {
-    return uri(String.valueOf(node.httpAddress()));
+    return uri(configuration.value(Settings.TLS_ENABLED), String.valueOf(node.httpAddress()));
   }
 
   /** Returns the address of the gRPC API as {@code host:port}; empty if it is disabled. */
@@ -85,12 +86,12 @@ public final class InProcessNode implements AutoCloseable {
 
   /** Returns the URL for clients of etcd; empty if that API is disabled. */
   public Optional<URI> etcdUri() {
-    return Optional.ofNullable(node.etcdAddress()).map(this::uri);
+    return Optional.ofNullable(node.etcdAddress())
+        .map(address -> uri(EtcdSettings.clientUrls(configuration).getFirst().hasTls(), address));
   }
 
-  private URI uri(String address) {
-    return URI.create(
-        (configuration.value(Settings.TLS_ENABLED) ? "https://" : "http://") + address);
+  private static URI uri(boolean hasTls, String address) {
+    return URI.create((hasTls ? "https://" : "http://") + address);
   }
 
   /** Returns the name of the node that this node takes for the leader; null if it knows none. */

@@ -17,7 +17,9 @@ import io.raftkv.bootstrap.startup.StartupErrors;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,7 +28,7 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints for clients: HTTP, and if enabled gRPC and etcd's API. Opened once, then closed
+ * The endpoints for clients: HTTP, gRPC and etcd's API, each if enabled. Opened once, then closed
  * once.
  */
 @Singleton
@@ -36,7 +38,7 @@ final class Endpoints {
   /** The largest number of long gRPC scans at a time. */
   private static final int SCANS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
-  private final HttpOptions httpOptions;
+  private final Optional<HttpOptions> httpOptions;
   private final Optional<GrpcOptions> grpcOptions;
   private final Optional<EtcdOptions> etcdOptions;
   private final UseCases useCases;
@@ -53,7 +55,7 @@ final class Endpoints {
 
   @Inject
   Endpoints(
-      HttpOptions httpOptions,
+      Optional<HttpOptions> httpOptions,
       Optional<GrpcOptions> grpcOptions,
       Optional<EtcdOptions> etcdOptions,
       UseCases useCases,
@@ -78,13 +80,16 @@ final class Endpoints {
    */
   @Nullable String open() {
     try {
-      http =
-          HttpEndpoint.start(httpOptions, useCases, prometheus::scrape, new HttpMeters(prometheus));
+      if (httpOptions.isPresent()) {
+        http =
+            HttpEndpoint.start(
+                httpOptions.get(), useCases, prometheus::scrape, new HttpMeters(prometheus));
+        status.listening(http.address().getPort());
+        connections.add("http", http.connections());
+      }
     } catch (IOException e) {
       return StartupErrors.listening(e, "choose another --server.http-addr");
     }
-    status.listening(http.address().getPort());
-    connections.add("http", http.connections());
     try {
       if (grpcOptions.isPresent()) {
         grpc = GrpcEndpoint.start(grpcOptions.get(), useCases, new GrpcMeters(prometheus), scans);
@@ -102,7 +107,8 @@ final class Endpoints {
         connections.add("etcd", etcd.connections());
       }
     } catch (IOException e) {
-      return StartupErrors.listening(e, "choose another --etcd.addr, or leave it out");
+      return StartupErrors.listening(
+          e, "change it in --etcd.addr, --etcd.listen-urls or --etcd.metrics-urls");
     }
     if (connectionBudget.shortage() != null) {
       LOG.warn("{}; raise the limit of open files (ulimit -n)", connectionBudget.shortage());
@@ -116,7 +122,12 @@ final class Endpoints {
         + (http == null ? "none" : HostPort.of(http.address()))
         + " grpc="
         + (grpc == null ? "none" : HostPort.of(grpc.address()))
-        + (etcd == null ? "" : " etcd=" + HostPort.of(etcd.address()));
+        + (etcd == null ? "" : " etcd=" + joined(etcd.addresses()));
+  }
+
+  private static String joined(List<InetSocketAddress> addresses) {
+    return String.join(
+        ",", addresses.stream().map(bound -> HostPort.of(bound).toString()).toList());
   }
 
   /** Checks the number of connections, and updates the status of gRPC's health service. */

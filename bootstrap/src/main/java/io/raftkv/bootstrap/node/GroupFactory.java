@@ -34,6 +34,7 @@ import io.raftkv.application.shard.watch.RangeFeedServer;
 import io.raftkv.application.standalone.StandaloneCluster;
 import io.raftkv.application.standalone.StandaloneReplication;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.NodeVersion;
@@ -249,7 +250,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
 
   private int shardEntryBytes() {
     return Math.toIntExact(
-        Math.max(SHARD_BATCH_BYTES, configuration.value(Settings.MAX_REQUEST_SIZE))
+        Math.max(SHARD_BATCH_BYTES, EtcdSettings.plannedRequestBytes(configuration))
             + SHARD_BATCH_BYTES);
   }
 

@@ -20,6 +20,7 @@ import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,7 @@ public final class NodeState implements NodeStatusProvider {
   void listeningForGrpc(int port) {
     String reached = new HostPort(hosts.grpc(), port).toString();
     grpcAddress = reached;
-    replication.servesClientsAt(String.valueOf(address), reached);
+    replication.servesClientsAt(Objects.requireNonNullElse(address, ""), reached);
   }
 
   /** Notes the port on which clients of etcd reach the node. */

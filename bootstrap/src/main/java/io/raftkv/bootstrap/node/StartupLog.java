@@ -4,6 +4,8 @@ import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.EtcdSettings;
+import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.StoreBudget;
@@ -80,6 +82,7 @@ final class StartupLog {
     }
     // Log collectors have no use for the line, but people who read text do.
     if (configuration.value(Settings.LOG_FORMAT).equals("text")
+        && configuration.value(EtcdSettings.ENABLE_HTTP)
         && configuration.value(Settings.UI_ENABLED)) {
       LOG.info(
           "The web console is at {}://{}/ui",
@@ -99,6 +102,8 @@ final class StartupLog {
       insecure.add("no TLS");
     } else if (TransitionSettings.allowsPlain(configuration)) {
       insecure.add("TLS is optional");
+    } else if (!EtcdSettings.clientUrls(configuration).stream().allMatch(ListenUrl::hasTls)) {
+      insecure.add("TLS is optional for clients of etcd");
     }
     if (!configuration.value(Settings.SYNC_ON_WRITE)) {
       insecure.add("writes are not synced");

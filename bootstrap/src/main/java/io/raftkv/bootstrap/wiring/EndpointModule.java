@@ -30,8 +30,10 @@ import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.ConnectionBudget;
+import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.HostPort;
+import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
@@ -48,6 +50,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -135,29 +138,36 @@ interface EndpointModule {
         registry, TransitionSettings.allowsPlain(configuration), System::nanoTime);
   }
 
+  /** Provides the options of HTTP; empty if HTTP is disabled. */
   @Provides
-  static HttpOptions httpOptions(
+  static Optional<HttpOptions> httpOptions(
       Configuration configuration,
       ConnectionBudget connections,
       EdgeOptions edge,
       Optional<NodeTls> tls) {
+    if (!configuration.value(EtcdSettings.ENABLE_HTTP)) {
+      return Optional.empty();
+    }
     HostPort address = configuration.value(Settings.HTTP_ADDR);
     int maxRequestBytes = Math.toIntExact(configuration.value(Settings.MAX_REQUEST_SIZE));
-    return new HttpOptions(
-        address.host(),
-        address.port(),
-        maxRequestBytes,
-        Math.toIntExact(configuration.value(Settings.MAX_KEY_SIZE)),
-        connections.http(),
-        configuration.value(Settings.READ_TIMEOUT),
-        configuration.value(Settings.WRITE_TIMEOUT),
-        NodeVersion.current(),
-        configuration.value(Settings.METRICS_ENABLED),
-        configuration.value(Settings.METRICS_AUTH),
-        clusterToken(configuration),
-        edge,
-        serverTls(configuration, tls),
-        configuration.value(Settings.ETCD_ADDR).isPresent() ? EtcdOptions.REQUEST_BYTES_MAX : 0);
+    return Optional.of(
+        new HttpOptions(
+            address.host(),
+            address.port(),
+            maxRequestBytes,
+            Math.toIntExact(configuration.value(Settings.MAX_KEY_SIZE)),
+            connections.http(),
+            configuration.value(Settings.READ_TIMEOUT),
+            configuration.value(Settings.WRITE_TIMEOUT),
+            NodeVersion.current(),
+            configuration.value(Settings.METRICS_ENABLED),
+            configuration.value(Settings.METRICS_AUTH),
+            clusterToken(configuration),
+            edge,
+            serverTls(configuration, tls),
+            EtcdSettings.isEnabled(configuration)
+                ? Math.toIntExact(configuration.value(EtcdSettings.MAX_REQUEST_BYTES))
+                : 0));
   }
 
   /** Provides the options of gRPC; empty if gRPC is disabled. */
@@ -182,17 +192,33 @@ interface EndpointModule {
   @Provides
   static Optional<EtcdOptions> etcdOptions(
       Configuration configuration, ConnectionBudget connections, Optional<NodeTls> tls) {
-    return configuration
-        .value(Settings.ETCD_ADDR)
+    if (!EtcdSettings.isEnabled(configuration)) {
+      return Optional.empty();
+    }
+    ServerTls serverTls = serverTls(configuration, tls);
+    return Optional.of(
+        new EtcdOptions(
+            etcdPorts(EtcdSettings.clientUrls(configuration), serverTls),
+            etcdPorts(configuration.value(EtcdSettings.METRICS_URLS), serverTls),
+            connections.grpc(),
+            Math.toIntExact(configuration.value(EtcdSettings.MAX_REQUEST_BYTES)),
+            configuration.value(Settings.METRICS_ENABLED)
+                && !configuration.value(Settings.METRICS_AUTH)));
+  }
+
+  /** Returns a port for each address. An address that is given with both schemes serves both. */
+  private static List<EtcdOptions.Port> etcdPorts(List<ListenUrl> urls, @Nullable ServerTls tls) {
+    return urls.stream()
+        .map(ListenUrl::address)
+        .distinct()
         .map(
             address ->
-                new EtcdOptions(
+                new EtcdOptions.Port(
                     address.host(),
                     address.port(),
-                    connections.grpc(),
-                    serverTls(configuration, tls),
-                    configuration.value(Settings.METRICS_ENABLED)
-                        && !configuration.value(Settings.METRICS_AUTH)));
+                    urls.contains(new ListenUrl(true, address)) ? tls : null,
+                    urls.contains(new ListenUrl(false, address))))
+        .toList();
   }
 
   private static @Nullable ServerTls serverTls(Configuration configuration, Optional<NodeTls> tls) {
@@ -225,7 +251,7 @@ interface EndpointModule {
    */
   static long requestBytes(Configuration configuration) {
     return Math.max(
-        Runtime.getRuntime().maxMemory() / 8, 8 * configuration.value(Settings.MAX_REQUEST_SIZE));
+        Runtime.getRuntime().maxMemory() / 8, 8 * EtcdSettings.plannedRequestBytes(configuration));
   }
 
   @Provides
@@ -236,8 +262,9 @@ interface EndpointModule {
     return new AdvertisedHosts(
         host,
         grpc.isEveryInterface() ? host : grpc.host(),
-        configuration
-            .value(Settings.ETCD_ADDR)
+        EtcdSettings.clientUrls(configuration).stream()
+            .findFirst()
+            .map(ListenUrl::address)
             .filter(address -> !address.isEveryInterface())
             .map(HostPort::host)
             .orElse(host));

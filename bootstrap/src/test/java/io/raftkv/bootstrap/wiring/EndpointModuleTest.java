@@ -29,10 +29,11 @@ final class EndpointModuleTest {
   private static HttpOptions options(String... arguments) {
     Configuration configuration = configured(arguments);
     return EndpointModule.httpOptions(
-        configuration,
-        ConnectionBudget.of(configuration, Long.MAX_VALUE),
-        EdgeModule.edge(configuration),
-        Optional.empty());
+            configuration,
+            ConnectionBudget.of(configuration, Long.MAX_VALUE),
+            EdgeModule.edge(configuration),
+            Optional.empty())
+        .orElseThrow();
   }
 
   @ParameterizedTest

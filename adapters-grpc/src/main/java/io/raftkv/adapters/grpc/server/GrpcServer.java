@@ -20,8 +20,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The server of one gRPC API on one port, with the limits, metrics and bounds on memory that all
- * APIs share. It is started and stopped once.
+ * The server of one gRPC API, with the limits, metrics and bounds on memory that all APIs share.
+ * Its ports share their threads and limits. It is started and stopped once.
  */
 public final class GrpcServer {
   private static final int METADATA_BYTES_MAX = 16 << 10;
@@ -37,9 +37,9 @@ public final class GrpcServer {
   /** The least time between two pings of a client. */
   private static final Duration PINGS_LEAST_APART = Duration.ofSeconds(5);
 
-  private final GrpcOptions options;
+  private final List<Port> ports;
   private final ServerSockets sockets;
-  private final Server server;
+  private final List<Server> servers = new ArrayList<>(); // one for each port
 
   /**
    * The parts of a server that differ between APIs.
@@ -48,37 +48,44 @@ public final class GrpcServer {
    * @param errors returns the API's error for a problem
    * @param interceptors the API's own interceptors, of which the last is called first. They run
    *     after the interceptor for metrics, and before those that bound memory
-   * @param transport sets the size of messages and the negotiation of protocols. It gets the
-   *     services with all their interceptors
    */
   public record Api(
       String threadName,
       MethodTable methods,
       Function<Problem, StatusRuntimeException> errors,
       List<BindableService> services,
-      List<ServerInterceptor> interceptors,
+      List<ServerInterceptor> interceptors) {}
+
+  /**
+   * One port of a server.
+   *
+   * @param host the name or address to bind; empty for all of the machine's addresses
+   * @param number the port, or 0 for any free port
+   * @param isForMonitoring whether the port has a small limit of connections apart from that of
+   *     clients, so that neither keeps the other out
+   * @param transport sets the size of messages and the negotiation of protocols. It gets the
+   *     services with all their interceptors
+   */
+  public record Port(
+      String host,
+      int number,
+      boolean isForMonitoring,
       BiConsumer<NettyServerBuilder, List<ServerServiceDefinition>> transport) {}
 
   /**
    * Creates a server that does not listen yet.
    *
-   * @throws IOException if the host name is not known
+   * @throws IOException if a host name is not known
    */
-  public GrpcServer(Api api, GrpcOptions options, UseCases useCases, GrpcObserver observer)
+  public GrpcServer(
+      Api api, List<Port> ports, int maxConnections, UseCases useCases, GrpcObserver observer)
       throws IOException {
-    this.options = options;
-    NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(resolve(options))
-            .directExecutor() // no call blocks
-            // A window that adapts itself costs a ping and its response for most small requests.
-            .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
-            .maxInboundMetadataSize(METADATA_BYTES_MAX)
-            .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
-            .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
-            .keepAliveTimeout(KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-            .permitKeepAliveTime(PINGS_LEAST_APART.toMillis(), TimeUnit.MILLISECONDS)
-            .permitKeepAliveWithoutCalls(true);
-    sockets = new ServerSockets(api.threadName(), options.maxConnections());
+    this.ports = List.copyOf(ports);
+    List<InetSocketAddress> addresses = new ArrayList<>();
+    for (Port port : ports) {
+      addresses.add(resolve(port));
+    }
+    sockets = new ServerSockets(api.threadName(), maxConnections);
     RequestMemory requests =
         new RequestMemory(
             useCases.requestBudget(),
@@ -97,42 +104,61 @@ public final class GrpcServer {
                 service ->
                     ServerInterceptors.intercept(MalformedRequestGuard.of(service), interceptors))
             .toList();
-    builder
-        .addStreamTracerFactory(requests)
-        .addServices(services)
-        .intercept(new WatchBatching(sockets));
-    api.transport().accept(builder, services);
-    sockets.addTo(builder);
-    server = builder.build();
+    for (int i = 0; i < ports.size(); i++) {
+      NettyServerBuilder builder =
+          builder(addresses.get(i))
+              .addStreamTracerFactory(requests)
+              .addServices(services)
+              .intercept(new WatchBatching(sockets));
+      ports.get(i).transport().accept(builder, services);
+      sockets.addTo(builder, ports.get(i).isForMonitoring());
+      servers.add(builder.build());
+    }
   }
 
-  private static InetSocketAddress resolve(GrpcOptions options) throws IOException {
-    if (options.host().isEmpty()) {
-      return new InetSocketAddress(options.port());
+  private static NettyServerBuilder builder(InetSocketAddress address) {
+    return NettyServerBuilder.forAddress(address)
+        .directExecutor() // no call blocks
+        // A window that adapts itself costs a ping and its response for most small requests.
+        .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
+        .maxInboundMetadataSize(METADATA_BYTES_MAX)
+        .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+        .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
+        .keepAliveTimeout(KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .permitKeepAliveTime(PINGS_LEAST_APART.toMillis(), TimeUnit.MILLISECONDS)
+        .permitKeepAliveWithoutCalls(true);
+  }
+
+  private static InetSocketAddress resolve(Port port) throws IOException {
+    if (port.host().isEmpty()) {
+      return new InetSocketAddress(port.number());
     }
-    InetSocketAddress address = new InetSocketAddress(options.host(), options.port());
+    InetSocketAddress address = new InetSocketAddress(port.host(), port.number());
     if (address.isUnresolved()) {
-      throw new IOException(cannotListen(options) + "the host name is not known");
+      throw new IOException(cannotListen(port) + "the host name is not known");
     }
     return address;
   }
 
-  private static String cannotListen(GrpcOptions options) {
-    return "cannot listen on " + options.host() + ":" + options.port() + ": ";
+  private static String cannotListen(Port port) {
+    return "cannot listen on " + port.host() + ":" + port.number() + ": ";
   }
 
   /**
    * Starts to listen.
    *
-   * @throws IOException if the address cannot be bound
+   * @throws IOException if an address cannot be bound
    */
   public void start() throws IOException {
-    try {
-      server.start();
-    } catch (IOException e) {
-      sockets.close();
-      Throwable cause = e.getCause() == null ? e : e.getCause(); // its message is just the reason
-      throw new IOException(cannotListen(options) + cause.getMessage(), e);
+    for (int i = 0; i < ports.size(); i++) {
+      try {
+        servers.get(i).start();
+      } catch (IOException e) {
+        abort();
+        sockets.close();
+        Throwable cause = e.getCause() == null ? e : e.getCause(); // its message is just the reason
+        throw new IOException(cannotListen(ports.get(i)) + cause.getMessage(), e);
+      }
     }
   }
 
@@ -141,19 +167,22 @@ public final class GrpcServer {
     return sockets.limit();
   }
 
-  public InetSocketAddress address() {
-    return (InetSocketAddress) server.getListenSockets().getFirst();
+  /** Returns the bound address of each port, in the order of the ports. */
+  public List<InetSocketAddress> addresses() {
+    return servers.stream()
+        .map(server -> (InetSocketAddress) server.getListenSockets().getFirst())
+        .toList();
   }
 
   /** Tells clients to send new calls to other nodes. Calls under way continue. */
   public void drain() {
-    server.shutdown();
+    servers.forEach(Server::shutdown);
   }
 
-  /** Closes the port and all connections at once, as the end of the process would. */
+  /** Closes the ports and all connections at once, as the end of the process would. */
   public void abort() {
     sockets.disconnectAll();
-    server.shutdownNow();
+    servers.forEach(Server::shutdownNow);
   }
 
   /**
@@ -164,12 +193,21 @@ public final class GrpcServer {
    */
   public boolean stop(Duration grace) throws InterruptedException {
     drain();
-    boolean ended = server.awaitTermination(grace.toMillis(), TimeUnit.MILLISECONDS);
+    boolean ended = awaitTermination(grace);
     if (!ended) {
-      server.shutdownNow();
-      var _ = server.awaitTermination(1, TimeUnit.SECONDS);
+      servers.forEach(Server::shutdownNow);
+      var _ = awaitTermination(Duration.ofSeconds(1));
     }
     sockets.close();
+    return ended;
+  }
+
+  private boolean awaitTermination(Duration timeout) throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
+    boolean ended = true;
+    for (Server server : servers) {
+      ended &= server.awaitTermination(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
     return ended;
   }
 }

@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listening socket of a gRPC server, with its threads and its limit of connections. gRPC gives
- * access to the socket only if both threads and transport are set.
+ * The listening sockets of a gRPC server, with their threads and their limit of connections. gRPC
+ * gives access to the socket only if both threads and transport are set.
  */
 final class ServerSockets {
   private static final boolean EPOLL = Epoll.isAvailable();
@@ -34,15 +34,19 @@ final class ServerSockets {
   private static final long QUIET_MILLIS = 0;
   private static final long CLOSE_MILLIS = 1_000;
 
+  /** The most connections to all ports for monitoring together. */
+  private static final int MONITORS_MAX = 64;
+
   private final ConnectionLimit limit;
+  private final ConnectionLimit monitors = new ConnectionLimit(MONITORS_MAX, 0, System::nanoTime);
   private final Set<Channel> open = ConcurrentHashMap.newKeySet();
   private final EventLoopGroup accepting;
   private final EventLoopGroup serving;
 
   /**
-   * Creates a socket that does not listen yet.
+   * Creates sockets that do not listen yet.
    *
-   * @param name the beginning of the names of its threads
+   * @param name the beginning of the names of their threads
    */
   ServerSockets(String name, int maxConnections) {
     limit = new ConnectionLimit(maxConnections, 0, System::nanoTime);
@@ -66,17 +70,17 @@ final class ServerSockets {
     return null;
   }
 
-  /** Makes the server use this socket and these threads. */
-  void addTo(NettyServerBuilder builder) {
+  /** Makes the server use a new socket and these threads. */
+  void addTo(NettyServerBuilder builder, boolean isForMonitoring) {
     builder
-        .channelFactory(this::listening)
+        .channelFactory(() -> listening(isForMonitoring ? monitors : limit))
         .bossEventLoopGroup(accepting)
         .workerEventLoopGroup(serving);
   }
 
-  private ServerChannel listening() {
+  private ServerChannel listening(ConnectionLimit slots) {
     ServerChannel channel = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-    channel.pipeline().addLast(new ConnectionLimiter(limit, open));
+    channel.pipeline().addLast(new ConnectionLimiter(slots, open));
     return channel;
   }
 

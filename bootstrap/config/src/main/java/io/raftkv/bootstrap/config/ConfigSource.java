@@ -40,6 +40,7 @@ public final class ConfigSource {
       RaftRules.check(configuration);
       AuthRules.check(configuration);
       TlsRules.check(configuration);
+      EtcdSettings.check(configuration);
       BackupRules.check(configuration);
       EncryptionSettings.check(configuration);
       return parsed.print()

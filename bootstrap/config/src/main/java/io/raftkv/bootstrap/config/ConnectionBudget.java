@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param openFiles how many files and connections the process may have open
  * @param wanted {@code performance.max_connections}
- * @param http how many connections HTTP may have
+ * @param http how many connections HTTP may have; 0 if it is disabled
  * @param grpc how many connections gRPC may have, and clients of etcd
  */
 public record ConnectionBudget(long openFiles, long wanted, int http, int grpc) {
@@ -45,9 +45,12 @@ public record ConnectionBudget(long openFiles, long wanted, int http, int grpc) 
     long room = openFiles - ownFiles(configuration);
     int others =
         (configuration.value(Settings.ENABLE_GRPC) ? 1 : 0)
-            + (configuration.value(Settings.ETCD_ADDR).isPresent() ? 1 : 0);
+            + (EtcdSettings.isEnabled(configuration) ? 1 : 0);
     long most = others == 0 ? room : room / 4 * (4 - others);
-    long http = Math.clamp(most, Math.min(LEAST, wanted), wanted);
+    long http =
+        configuration.value(EtcdSettings.ENABLE_HTTP)
+            ? Math.clamp(most, Math.min(LEAST, wanted), wanted)
+            : 0;
     long grpc = Math.clamp((room - http) / Math.max(1, others), Math.min(LEAST, wanted), wanted);
     return new ConnectionBudget(openFiles, wanted, (int) http, (int) grpc);
   }
@@ -61,7 +64,7 @@ public record ConnectionBudget(long openFiles, long wanted, int http, int grpc) 
 
   /** Returns a warning that the limit of open files is too low; null if it is not. */
   public @Nullable String shortage() {
-    return http == wanted
+    return (http == 0 ? grpc : http) == wanted
         ? null
         : "the process may have "
             + openFiles

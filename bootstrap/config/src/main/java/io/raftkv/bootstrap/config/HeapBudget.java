@@ -47,7 +47,7 @@ public record HeapBudget(long heapBytes) {
    */
   public static HeapBudget of(long heapBytes, long regionBytes, Configuration configuration) {
     return new HeapBudget(
-        fillable(heapBytes, regionBytes, configuration.value(Settings.MAX_REQUEST_SIZE)));
+        fillable(heapBytes, regionBytes, EtcdSettings.plannedRequestBytes(configuration)));
   }
 
   /**

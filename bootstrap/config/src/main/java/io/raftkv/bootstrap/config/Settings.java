@@ -441,6 +441,7 @@ public final class Settings {
   public static List<Setting<?>> all() {
     return SettingTable.merged(
         TABLE,
+        EtcdSettings.TABLE,
         ShardSettings.TABLE,
         TransitionSettings.TABLE,
         EncryptionSettings.TABLE,

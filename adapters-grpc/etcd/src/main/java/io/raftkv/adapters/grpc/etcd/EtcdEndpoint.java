@@ -34,6 +34,7 @@ import io.raftkv.application.port.Scheduler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -42,18 +43,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server for clients of etcd: gRPC, and JSON over HTTP/1.1, on one port. It is started and
- * stopped once; {@link #tick} is for one thread at a time.
+ * The server for clients of etcd: gRPC, and JSON over HTTP/1.1, on the same ports. It is started
+ * and stopped once; {@link #tick} is for one thread at a time.
  */
 public final class EtcdEndpoint {
   /** The name under which nodes advertise the address of this API. */
   public static final String API = EtcdClusterService.API;
-
-  /**
-   * The size that a request may have beyond the largest accepted one, to be refused with etcd's
-   * error.
-   */
-  private static final int EXCESS_BYTES = 1 << 19;
 
   /** The time without a leader in which streams that need one wait. */
   private static final Duration LEADER_WAIT = Duration.ofSeconds(2);
@@ -72,7 +67,7 @@ public final class EtcdEndpoint {
    * Starts to listen.
    *
    * @param scans runs work that takes long, so that other calls of the connection need not wait
-   * @throws IOException if the address cannot be bound
+   * @throws IOException if an address cannot be bound
    */
   public static EtcdEndpoint start(
       EtcdOptions options, UseCases useCases, GrpcObserver observer, Executor scans)
@@ -98,7 +93,7 @@ public final class EtcdEndpoint {
             EtcdMethodRules.TABLE,
             why -> EtcdErrors.of(why).asRuntimeException(),
             List.of(
-                new EtcdKvService(responseHeaders, reads),
+                new EtcdKvService(responseHeaders, reads, options.maxRequestBytes()),
                 watches,
                 new EtcdLeaseService(responseHeaders),
                 new EtcdClusterService(responseHeaders, useCases.cluster()),
@@ -109,41 +104,69 @@ public final class EtcdEndpoint {
                 new EtcdLockService(responseHeaders),
                 new EtcdElectionService(responseHeaders, reads),
                 new EtcdAuthService(responseHeaders, useCases)),
-            List.of(new EtcdAuthInterceptor(useCases.admissionControl(), leader, useCases.node())),
-            (builder, services) ->
-                configure(
-                    builder,
-                    options.tls(),
-                    new JsonServer(services, useCases, options.hasMetrics()),
-                    StartWait.begin(() -> useCases.node().status().notReady(), scheduler)));
-    GrpcServer server = new GrpcServer(api, options.grpc(), useCases, observer);
+            List.of(new EtcdAuthInterceptor(useCases.admissionControl(), leader, useCases.node())));
+    GrpcServer server =
+        new GrpcServer(api, ports(options, useCases), options.maxConnections(), useCases, observer);
     server.start();
     return new EtcdEndpoint(server, watches, leader);
   }
 
-  private static void configure(
-      NettyServerBuilder builder,
-      @Nullable ServerTls tls,
-      JsonServer json,
-      CompletableFuture<?> ready) {
-    builder
-        .maxInboundMessageSize(EtcdOptions.REQUEST_BYTES_MAX + EXCESS_BYTES)
-        // The switch has a timeout of its own: gRPC's would end connections without HTTP/2.
-        .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
-        .protocolNegotiator(negotiator(tls, json, ready));
+  private static List<GrpcServer.Port> ports(EtcdOptions options, UseCases useCases) {
+    CompletableFuture<?> ready =
+        StartWait.begin(
+            () -> useCases.node().status().notReady(), useCases.admissionControl().scheduler());
+    List<GrpcServer.Port> ports = new ArrayList<>();
+    for (EtcdOptions.Port port : options.clientPorts()) {
+      ports.add(
+          new GrpcServer.Port(
+              port.host(),
+              port.number(),
+              false,
+              (builder, services) ->
+                  configure(
+                      builder.maxInboundMessageSize(options.maxMessageBytes()),
+                      port,
+                      new JsonServer(services, useCases, options),
+                      ready)));
+    }
+    for (EtcdOptions.Port port : options.monitoringPorts()) {
+      ports.add(
+          new GrpcServer.Port(
+              port.host(),
+              port.number(),
+              true,
+              (builder, _) ->
+                  configure(builder, port, new JsonServer(List.of(), useCases, options), null)));
+    }
+    return ports;
   }
 
-  private static ProtocolNegotiator negotiator(
-      @Nullable ServerTls tls, JsonServer json, CompletableFuture<?> ready) {
+  /**
+   * Sets the protocols of a port.
+   *
+   * @param ready completes when gRPC may greet its clients; null for a port without gRPC
+   */
+  private static void configure(
+      NettyServerBuilder builder,
+      EtcdOptions.Port port,
+      JsonServer json,
+      @Nullable CompletableFuture<?> ready) {
     Consumer<ChannelPipeline> http1 = pipeline -> JsonConnection.addTo(pipeline, json);
-    ProtocolSwitch plain = new ProtocolSwitch(null, http1, ready);
-    if (tls == null) {
-      return plain;
+    ProtocolNegotiator negotiator = new ProtocolSwitch(null, http1, ready);
+    ServerTls tls = port.tls();
+    if (tls != null) {
+      // Clients of gRPC know only h2. All others are served by HTTP/1.1.
+      ProtocolSwitch secured =
+          new ProtocolSwitch(new ReloadingSslContext(tls, "http/1.1", "h2"), http1, ready);
+      negotiator =
+          tls.allowsPlain() || port.allowsPlain()
+              ? new GrpcTlsDetection(secured, negotiator)
+              : secured;
     }
-    // Clients of gRPC know only h2. All others are served by HTTP/1.1.
-    ProtocolSwitch secured =
-        new ProtocolSwitch(new ReloadingSslContext(tls, "http/1.1", "h2"), http1, ready);
-    return tls.allowsPlain() ? new GrpcTlsDetection(secured, plain) : secured;
+    builder
+        // The switch has a timeout of its own: gRPC's would end connections without HTTP/2.
+        .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
+        .protocolNegotiator(negotiator);
   }
 
   /** Returns the limit of connections, which also counts the open ones. */
@@ -151,8 +174,14 @@ public final class EtcdEndpoint {
     return server.connections();
   }
 
+  /** Returns the address of the first port for clients. */
   public InetSocketAddress address() {
-    return server.address();
+    return addresses().getFirst();
+  }
+
+  /** Returns the addresses of the ports for clients, and then of those for monitoring. */
+  public List<InetSocketAddress> addresses() {
+    return server.addresses();
   }
 
   /** Ends the streams whose clients need a leader, if there is none. Called regularly. */
@@ -166,7 +195,7 @@ public final class EtcdEndpoint {
     server.drain();
   }
 
-  /** Closes the port and all connections at once, as the end of the process would. */
+  /** Closes the ports and all connections at once, as the end of the process would. */
   public void abort() {
     server.abort();
   }

@@ -71,7 +71,7 @@ public final class JsonConnection extends ChannelDuplexHandler {
 
   private JsonConnection(JsonServer server) {
     this.server = server;
-    this.requests = new JsonRequests(server.requestMemory());
+    this.requests = new JsonRequests(server.requestMemory(), server.maxBodyBytes());
   }
 
   /** Adds the handlers of a connection that speaks HTTP/1.1. */
@@ -113,7 +113,8 @@ public final class JsonConnection extends ChannelDuplexHandler {
   private void route(ChannelHandlerContext context, FullHttpRequest request) {
     boolean keepsAlive = HttpUtil.isKeepAlive(request) && !closing;
     String path = path(request);
-    MethodDescriptor<?, ?> method = path == null ? null : JsonRoutes.method(path);
+    MethodDescriptor<?, ?> method =
+        path == null || !server.hasApi() ? null : JsonRoutes.method(path);
     if (request.decoderResult().cause() instanceof EtcdException refusal) {
       respond(context, keepsAlive, 503, EtcdJson.error(refusal.status()));
     } else if (request.decoderResult().isFailure() || path == null) {

@@ -11,7 +11,6 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
 import io.raftkv.adapters.grpc.etcd.call.EtcdException;
-import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.raftkv.adapters.grpc.server.RequestMemory;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.problem.Problem;
@@ -29,17 +28,14 @@ import org.jspecify.annotations.Nullable;
  * result. Only the connection's thread uses this class.
  */
 final class JsonRequests extends HttpObjectAggregator {
-  /** The largest body. Base64 takes four bytes for three. */
-  private static final int BODY_BYTES_MAX = (EtcdOptions.REQUEST_BYTES_MAX + (1 << 19)) / 3 * 4;
-
   private final ByteBudget.Share share;
   private final Queue<Integer> unanswered = new ArrayDeque<>(); // the sizes of whole requests
   private long unansweredBytes;
   private int arrivingBytes;
   private @Nullable Future<?> timeout;
 
-  JsonRequests(ByteBudget budget) {
-    super(BODY_BYTES_MAX);
+  JsonRequests(ByteBudget budget, int maxBodyBytes) {
+    super(maxBodyBytes);
     this.share = budget.newShare();
   }
 

@@ -5,6 +5,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.raftkv.adapters.grpc.etcd.call.EtcdVersion;
+import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.budget.ByteBudget;
@@ -29,7 +30,7 @@ public final class JsonServer {
 
   private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
   private final UseCases useCases;
-  private final boolean hasMetrics;
+  private final EtcdOptions options;
 
   /** The response to a GET request. */
   record Page(int status, String type, String content) {}
@@ -37,11 +38,12 @@ public final class JsonServer {
   /**
    * Creates the server.
    *
-   * @param hasMetrics whether anybody may read the metrics
+   * @param services none for a port that serves only metrics and probes
    */
-  public JsonServer(List<ServerServiceDefinition> services, UseCases useCases, boolean hasMetrics) {
+  public JsonServer(
+      List<ServerServiceDefinition> services, UseCases useCases, EtcdOptions options) {
     this.useCases = useCases;
-    this.hasMetrics = hasMetrics;
+    this.options = options;
     for (ServerServiceDefinition service : services) {
       for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
         methods.put(method.getMethodDescriptor().getFullMethodName(), method);
@@ -54,6 +56,16 @@ public final class JsonServer {
     version.addProperty("etcdserver", EtcdVersion.API);
     version.addProperty("etcdcluster", EtcdVersion.API);
     return version.toString();
+  }
+
+  /** Returns whether the port serves more than metrics and probes. */
+  boolean hasApi() {
+    return !methods.isEmpty();
+  }
+
+  /** Returns the size of the largest body. Base64 takes four bytes for three. */
+  int maxBodyBytes() {
+    return hasApi() ? options.maxMessageBytes() / 3 * 4 : ByteBudget.SMALL_BYTES;
   }
 
   ByteBudget requestMemory() {
@@ -71,11 +83,12 @@ public final class JsonServer {
     String fatalCondition =
         status.fatalCondition() == null ? null : status.fatalCondition().message();
     return switch (path) {
-      case "/version" -> new Page(200, JSON, VERSION);
+      case "/version" -> hasApi() ? new Page(200, JSON, VERSION) : null;
       case "/health" -> new Page(notReady == null ? 200 : 503, JSON, health(notReady));
       case "/readyz" -> probe(notReady);
       case "/livez" -> probe(fatalCondition);
-      case "/metrics" -> hasMetrics ? new Page(200, TEXT, EtcdMetrics.of(useCases)) : null;
+      case "/metrics" ->
+          options.hasMetrics() ? new Page(200, TEXT, EtcdMetrics.of(useCases)) : null;
       default -> null;
     };
   }

@@ -34,7 +34,7 @@ public final class ProtocolSwitch implements InternalProtocolNegotiator.Protocol
   /** The bytes from which a connection no longer waits, since no budget counts them. */
   private static final int WAITING_BYTES_MAX = 1024;
 
-  private final CompletableFuture<?> ready;
+  private final @Nullable CompletableFuture<?> ready;
   private final @Nullable SslContext tls;
   private final Consumer<ChannelPipeline> http1;
 
@@ -44,10 +44,12 @@ public final class ProtocolSwitch implements InternalProtocolNegotiator.Protocol
    * @param tls the context for new connections; null for plain ones
    * @param http1 adds the handlers for a connection that speaks HTTP/1.1
    * @param ready completes when gRPC may greet its clients. Until then, they call other nodes or
-   *     wait
+   *     wait. Null for a port without gRPC
    */
   public ProtocolSwitch(
-      @Nullable SslContext tls, Consumer<ChannelPipeline> http1, CompletableFuture<?> ready) {
+      @Nullable SslContext tls,
+      Consumer<ChannelPipeline> http1,
+      @Nullable CompletableFuture<?> ready) {
     this.ready = ready;
     this.tls = tls;
     this.http1 = http1;
@@ -97,7 +99,9 @@ public final class ProtocolSwitch implements InternalProtocolNegotiator.Protocol
           return;
         }
       }
-      if (ready.isDone() || in.readableBytes() > WAITING_BYTES_MAX) {
+      if (ready == null) {
+        speakHttp1(context);
+      } else if (ready.isDone() || in.readableBytes() > WAITING_BYTES_MAX) {
         speakGrpc(context);
       } else if (!isWaiting) {
         isWaiting = true;

@@ -1,25 +1,42 @@
 package io.raftkv.adapters.grpc.etcd.options;
 
-import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.application.admission.ServerTls;
-import io.raftkv.domain.key.Key;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of the port for etcd's API. The sizes of requests and keys are those of etcd.
+ * Settings of the ports for etcd's API.
  *
- * @param host the name or address to bind; empty for all of the machine's addresses
- * @param port the port, or 0 for any free port
- * @param maxConnections the most open connections; further ones are closed at once
- * @param tls the settings of TLS, or null for plain connections
+ * @param clientPorts the ports that serve everything; at least one
+ * @param monitoringPorts the ports that serve only metrics and probes
+ * @param maxConnections the most open connections of all client ports; further ones are closed at
+ *     once
+ * @param maxRequestBytes the longest request that writes
  * @param hasMetrics whether {@code GET /metrics} exists, for everybody
  */
 public record EtcdOptions(
-    String host, int port, int maxConnections, @Nullable ServerTls tls, boolean hasMetrics) {
-  /** The longest request, in bytes. */
+    List<Port> clientPorts,
+    List<Port> monitoringPorts,
+    int maxConnections,
+    int maxRequestBytes,
+    boolean hasMetrics) {
+  /** The longest request by default, in bytes. */
   public static final int REQUEST_BYTES_MAX = 3 << 19;
 
-  public GrpcOptions grpc() {
-    return new GrpcOptions(host, port, REQUEST_BYTES_MAX, Key.MAX_BYTES, maxConnections, tls);
+  private static final int EXCESS_BYTES = 1 << 19;
+
+  /**
+   * One port.
+   *
+   * @param host the name or address to bind; empty for all of the machine's addresses
+   * @param number the port, or 0 for any free port
+   * @param tls the settings of TLS, or null for only plain connections
+   * @param allowsPlain whether the port serves plain connections, whatever those settings say
+   */
+  public record Port(String host, int number, @Nullable ServerTls tls, boolean allowsPlain) {}
+
+  /** Returns the longest message that is read. A write a little too long thus gets etcd's error. */
+  public int maxMessageBytes() {
+    return maxRequestBytes + EXCESS_BYTES;
   }
 }

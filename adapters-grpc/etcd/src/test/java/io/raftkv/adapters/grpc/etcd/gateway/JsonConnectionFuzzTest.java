@@ -43,7 +43,7 @@ final class JsonConnectionFuzzTest implements FuzzTarget<List<String>> {
               .map(JsonConnectionFuzzTest::accepting)
               .toList(),
           served.useCases,
-          true);
+          served.options);
 
   JsonConnectionFuzzTest() throws IOException {}
 

@@ -56,7 +56,8 @@ final class JsonRequestsTest {
                 })
             .build();
     channel.freezeTime();
-    JsonConnection.addTo(channel.pipeline(), new JsonServer(List.of(puts), served.useCases, false));
+    JsonConnection.addTo(
+        channel.pipeline(), new JsonServer(List.of(puts), served.useCases, served.options));
   }
 
   @AfterEach

@@ -1,0 +1,96 @@
+package io.raftkv.bootstrap.config;
+
+import java.util.List;
+
+/** The settings of a node that takes etcd's place: its ports, and the size of requests. */
+public final class EtcdSettings {
+  static final SettingTable TABLE = new SettingTable();
+
+  private static final long REQUEST_BYTES_DEFAULT = 3 << 19;
+
+  /** A request must fit into a log entry of 16 MiB, where its encoding may be longer. */
+  private static final long REQUEST_BYTES_MAX = 10 << 20;
+
+  public static final Setting<Boolean> ENABLE_HTTP =
+      TABLE.plain(
+          "server.enable_http",
+          SettingType.BOOL,
+          "true",
+          "serve the HTTP API, with the console and RaftKV's own metrics");
+
+  public static final Setting<List<ListenUrl>> LISTEN_URLS =
+      TABLE.plain(
+          "etcd.listen_urls",
+          ListenUrl.LIST,
+          "",
+          "the URLs for clients of etcd, in place of etcd.addr; https:// needs tls.enabled, and"
+              + " http:// never asks for a certificate");
+
+  public static final Setting<List<ListenUrl>> METRICS_URLS =
+      TABLE.plain(
+          "etcd.metrics_urls",
+          ListenUrl.LIST,
+          "",
+          "further URLs that serve only etcd's /metrics, /health, /livez and /readyz");
+
+  public static final Setting<Long> MAX_REQUEST_BYTES =
+      TABLE.plain(
+          "etcd.max_request_bytes",
+          SettingType.number("bytes", 1, REQUEST_BYTES_MAX),
+          Long.toString(REQUEST_BYTES_DEFAULT),
+          "the largest write of a client of etcd, in bytes; the same on all nodes");
+
+  private EtcdSettings() {}
+
+  /** Returns the URLs for clients of etcd, from either setting; none if they are not served. */
+  public static List<ListenUrl> clientUrls(Configuration configuration) {
+    List<ListenUrl> urls = configuration.value(LISTEN_URLS);
+    if (!urls.isEmpty()) {
+      return urls;
+    }
+    return configuration.value(Settings.ETCD_ADDR).stream()
+        .map(address -> new ListenUrl(configuration.value(Settings.TLS_ENABLED), address))
+        .toList();
+  }
+
+  /** Returns whether the node serves clients of etcd. */
+  public static boolean isEnabled(Configuration configuration) {
+    return !clientUrls(configuration).isEmpty();
+  }
+
+  /**
+   * Returns the size of the requests for which the node plans its memory and its log entries. The
+   * limit for clients of etcd counts only if it was raised, also on a node that serves none.
+   */
+  public static long plannedRequestBytes(Configuration configuration) {
+    long own = configuration.value(Settings.MAX_REQUEST_SIZE);
+    long etcd = configuration.value(MAX_REQUEST_BYTES);
+    return etcd > REQUEST_BYTES_DEFAULT ? Math.max(own, etcd) : own;
+  }
+
+  static void check(Configuration configuration) throws ConfigException {
+    for (Setting<List<ListenUrl>> urls : List.of(LISTEN_URLS, METRICS_URLS)) {
+      if (configuration.value(urls).stream().anyMatch(ListenUrl::hasTls)
+          && !configuration.value(Settings.TLS_ENABLED)) {
+        throw error(configuration, urls, "https:// needs a certificate; set tls.enabled as well");
+      }
+    }
+    if (isEnabled(configuration)) {
+      return;
+    }
+    if (!configuration.value(METRICS_URLS).isEmpty()) {
+      throw error(configuration, METRICS_URLS, "etcd's API is off; set etcd.listen_urls as well");
+    }
+    if (!configuration.value(ENABLE_HTTP) && !configuration.value(Settings.ENABLE_GRPC)) {
+      throw error(
+          configuration,
+          ENABLE_HTTP,
+          "no client could reach the node; set server.enable_grpc or etcd.listen_urls");
+    }
+  }
+
+  private static ConfigException error(
+      Configuration configuration, Setting<?> setting, String what) {
+    return new ConfigException(configuration.origin(setting) + ": " + setting.name() + ": " + what);
+  }
+}
