@@ -8,7 +8,6 @@ import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
 import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
 import io.raftkv.adapters.grpc.etcd.call.ReadYourWrites;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
-import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.raftkv.adapters.grpc.server.CallMemory;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.CallerShards;
@@ -53,8 +52,10 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
 
   private final ResponseHeaders responseHeaders;
   private final RangeReads reads;
+  private final int maxRequestBytes;
 
-  public EtcdKvService(ResponseHeaders responseHeaders, RangeReads reads) {
+  public EtcdKvService(ResponseHeaders responseHeaders, RangeReads reads, int maxRequestBytes) {
+    this.maxRequestBytes = maxRequestBytes;
     this.responseHeaders = responseHeaders;
     this.reads = reads;
   }
@@ -105,8 +106,8 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
             });
   }
 
-  private static void checkSize(int bytes) {
-    if (bytes > EtcdOptions.REQUEST_BYTES_MAX) {
+  private void checkSize(int bytes) {
+    if (bytes > maxRequestBytes) {
       throw new EtcdException(EtcdErrors.TOO_LARGE);
     }
   }
