@@ -50,6 +50,7 @@ cp -rpl "$folder" "$home"
 for program in kvstore kvcli raftkv; do
   ln -s "../lib/raftkv/bin/$program" "$files/usr/bin/$program"
 done
+ln -s ../lib/raftkv/bin/etcd "$files/usr/bin/raftkv-etcd"
 sed -e '1,/^#$/d' -e 's|/opt/raftkv|/usr/lib/raftkv|g' "$root/deploy/systemd/raftkv.service" \
   >"$files/usr/lib/systemd/system/raftkv.service"
 "$folder/bin/kvcli" completion bash >"$files/usr/share/bash-completion/completions/kvcli"

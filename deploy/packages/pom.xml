@@ -92,6 +92,7 @@
                 <entry><name>/usr/bin/kvstore</name><linkTo>../lib/raftkv/bin/kvstore</linkTo><mode>0777</mode></entry>
                 <entry><name>/usr/bin/kvcli</name><linkTo>../lib/raftkv/bin/kvcli</linkTo><mode>0777</mode></entry>
                 <entry><name>/usr/bin/raftkv</name><linkTo>../lib/raftkv/bin/raftkv</linkTo><mode>0777</mode></entry>
+                <entry><name>/usr/bin/raftkv-etcd</name><linkTo>../lib/raftkv/bin/etcd</linkTo><mode>0777</mode></entry>
                 <entry>
                   <name>/usr/lib/systemd/system/raftkv.service</name>
                   <file>${out}/files/usr/lib/systemd/system/raftkv.service</file>

@@ -13,10 +13,13 @@ module io.raftkv.bootstrap.config {
   requires jdk.management;
   requires nl.altindag.ssl.pem;
   requires org.apache.logging.log4j;
+  requires org.bouncycastle.pkix;
+  requires org.bouncycastle.provider;
   requires org.yaml.snakeyaml;
   requires static transitive org.jspecify;
 
   exports io.raftkv.bootstrap.config;
+  exports io.raftkv.bootstrap.etcd;
   exports io.raftkv.bootstrap.problem;
   exports io.raftkv.bootstrap.tls;
 }

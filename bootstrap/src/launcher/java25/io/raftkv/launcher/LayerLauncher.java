@@ -16,7 +16,8 @@ public final class LayerLauncher {
   private static final String PACKAGE = "io.raftkv.bootstrap";
 
   /** The modules with native code: each contains a shaded Netty. */
-  private static final Set<String> NATIVE = Set.of("org.apache.ratis", "io.grpc.netty.shaded");
+  private static final Set<String> NATIVE =
+      Set.of("org.apache.ratis", "io.grpc.netty.shaded", "io.raftkv.bootstrap");
 
   private LayerLauncher() {}
 

@@ -1,20 +1,26 @@
 package io.raftkv.bootstrap;
 
+import io.raftkv.adapters.grpc.etcd.EtcdEndpoint;
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.etcd.EtcdCommandLine;
 import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.node.Node;
 import io.raftkv.bootstrap.tls.TlsException;
 import io.raftkv.bootstrap.tools.Tools;
 import io.raftkv.bootstrap.wiring.NodeComponent;
 import java.io.Console;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.logging.log4j.LogManager;
 
 /**
  * The entry point of the server, and of the offline tools if the first argument names one. Exit
@@ -28,24 +34,57 @@ public final class Main {
   /** The optional first argument, before the server's flags. */
   private static final String SERVE = "serve";
 
+  /** The first argument before the flags of etcd, which {@code bin/etcd} passes. */
+  private static final String ETCD = "etcd";
+
   private Main() {}
 
   /** Runs the server until the process is stopped, or prints the text that was asked for. */
   public static void main(String[] arguments) {
+    if (arguments.length > 0 && arguments[0].equals(ETCD)) {
+      EtcdCommandLine line =
+          EtcdCommandLine.read(
+              List.of(arguments).subList(1, arguments.length),
+              System.getenv(),
+              EtcdEndpoint.VERSION);
+      carryOut(ETCD, line.outcome(), line.unused());
+      return;
+    }
     if (Tools.isMeant(arguments)) {
       ToolsMain.main(arguments);
       return;
     }
     boolean named = arguments.length > 0 && arguments[0].equals(SERVE);
     String[] flags = named ? Arrays.copyOfRange(arguments, 1, arguments.length) : arguments;
-    switch (ConfigSource.load(flags, System.getenv(), onTerminal(), NodeVersion.current())) {
+    carryOut(
+        "kvstore",
+        ConfigSource.load(flags, System.getenv(), onTerminal(), NodeVersion.current()),
+        List.of());
+  }
+
+  private static void carryOut(String program, ConfigOutcome outcome, List<String> unused) {
+    switch (outcome) {
       case ConfigOutcome.Print(String text) -> print(System.out, text);
-      case ConfigOutcome.Refused(String line) -> {
-        print(System.err, "kvstore: " + line + System.lineSeparator());
-        System.exit(BAD_CONFIGURATION);
+      case ConfigOutcome.Refused(String line) -> refuse(program, line);
+      case ConfigOutcome.Run(Configuration configuration) -> {
+        NegativeDnsTtl.forgetSoon();
+        try {
+          LogSetup.apply(configuration);
+        } catch (IOException e) {
+          refuse(program, "the log cannot be written: " + e.getMessage());
+        }
+        if (!unused.isEmpty()) {
+          LogManager.getLogger(Main.class)
+              .warn("these have no effect in RaftKV: {}", String.join(", ", unused));
+        }
+        run(configuration, program.equals(ETCD));
       }
-      case ConfigOutcome.Run(Configuration configuration) -> run(configuration);
     }
+  }
+
+  private static void refuse(String program, String line) {
+    print(System.err, program + ": " + line + System.lineSeparator());
+    System.exit(BAD_CONFIGURATION);
   }
 
   @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null again where there is no terminal
@@ -59,13 +98,11 @@ public final class Main {
     stream.flush();
   }
 
-  private static void run(Configuration configuration) {
-    NegativeDnsTtl.forgetSoon();
+  private static void run(Configuration configuration, boolean asEtcd) {
     // In TLS 1.2 a client could repeat the server's costly part of the handshake at will, and
     // change its identity within a connection. JSSE has only this switch against it.
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-    LogSetup.apply(
-        configuration.value(Settings.LOG_LEVEL), configuration.value(Settings.LOG_FORMAT));
+
     UncaughtExceptionPolicy exceptionPolicy = new UncaughtExceptionPolicy(CANNOT_RUN, System.err);
     Thread.setDefaultUncaughtExceptionHandler(exceptionPolicy);
     Path data = configuration.value(Settings.DATA_DIR);
@@ -79,6 +116,12 @@ public final class Main {
       String reason = node.start();
       if (reason != null && ending.compareAndSet(false, true)) {
         exceptionPolicy.cannotStart(reason, CANNOT_RUN);
+      }
+      ServiceStatus service = new ServiceStatus(node::status);
+      service.announceOnceReady(System.getenv("NOTIFY_SOCKET"), asEtcd);
+      if (configuration.value(MemberSettings.STOP_WHEN_REMOVED)) {
+        service.awaitRemoval();
+        System.exit(0);
       }
     } catch (Throwable error) { // else threads that already run would keep a dead server alive
       if (ending.compareAndSet(false, true)) {

@@ -1,5 +1,6 @@
 package io.raftkv.application.admission;
 
+import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -10,14 +11,25 @@ import javax.net.ssl.SSLContext;
  *     returns a new context; open connections keep theirs. Called by many threads
  * @param clientCertificates whether a client must present a certificate that the context trusts
  * @param allowsPlain whether the port also serves connections without TLS
+ * @param protocols the versions of TLS, by the JDK's names
+ * @param cipherSuites the allowed suites; empty for all of the JDK
  */
 public record ServerTls(
-    Supplier<SSLContext> context, boolean clientCertificates, boolean allowsPlain) {
+    Supplier<SSLContext> context,
+    boolean clientCertificates,
+    boolean allowsPlain,
+    List<String> protocols,
+    List<String> cipherSuites) {
   /** Checks that no plain connection gets around the requirement of certificates. */
   public ServerTls {
     if (clientCertificates && allowsPlain) {
       throw new IllegalArgumentException("a plain connection has no client certificate");
     }
+  }
+
+  /** Creates the settings of a port with TLS 1.2 and 1.3. */
+  public ServerTls(Supplier<SSLContext> context, boolean clientCertificates, boolean allowsPlain) {
+    this(context, clientCertificates, allowsPlain, List.of("TLSv1.3", "TLSv1.2"), List.of());
   }
 
   /** Creates the settings of a port that accepts only TLS. */

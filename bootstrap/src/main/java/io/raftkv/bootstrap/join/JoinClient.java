@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.join;
 
 import io.raftkv.application.port.log.Replication;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.join.JoinTargets.Target;
 import io.raftkv.bootstrap.tls.HostContext;
@@ -61,7 +62,7 @@ public final class JoinClient {
             + configuration.value(Settings.NODE_ID) // has no character to escape
             + "\",\"addr\":\""
             + configuration.value(Settings.RAFT_ADDR)
-            + "\"}";
+            + (configuration.value(MemberSettings.LEARNER) ? "\",\"learner\":true}" : "\"}");
     this.token = configuration.value(Settings.CLUSTER_TOKEN);
   }
 

@@ -1,17 +1,27 @@
 package io.raftkv.bootstrap.logging;
 
 import io.raftkv.bootstrap.audit.AuditTrail;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.LogSettings;
+import io.raftkv.bootstrap.config.Settings;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.appender.ConsoleAppender;
 import org.apache.logging.log4j.core.config.Configurator;
+import org.apache.logging.log4j.core.config.builder.api.AppenderComponentBuilder;
 import org.apache.logging.log4j.core.config.builder.api.ConfigurationBuilder;
 import org.apache.logging.log4j.core.config.builder.api.ConfigurationBuilderFactory;
 import org.apache.logging.log4j.core.config.builder.api.LayoutComponentBuilder;
 import org.apache.logging.log4j.core.config.builder.impl.BuiltConfiguration;
 
-/** The configuration of Log4j: one console appender, with JSON lines or text. */
+/** The configuration of Log4j: JSON lines or text, to the console or to files. */
 public final class LogSetup {
   // Lines about requests have the request's id in their text; trace and span are there if the
   // client sent them.
@@ -33,10 +43,44 @@ public final class LogSetup {
       "exception":{"$resolver":"exception","field":"stackTrace","stackTrace":{"stringified":true}}}\
       """;
 
+  private static final Map<String, ConsoleAppender.Target> CONSOLES =
+      Map.of(
+          "stdout", ConsoleAppender.Target.SYSTEM_OUT, "stderr", ConsoleAppender.Target.SYSTEM_ERR);
+
   private LogSetup() {}
 
-  /** Applies the level and the format. Call this before anything is logged. */
+  /** Logs to standard output. Call this before anything is logged. */
   public static void apply(String level, String format) {
+    apply(level, format, List.of("stdout"), 0, 0);
+  }
+
+  /**
+   * Applies the settings. Call this before anything is logged.
+   *
+   * @throws IOException if a file cannot be written
+   */
+  public static void apply(Configuration settings) throws IOException {
+    List<String> outputs =
+        settings.value(LogSettings.OUTPUTS).stream()
+            .flatMap(Optional::stream)
+            .map(Path::toString)
+            .distinct()
+            .toList();
+    for (String output : outputs) {
+      if (!CONSOLES.containsKey(output)) {
+        new FileOutputStream(output, true).close(); // Log4j would go on without the file
+      }
+    }
+    apply(
+        settings.value(Settings.LOG_LEVEL),
+        settings.value(Settings.LOG_FORMAT),
+        outputs,
+        settings.value(LogSettings.FILE_BYTES),
+        settings.value(LogSettings.FILES_KEPT));
+  }
+
+  private static void apply(
+      String level, String format, List<String> outputs, long fileBytes, long filesKept) {
     boolean detailed = Level.toLevel(level).isLessSpecificThan(Level.DEBUG);
     ConfigurationBuilder<BuiltConfiguration> builder =
         ConfigurationBuilderFactory.newConfigurationBuilder();
@@ -44,14 +88,15 @@ public final class LogSetup {
         format.equals("json")
             ? builder.newLayout("JsonTemplateLayout").addAttribute("eventTemplate", JSON)
             : builder.newLayout("PatternLayout").addAttribute("pattern", TEXT);
+    var root = builder.newRootLogger(Level.toLevel(level));
+    for (String output : outputs) {
+      builder.add(appender(builder, output, fileBytes, filesKept).add(layout));
+      root.add(builder.newAppenderRef(output));
+    }
     builder
         .setStatusLevel(Level.ERROR)
         .setShutdownHook("disable") // the server shuts the log down, after its own last lines
-        .add(
-            builder
-                .newAppender("console", "Console")
-                .addAttribute("target", ConsoleAppender.Target.SYSTEM_OUT)
-                .add(layout))
+
         // Libraries log at info about themselves only.
         .add(builder.newLogger("org.xnio", Level.WARN))
         .add(builder.newLogger("org.jboss", Level.WARN))
@@ -60,7 +105,7 @@ public final class LogSetup {
         // It repeats every five seconds that a node does not answer. StatusGossip says it once.
         .add(builder.newLogger("org.apache.ratis.grpc", detailed ? Level.WARN : Level.ERROR))
         .add(builder.newLogger("software.amazon", Level.WARN))
-        .add(builder.newRootLogger(Level.toLevel(level)).add(builder.newAppenderRef("console")));
+        .add(root);
     // Not reconfigure(), which begins with Log4j's defaults and would keep their shutdown hook.
     LoggerContext context = Configurator.initialize(builder.build());
     if (!detailed) {
@@ -71,6 +116,30 @@ public final class LogSetup {
     }
     AuditTrail.logAtEveryLevel();
     JulBridge.install(); // both copies of gRPC, ours and that of Ratis, use the JDK's logging
+  }
+
+  private static AppenderComponentBuilder appender(
+      ConfigurationBuilder<BuiltConfiguration> builder,
+      String output,
+      long fileBytes,
+      long filesKept) {
+    if (CONSOLES.containsKey(output)) {
+      return builder.newAppender(output, "Console").addAttribute("target", CONSOLES.get(output));
+    }
+    if (fileBytes == 0) {
+      return builder.newAppender(output, "File").addAttribute("fileName", output);
+    }
+    var rollover = builder.newComponent("DefaultRolloverStrategy");
+    return builder
+        .newAppender(output, "RollingFile")
+        .addAttribute("fileName", output)
+        .addAttribute("filePattern", output + ".%i")
+        .addComponent(
+            builder.newComponent("SizeBasedTriggeringPolicy").addAttribute("size", fileBytes))
+        .addComponent(
+            filesKept == 0
+                ? rollover.addAttribute("fileIndex", "nomax")
+                : rollover.addAttribute("max", filesKept));
   }
 
   /** Writes all buffered lines. Nothing can be logged afterwards. */

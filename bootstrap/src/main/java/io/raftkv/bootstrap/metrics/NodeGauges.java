@@ -2,7 +2,7 @@ package io.raftkv.bootstrap.metrics;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.bootstrap.tls.NodeTls;
+import io.raftkv.bootstrap.tls.NodeCertificates;
 
 /** The metrics that identify a node and its certificate. */
 public final class NodeGauges {
@@ -23,11 +23,11 @@ public final class NodeGauges {
   }
 
   /** Registers the expiry of the certificate in use, which changes when it is renewed. */
-  public static void certificate(MeterRegistry registry, NodeTls tls) {
+  public static void certificate(MeterRegistry registry, NodeCertificates tls) {
     Gauge.builder(
             "raftkv_tls_certificate_expiry_timestamp_seconds",
             tls,
-            own -> own.expiresAt().getEpochSecond())
+            own -> own.expiresAt().orElseThrow().getEpochSecond())
         .description("the Unix time at which the certificate in use expires")
         .register(registry);
   }

@@ -18,7 +18,7 @@ import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.BackupMeters;
 import io.raftkv.bootstrap.metrics.DiskMeters;
-import io.raftkv.bootstrap.tls.NodeTls;
+import io.raftkv.bootstrap.tls.NodeCertificates;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.lang.management.ManagementFactory;
@@ -41,7 +41,7 @@ final class AlarmMonitor {
   private final ReplicaHost groups;
   private final Cluster cluster;
   private final Replication replication;
-  private final Optional<NodeTls> tls;
+  private final NodeCertificates tls;
   private final NodeEncryption encryption;
   private final ConnectionMonitor connections;
   private final Optional<BackupMeters> backups;
@@ -60,7 +60,7 @@ final class AlarmMonitor {
       ReplicaHost groups,
       Cluster cluster,
       Replication replication,
-      Optional<NodeTls> tls,
+      NodeCertificates tls,
       NodeEncryption encryption,
       ConnectionMonitor connections,
       Optional<BackupMeters> backups,
@@ -95,7 +95,7 @@ final class AlarmMonitor {
     }
     rules.disk(freeBytes, disk == null ? -1 : disk.sizeBytes());
     rules.connections(connections.warning());
-    tls.ifPresent(own -> rules.certificate(own.expiresAt(), clock.instant()));
+    tls.expiresAt().ifPresent(end -> rules.certificate(end, clock.instant()));
     rules.masterKey(encryption.problem());
     compare();
     condition.set(

@@ -37,6 +37,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.HostPort;
+import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
@@ -49,17 +50,17 @@ import io.raftkv.bootstrap.metrics.WalMeters;
 import io.raftkv.bootstrap.metrics.WatchMeters;
 import io.raftkv.bootstrap.startup.HeapGuard;
 import io.raftkv.bootstrap.startup.StartupErrors;
-import io.raftkv.bootstrap.tls.NodeTls;
+import io.raftkv.bootstrap.tls.NodeCertificates;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -95,7 +96,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final MeterRegistry registry;
   private final WalMeters log;
   private final ConnectionMonitor connections;
-  private final Optional<NodeTls> tls;
+  private final NodeCertificates tls;
   private final Environment environment;
   private final ScheduledExecutorService watching =
       Executors.newSingleThreadScheduledExecutor(
@@ -114,7 +115,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
       MeterRegistry registry,
       WalMeters log,
       ConnectionMonitor connections,
-      Optional<NodeTls> tls,
+      NodeCertificates tls,
       Environment environment,
       Lazy<NodeState> status,
       LatestCondition condition,
@@ -387,9 +388,11 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                   configuration.value(Settings.NODE_ID),
                   NodeVersion.current(),
                   address.toString(),
-                  address.isLiteral() ? address.host() : "",
-                  address.port(),
-                  tls.map(
+                  MemberSettings.listenAddresses(configuration).stream()
+                      .map(at -> InetSocketAddress.createUnresolved(at.host(), at.port()))
+                      .toList(),
+                  tls.peers()
+                      .map(
                           own ->
                               new PeerTls(
                                   own.peerKeys(),
@@ -411,11 +414,13 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private static StartMode startMode(Configuration configuration) {
     Map<String, String> members = configuration.value(Settings.INITIAL_CLUSTER);
     boolean joins = !configuration.value(Settings.JOIN_ADDR).isEmpty();
-    if (joins && !members.containsKey(configuration.value(Settings.NODE_ID))) {
+    if (configuration.value(MemberSettings.AWAIT_ADMISSION)
+        || (joins && !members.containsKey(configuration.value(Settings.NODE_ID)))) {
       return new StartMode.Join();
     }
     if (!members.isEmpty()) {
-      return new StartMode.CreateTogether(members, joins);
+      return new StartMode.CreateTogether(
+          members, joins, configuration.value(MemberSettings.CLUSTER_NAME));
     }
     return configuration.value(Settings.BOOTSTRAP)
         ? new StartMode.CreateAlone()

@@ -8,10 +8,9 @@ import io.raftkv.bootstrap.metrics.HealthGauges;
 import io.raftkv.bootstrap.metrics.JvmMeters;
 import io.raftkv.bootstrap.metrics.NodeGauges;
 import io.raftkv.bootstrap.metrics.StoreGauges;
-import io.raftkv.bootstrap.tls.NodeTls;
+import io.raftkv.bootstrap.tls.NodeCertificates;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The metrics that show the node as a whole. Bound once, then closed once. */
@@ -20,15 +19,12 @@ final class NodeMeters implements AutoCloseable {
   private final MeterRegistry registry;
   private final Configuration configuration;
   private final NodeState status;
-  private final Optional<NodeTls> tls;
+  private final NodeCertificates tls;
   private @Nullable JvmMeters jvm; // guarded by this
 
   @Inject
   NodeMeters(
-      MeterRegistry registry,
-      Configuration configuration,
-      NodeState status,
-      Optional<NodeTls> tls) {
+      MeterRegistry registry, Configuration configuration, NodeState status, NodeCertificates tls) {
     this.registry = registry;
     this.configuration = configuration;
     this.status = status;
@@ -43,7 +39,7 @@ final class NodeMeters implements AutoCloseable {
         configuration.value(Settings.NODE_ID),
         status.status().mode(),
         NodeVersion.current());
-    tls.ifPresent(own -> NodeGauges.certificate(registry, own));
+    tls.expiresAt().ifPresent(_ -> NodeGauges.certificate(registry, tls));
     jvm = new JvmMeters(registry);
   }
 

@@ -15,11 +15,12 @@ import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.shard.routing.ShardedStatistics;
 import io.raftkv.application.store.ReplicatedStore;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeState implements NodeStatusProvider {
   private static final String CLUSTER = "cluster";
 
+  private final Configuration configuration;
   private final ReplicatedStore store;
   private final ReplicaHost shards;
   private final Replication replication;
@@ -43,6 +45,7 @@ public final class NodeState implements NodeStatusProvider {
 
   @Inject
   NodeState(
+      Configuration configuration,
       ReplicatedStore store,
       ReplicaHost shards,
       Replication replication,
@@ -51,6 +54,7 @@ public final class NodeState implements NodeStatusProvider {
       Readiness readiness,
       ConnectionMonitor connections,
       LatestCondition condition) {
+    this.configuration = configuration;
     this.store = store;
     this.shards = shards;
     this.replication = replication;
@@ -79,7 +83,11 @@ public final class NodeState implements NodeStatusProvider {
   void listeningForEtcd(int port) {
     String reached = new HostPort(hosts.etcd(), port).toString();
     etcdAddress = reached;
-    replication.servesClientsAt(Map.of(EtcdEndpoint.API, reached));
+    replication.servesClientsAt(
+        EtcdEndpoint.advertisement(
+            reached,
+            EtcdSettings.advertisedUrls(configuration, reached),
+            EtcdSettings.peerUrls(configuration)));
   }
 
   @Nullable String etcdAddress() {

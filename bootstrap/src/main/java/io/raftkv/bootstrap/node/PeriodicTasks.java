@@ -24,7 +24,7 @@ import io.raftkv.bootstrap.metrics.DiskMeters;
 import io.raftkv.bootstrap.metrics.HistoryMeters;
 import io.raftkv.bootstrap.metrics.ValueMeters;
 import io.raftkv.bootstrap.startup.HeapGuard;
-import io.raftkv.bootstrap.tls.NodeTls;
+import io.raftkv.bootstrap.tls.NodeCertificates;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
@@ -84,7 +84,7 @@ final class PeriodicTasks {
   private final ReadWarmup reads;
   private final DiskMonitor disk;
   private final Endpoints endpoints;
-  private final Optional<NodeTls> tls;
+  private final NodeCertificates tls;
   private final NodeEncryption encryption;
   private final Optional<BackupSchedule> schedule;
   private final NodeValues values;
@@ -120,7 +120,7 @@ final class PeriodicTasks {
       ReadWarmup reads,
       DiskMonitor disk,
       Endpoints endpoints,
-      Optional<NodeTls> tls,
+      NodeCertificates tls,
       NodeEncryption encryption,
       Optional<BackupSchedule> schedule,
       NodeValues values) {
@@ -162,7 +162,7 @@ final class PeriodicTasks {
 
   /** Starts the tasks of a node that listens, even before it serves. */
   void startMonitors(boolean ownsJvm, HeapGuard guard) {
-    tls.ifPresent(own -> every(FILES, files, own::reload));
+    tls.all().forEach(own -> every(FILES, files, own::reload));
     every(HealthEvaluator.PERIOD, this::checkHealth);
     every(HealthEvaluator.PERIOD, endpoints::tick);
     if (ownsJvm) {
@@ -198,7 +198,7 @@ final class PeriodicTasks {
       startValueTasks();
     }
     if (!configuration.value(Settings.JOIN_ADDR).isEmpty()) {
-      JoinClient request = JoinClient.of(group.replication(), configuration, tls);
+      JoinClient request = JoinClient.of(group.replication(), configuration, tls.clients());
       every(
           JOIN,
           () -> {

@@ -9,6 +9,7 @@ import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.StoreBudget;
+import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.startup.StartupErrors;
 import io.raftkv.domain.hash.AppliedState;
@@ -104,6 +105,14 @@ final class StartupLog {
       insecure.add("TLS is optional");
     } else if (!EtcdSettings.clientUrls(configuration).stream().allMatch(ListenUrl::hasTls)) {
       insecure.add("TLS is optional for clients of etcd");
+    }
+    if (configuration.value(Settings.TLS_ENABLED)
+        && configuration.value(Settings.RAFT_ENABLED)
+        && !TlsSettings.securesPeers(configuration)) {
+      insecure.add("no TLS between nodes");
+    }
+    if (configuration.value(TlsSettings.PEER_SELF_SIGNED)) {
+      insecure.add("nodes are not verified");
     }
     if (!configuration.value(Settings.SYNC_ON_WRITE)) {
       insecure.add("writes are not synced");

@@ -36,6 +36,7 @@ import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.metrics.MeteredStore;
@@ -44,6 +45,7 @@ import io.raftkv.bootstrap.metrics.ResponseMeters;
 import io.raftkv.bootstrap.node.AdvertisedHosts;
 import io.raftkv.bootstrap.node.NodeState;
 import io.raftkv.bootstrap.node.NodeValues;
+import io.raftkv.bootstrap.tls.NodeCertificates;
 import io.raftkv.bootstrap.tls.NodeTls;
 import jakarta.inject.Singleton;
 import java.net.InetAddress;
@@ -227,17 +229,22 @@ interface EndpointModule {
                 new ServerTls(
                     own::context,
                     configuration.value(Settings.TLS_CLIENTS),
-                    TransitionSettings.allowsPlain(configuration)))
+                    TransitionSettings.allowsPlain(configuration),
+                    TlsSettings.protocols(configuration),
+                    TlsSettings.cipherSuites(configuration)))
         .orElse(null);
   }
 
-  /** Provides the node's TLS; empty if TLS is disabled. */
   @Provides
   @Singleton
-  static Optional<NodeTls> tls(Configuration configuration, InstantSource clock) {
-    return configuration.value(Settings.TLS_ENABLED)
-        ? Optional.of(NodeTls.of(configuration, clock))
-        : Optional.empty();
+  static NodeCertificates certificates(Configuration configuration, InstantSource clock) {
+    return NodeCertificates.of(configuration, clock);
+  }
+
+  /** Provides the TLS for clients; empty if it is disabled. */
+  @Provides
+  static Optional<NodeTls> tls(NodeCertificates certificates) {
+    return certificates.clients();
   }
 
   private static @Nullable String clusterToken(Configuration configuration) {

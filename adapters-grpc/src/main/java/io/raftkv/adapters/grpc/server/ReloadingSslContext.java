@@ -54,11 +54,11 @@ public final class ReloadingSslContext extends SslContext {
         new JdkSslContext(
             context,
             false,
-            null,
+            tls.cipherSuites().isEmpty() ? null : tls.cipherSuites(),
             IdentityCipherSuiteFilter.INSTANCE_DEFAULTING_TO_SUPPORTED_CIPHERS,
             protocols,
             tls.clientCertificates() ? ClientAuth.REQUIRE : ClientAuth.NONE,
-            new String[] {"TLSv1.3", "TLSv1.2"},
+            tls.protocols().toArray(String[]::new),
             false));
   }
 

@@ -47,9 +47,13 @@ final class TlsConnections {
     this.xnio = xnio;
     this.handshakeTimeout = handshakeTimeout;
     this.parseErrors = parseErrors;
+    OptionMap.Builder suites = OptionMap.builder();
+    if (!tls.cipherSuites().isEmpty()) {
+      suites.set(Options.SSL_ENABLED_CIPHER_SUITES, Sequence.of(tls.cipherSuites()));
+    }
     this.options =
-        OptionMap.builder()
-            .set(Options.SSL_ENABLED_PROTOCOLS, Sequence.of("TLSv1.3", "TLSv1.2"))
+        suites
+            .set(Options.SSL_ENABLED_PROTOCOLS, Sequence.of(tls.protocols()))
             .set(
                 Options.SSL_CLIENT_AUTH_MODE,
                 tls.clientCertificates()

@@ -282,6 +282,7 @@ final class StartCheck {
   private UUID clusterId(Map<String, String> members, @Nullable AppliedState snapshot) {
     String named =
         options.group()
+            + (options.startMode() instanceof StartMode.CreateTogether all ? all.name() : "")
             + new TreeMap<>(members)
             + (snapshot == null
                 ? ""

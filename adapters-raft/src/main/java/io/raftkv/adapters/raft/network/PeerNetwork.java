@@ -17,6 +17,7 @@ import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.net.BindException;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
@@ -132,7 +133,9 @@ public final class PeerNetwork implements AutoCloseable {
 
   /** Opens the port, unless it is open. */
   public void listen() throws BindException {
-    var _ = endpoint.listen(options.bindHost(), options.port());
+    for (InetSocketAddress address : options.listenAt()) {
+      var _ = endpoint.listen(address.getHostString(), address.getPort());
+    }
   }
 
   public boolean isClosed() {

@@ -1,5 +1,7 @@
 package io.raftkv.adapters.raft.options;
 
+import java.net.InetSocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,13 +10,24 @@ import org.jspecify.annotations.Nullable;
  * @param nodeId the name of the node, the same in all of its groups
  * @param version the version of this program, for the other nodes
  * @param address the address at which peers reach the node, {@code host:port}
- * @param bindHost the interface to listen on; empty for all
+ * @param listenAt the unresolved addresses to listen on; an empty host means all interfaces
  * @param tls the TLS settings between nodes; null for unencrypted connections
  */
 public record NetworkOptions(
     String nodeId,
     String version,
     String address,
-    String bindHost,
-    int port,
-    @Nullable PeerTls tls) {}
+    List<InetSocketAddress> listenAt,
+    @Nullable PeerTls tls) {
+  /** Creates the settings of a node that listens on one address. */
+  public NetworkOptions(
+      String nodeId,
+      String version,
+      String address,
+      String bindHost,
+      int port,
+      @Nullable PeerTls tls) {
+    this(
+        nodeId, version, address, List.of(InetSocketAddress.createUnresolved(bindHost, port)), tls);
+  }
+}

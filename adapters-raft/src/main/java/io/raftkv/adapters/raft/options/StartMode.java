@@ -13,10 +13,16 @@ public sealed interface StartMode {
    * @param rejoins whether a node that has lost its data joins again as a new member if the other
    *     nodes still know it. If false, such a node refuses to start. A cluster is created only once
    *     all listed nodes answer and none of them knows an existing cluster.
+   * @param name keeps clusters with the same members apart; may be empty
    */
-  record CreateTogether(Map<String, String> members, boolean rejoins) implements StartMode {
+  record CreateTogether(Map<String, String> members, boolean rejoins, String name)
+      implements StartMode {
     public CreateTogether {
       members = Map.copyOf(members);
+    }
+
+    public CreateTogether(Map<String, String> members, boolean rejoins) {
+      this(members, rejoins, "");
     }
 
     /** Creates a mode in which a node that has lost its data refuses to start. */

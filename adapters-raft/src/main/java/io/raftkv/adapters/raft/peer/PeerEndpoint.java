@@ -19,6 +19,8 @@ import java.io.InputStream;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +45,7 @@ public final class PeerEndpoint implements AutoCloseable {
   private final RaftRpcHandler raft;
   private final LegacyGrpcServer legacyPlain;
   private final LegacyGrpcServer legacyOverTls;
-  private @Nullable PeerListener port; // guarded by this
+  private final Map<String, PeerListener> ports = new HashMap<>(); // guarded by this
 
   /**
    * Creates an endpoint that does not listen yet.
@@ -74,12 +76,14 @@ public final class PeerEndpoint implements AutoCloseable {
    * @throws BindException if the port cannot be opened, with the system's reason
    */
   public synchronized int listen(String host, int number) throws BindException {
+    PeerListener port = ports.get(host + ":" + number);
     if (port == null) {
       InetSocketAddress address =
           host.isEmpty() ? new InetSocketAddress(number) : new InetSocketAddress(host, number);
       try {
         port =
             PeerListener.open(address, limit, security, threads, this::handle, this::serveLegacy);
+        ports.put(host + ":" + number, port);
       } catch (IOException | RuntimeException e) {
         BindException taken =
             new BindException(
@@ -160,9 +164,7 @@ public final class PeerEndpoint implements AutoCloseable {
   /** Closes the port and its connections. Another process can listen there afterwards. */
   @Override
   public synchronized void close() {
-    if (port != null) {
-      port.close();
-    }
+    ports.values().forEach(PeerListener::close);
     legacyPlain.close();
     legacyOverTls.close();
   }

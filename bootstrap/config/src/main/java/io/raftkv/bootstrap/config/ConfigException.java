@@ -1,17 +1,17 @@
 package io.raftkv.bootstrap.config;
 
 /** An error in the configuration, described in one line for the operator. */
-final class ConfigException extends Exception {
+public final class ConfigException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final String line;
 
-  ConfigException(String line) {
+  public ConfigException(String line) {
     super(line, null, false, false);
     this.line = line;
   }
 
-  String line() {
+  public String line() {
     return line;
   }
 }

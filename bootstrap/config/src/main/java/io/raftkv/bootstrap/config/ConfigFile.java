@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -23,7 +24,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /** A configuration file in YAML. JSON works too, since it is a part of YAML. */
-final class ConfigFile {
+public final class ConfigFile {
   private final Path path;
   private final Map<String, String> environment;
   private final List<RawSetting> found = new ArrayList<>();
@@ -41,14 +42,25 @@ final class ConfigFile {
    */
   static List<RawSetting> read(Path path, Map<String, String> environment) throws ConfigException {
     ConfigFile file = new ConfigFile(path, environment);
+    Node root = compose(path, "--config");
+    if (root != null) {
+      file.section("", root);
+    }
+    return file.found;
+  }
+
+  /**
+   * Parses a file. Returns null if it is empty.
+   *
+   * @param flag the flag that names the file, for messages
+   */
+  @SuppressWarnings("exports") // for another package of this module
+  public static @Nullable Node compose(Path path, String flag) throws ConfigException {
     // Reads UTF-8, and UTF-16 with a byte-order mark, which some editors on Windows write.
     try (Reader reader = new UnicodeReader(Files.newInputStream(path))) {
-      Node root = new Yaml(new LoaderOptions()).compose(reader);
-      if (root != null) {
-        file.section("", root);
-      }
+      return new Yaml(new LoaderOptions()).compose(reader);
     } catch (IOException e) {
-      throw unreadable(path, e);
+      throw unreadable(path, flag, e);
     } catch (MarkedYAMLException e) {
       throw new ConfigException(
           path
@@ -58,19 +70,19 @@ final class ConfigFile {
               + problem(e));
     } catch (YAMLException e) {
       if (e.getCause() instanceof IOException error) {
-        throw unreadable(path, error);
+        throw unreadable(path, flag, error);
       }
       throw new ConfigException(path + ": not valid YAML or JSON: " + firstLine(e));
     }
-    return file.found;
   }
 
-  private static ConfigException unreadable(Path path, IOException error) {
+  private static ConfigException unreadable(Path path, String flag, IOException error) {
     return new ConfigException(
         path
             + ": the configuration file cannot be read ("
             + IoReason.alone(error)
-            + "); check --config");
+            + "); check "
+            + flag);
   }
 
   /**

@@ -35,20 +35,45 @@ public final class ConfigSource {
       }
       assign(values, variables.settings());
       assign(values, parsed.given());
-      Configuration configuration = new Configuration(values);
-      variables.refuseUnknown(configuration);
-      RaftRules.check(configuration);
-      AuthRules.check(configuration);
-      TlsRules.check(configuration);
-      EtcdSettings.check(configuration);
-      BackupRules.check(configuration);
-      EncryptionSettings.check(configuration);
+      Configuration configuration = checked(values, variables);
       return parsed.print()
           ? new ConfigOutcome.Print(configuration.print())
           : new ConfigOutcome.Run(configuration);
     } catch (ConfigException error) {
       return new ConfigOutcome.Refused(error.line());
     }
+  }
+
+  /**
+   * Merges and checks the settings of another command line.
+   *
+   * @param implied its defaults, which the environment overrides
+   * @param given its values, which override the environment
+   */
+  public static Configuration merge(
+      List<RawSetting> implied, Map<String, String> environment, List<RawSetting> given)
+      throws ConfigException {
+    Map<String, Configuration.Assigned> values = defaults(false);
+    EnvironmentSource variables = new EnvironmentSource(environment);
+    assign(values, implied);
+    assign(values, variables.settings());
+    assign(values, given);
+    return checked(values, variables);
+  }
+
+  private static Configuration checked(
+      Map<String, Configuration.Assigned> values, EnvironmentSource variables)
+      throws ConfigException {
+    Configuration configuration = new Configuration(values);
+    variables.refuseUnknown(configuration);
+    RaftRules.check(configuration);
+    AuthRules.check(configuration);
+    TlsRules.check(configuration);
+    EtcdSettings.check(configuration);
+    BackupRules.check(configuration);
+    EncryptionSettings.check(configuration);
+    TlsSettings.check(configuration);
+    return configuration;
   }
 
   private static Map<String, Configuration.Assigned> defaults(boolean terminal) {

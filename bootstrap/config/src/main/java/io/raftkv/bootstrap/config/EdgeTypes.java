@@ -4,6 +4,7 @@ import io.raftkv.adapters.http.options.CorsOrigins;
 import io.raftkv.adapters.http.options.TrustedProxies;
 import io.raftkv.bootstrap.config.SettingType.BadValueException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** The setting types for optional ports, proxies, CORS origins and the audit log. */
@@ -32,6 +33,15 @@ final class EdgeTypes {
           "address",
           text -> text.isEmpty() ? Optional.empty() : Optional.of(HostPort.parse(text)),
           address -> address.map(HostPort::toString).orElse(""));
+
+  static final SettingType<Optional<Path>> OPTIONAL_PATH =
+      new SettingType<>(
+          "path",
+          text ->
+              text.isEmpty() ? Optional.empty() : Optional.of(SettingType.PATH.reader().read(text)),
+          file -> file.map(Path::toString).orElse(""));
+
+  static final SettingType<List<String>> TEXTS = SettingType.TEXT.list();
 
   private EdgeTypes() {}
 

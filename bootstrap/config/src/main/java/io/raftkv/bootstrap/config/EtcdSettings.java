@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.config;
 
+import java.time.Duration;
 import java.util.List;
 
 /** The settings of a node that takes etcd's place: its ports, and the size of requests. */
@@ -40,6 +41,45 @@ public final class EtcdSettings {
           Long.toString(REQUEST_BYTES_DEFAULT),
           "the largest write of a client of etcd, in bytes; the same on all nodes");
 
+  public static final Setting<List<ListenUrl>> ADVERTISE_URLS =
+      TABLE.plain(
+          "etcd.advertise_urls",
+          ListenUrl.LIST,
+          "",
+          "this node's URLs for clients in etcd's list of members; if empty, the first "
+              + "one that it listens on");
+  public static final Setting<List<ListenUrl>> ADVERTISE_PEER_URLS =
+      TABLE.plain(
+          "etcd.advertise_peer_urls",
+          ListenUrl.LIST,
+          "",
+          "this node's peer URLs in that list, with raft.raft_addr among them; if empty, "
+              + "only that");
+  public static final Setting<Long> MAX_TXN_OPS =
+      TABLE.plain(
+          "etcd.max_txn_ops",
+          SettingType.number("operations", 1, 1_000_000),
+          "128",
+          "the most comparisons, or operations of one branch, in a transaction");
+  public static final Setting<Long> MAX_LEARNERS =
+      TABLE.plain(
+          "etcd.max_learners",
+          SettingType.number("learners", 0, 1_000),
+          "1",
+          "the number of learners from which etcd's API adds no more");
+  public static final Setting<Duration> PROGRESS_INTERVAL =
+      TABLE.plain(
+          "etcd.progress_interval",
+          SettingType.POSITIVE_DURATION,
+          "5s",
+          "how often an idle watch that asks for it is told the revision");
+  public static final Setting<Boolean> CERTIFICATE_LOGINS =
+      TABLE.plain(
+          "etcd.certificate_logins",
+          SettingType.BOOL,
+          "true",
+          "whether the common name in a client's certificate logs that user in");
+
   private EtcdSettings() {}
 
   /** Returns the URLs for clients of etcd, from either setting; none if they are not served. */
@@ -51,6 +91,31 @@ public final class EtcdSettings {
     return configuration.value(Settings.ETCD_ADDR).stream()
         .map(address -> new ListenUrl(configuration.value(Settings.TLS_ENABLED), address))
         .toList();
+  }
+
+  /**
+   * Returns this node's URLs for clients in the list of members; none if the caller's scheme
+   * counts.
+   *
+   * @param reached the address at which clients reach the first port
+   */
+  public static List<String> advertisedUrls(Configuration configuration, String reached) {
+    List<ListenUrl> given = configuration.value(ADVERTISE_URLS);
+    return given.isEmpty()
+        ? configuration.value(LISTEN_URLS).stream()
+            .limit(1)
+            .map(first -> (first.hasTls() ? "https://" : "http://") + reached)
+            .toList()
+        : given.stream().map(ListenUrl::toString).toList();
+  }
+
+  /** Returns this node's peer URLs in the list of members. */
+  public static List<String> peerUrls(Configuration configuration) {
+    List<ListenUrl> given = configuration.value(ADVERTISE_PEER_URLS);
+    ListenUrl own =
+        new ListenUrl(
+            TlsSettings.securesPeers(configuration), configuration.value(Settings.RAFT_ADDR));
+    return (given.isEmpty() ? List.of(own) : given).stream().map(ListenUrl::toString).toList();
   }
 
   /** Returns whether the node serves clients of etcd. */

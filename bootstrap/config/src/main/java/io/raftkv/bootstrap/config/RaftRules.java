@@ -17,6 +17,19 @@ final class RaftRules {
     } else if (!configuration.value(Settings.JOIN_ADDR).isEmpty()) {
       given.add(Settings.JOIN_ADDR); // beside initial_cluster it is for a node that lost its data
     }
+    if (configuration.value(MemberSettings.AWAIT_ADMISSION)) {
+      given.add(MemberSettings.AWAIT_ADMISSION);
+    }
+    if (configuration.value(MemberSettings.LEARNER)
+        && (configuration.value(Settings.JOIN_ADDR).isEmpty()
+            || configuration
+                .value(Settings.INITIAL_CLUSTER)
+                .containsKey(configuration.value(Settings.NODE_ID)))) {
+      throw error(
+          configuration,
+          MemberSettings.LEARNER,
+          "a learner needs raft.join_addr, and is no member of raft.initial_cluster");
+    }
     if (given.size() > 1) {
       throw error(
           configuration,

@@ -6,7 +6,7 @@ package io.raftkv.bootstrap.config;
  * @param name the setting's name as the user wrote it
  * @param origin the file and line, the variable, or the flag
  */
-record RawSetting(Setting<?> setting, String name, String text, String origin) {
+public record RawSetting(Setting<?> setting, String name, String text, String origin) {
   /** The number of characters of a bad value that a message shows. */
   private static final int SHOWN_MAX = 200;
 

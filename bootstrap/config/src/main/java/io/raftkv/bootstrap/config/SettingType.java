@@ -110,6 +110,23 @@ record SettingType<T>(String name, Reader<T> reader, Function<T, String> writer)
         value -> value.map(writer).orElse(AUTO));
   }
 
+  /** Returns the type of a list of such values; an empty text means none. */
+  SettingType<List<T>> list() {
+    return new SettingType<>(
+        name + ",...",
+        text -> {
+          List<T> values = new ArrayList<>();
+          for (String element : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+            if (element.isBlank()) {
+              throw new BadValueException("a list without empty elements");
+            }
+            values.add(reader.read(element.strip()));
+          }
+          return List.copyOf(values);
+        },
+        values -> values.stream().map(writer).collect(Collectors.joining(",")));
+  }
+
   static SettingType<String> oneOf(String... choices) {
     return new SettingType<>(
         String.join("|", choices),

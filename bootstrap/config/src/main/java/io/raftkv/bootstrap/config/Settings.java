@@ -444,6 +444,9 @@ public final class Settings {
         EtcdSettings.TABLE,
         ShardSettings.TABLE,
         TransitionSettings.TABLE,
+        TlsSettings.TABLE,
+        MemberSettings.TABLE,
+        LogSettings.TABLE,
         EncryptionSettings.TABLE,
         BackupSettings.TABLE);
   }

@@ -35,8 +35,7 @@ final class TlsRules {
     }
   }
 
-  private static ConfigException error(
-      Configuration configuration, Setting<?> setting, String what) {
+  static ConfigException error(Configuration configuration, Setting<?> setting, String what) {
     return new ConfigException(configuration.origin(setting) + ": " + setting.name() + ": " + what);
   }
 }

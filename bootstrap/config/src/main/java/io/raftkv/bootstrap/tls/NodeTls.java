@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap.tls;
 
 import io.raftkv.bootstrap.config.Configuration;
-import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TlsSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -55,20 +55,24 @@ public final class NodeTls {
   }
 
   /**
-   * Creates the TLS of the node that the configuration describes.
+   * Creates the TLS that the node shows its clients.
    *
    * @throws TlsException if a file is invalid
    */
   public static NodeTls of(Configuration configuration, InstantSource clock) {
-    boolean inCluster = configuration.value(Settings.RAFT_ENABLED);
-    boolean needsCas = inCluster || configuration.value(Settings.TLS_CLIENTS);
     return new NodeTls(
-        new TlsFiles(
-            configuration.value(Settings.TLS_CERTIFICATE),
-            configuration.value(Settings.TLS_KEY),
-            needsCas ? configuration.value(Settings.TLS_CA_FILE) : null),
-        inCluster,
+        TlsFiles.ofClients(configuration, clock.instant()),
+        TlsSettings.isShared(configuration),
         clock);
+  }
+
+  /**
+   * Creates the TLS that the node shows its peers.
+   *
+   * @throws TlsException if a file is invalid
+   */
+  public static NodeTls ofPeers(Configuration configuration, InstantSource clock) {
+    return new NodeTls(TlsFiles.ofPeers(configuration, clock.instant()), true, clock);
   }
 
   /**

@@ -1,12 +1,15 @@
 package io.raftkv.bootstrap.tls;
 
 import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.CRL;
+import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -59,6 +62,23 @@ record PemText(String setting, Path file, String text) {
     }
   }
 
+  /** Returns all revocation lists in the text, at least one. It may also be one list in DER. */
+  List<CRL> revocations() {
+    try {
+      List<CRL> lists =
+          List.copyOf(
+              CertificateFactory.getInstance("X.509")
+                  .generateCRLs(
+                      new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1))));
+      if (!lists.isEmpty()) {
+        return lists;
+      }
+    } catch (CertificateException | CRLException unreadable) {
+      // reported below
+    }
+    throw error("it holds no revocation list, or a damaged one; replace it");
+  }
+
   /** Returns the private key in the text, which must fit the certificate's public key. */
   PrivateKey key(PublicKey certified) {
     String kind = certified.getAlgorithm();
@@ -86,7 +106,7 @@ record PemText(String setting, Path file, String text) {
     }
     throw error(
         "it is not the key of the certificate in "
-            + TlsFiles.CERTIFICATE
+            + setting.replace("key_file", "cert_file")
             + "; name two files that belong together");
   }
 

@@ -1,26 +1,78 @@
 package io.raftkv.bootstrap.tls;
 
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.problem.IoReason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The PEM files of a node.
+ * The files of a node's TLS toward its clients or its peers.
  *
+ * @param prefix the start of the names of their settings
  * @param certificate the node's certificate, followed by any intermediate ones
  * @param key the certificate's private key
- * @param cas the trusted CAs; null if no other party shows a certificate
+ * @param cas the trusted CAs; null if no other party's certificate is checked
+ * @param revoked the list of revoked certificates; null if there is none
+ * @param selfSigned what stands in place of the first two files; null if they are read
  */
-record TlsFiles(Path certificate, Path key, @Nullable Path cas) {
-  static final String CERTIFICATE = "tls.cert_file";
-  static final String KEY = "tls.key_file";
-  static final String CA_FILE = "tls.ca_file";
+record TlsFiles(
+    String prefix,
+    Path certificate,
+    Path key,
+    @Nullable Path cas,
+    @Nullable Path revoked,
+    AllowedNames names,
+    @Nullable SelfSigned selfSigned) {
+  TlsFiles(Path certificate, Path key, @Nullable Path cas) {
+    this("tls.", certificate, key, cas, null, AllowedNames.ALL, null);
+  }
+
+  static TlsFiles ofClients(Configuration settings, Instant now) {
+    boolean needsCas =
+        TlsSettings.isShared(settings)
+            || settings.value(Settings.TLS_CLIENTS)
+            || !settings.value(Settings.JOIN_ADDR).isEmpty();
+    return new TlsFiles(
+        "tls.",
+        settings.value(Settings.TLS_CERTIFICATE),
+        settings.value(Settings.TLS_KEY),
+        needsCas ? settings.value(Settings.TLS_CA_FILE) : null,
+        settings.value(TlsSettings.CRL_FILE).orElse(null),
+        new AllowedNames(List.of(), settings.value(TlsSettings.CLIENT_HOSTS)),
+        settings.value(TlsSettings.SELF_SIGNED) ? SelfSigned.create(now) : null);
+  }
+
+  static TlsFiles ofPeers(Configuration settings, Instant now) {
+    boolean isSelfSigned = settings.value(TlsSettings.PEER_SELF_SIGNED);
+    return new TlsFiles(
+        "tls.peer_",
+        settings
+            .value(TlsSettings.PEER_CERTIFICATE)
+            .orElse(settings.value(Settings.TLS_CERTIFICATE)),
+        settings.value(TlsSettings.PEER_KEY).orElse(settings.value(Settings.TLS_KEY)),
+        isSelfSigned
+            ? null
+            : settings.value(TlsSettings.PEER_CA_FILE).orElse(settings.value(Settings.TLS_CA_FILE)),
+        settings.value(TlsSettings.PEER_CRL_FILE).orElse(null),
+        new AllowedNames(
+            settings.value(TlsSettings.PEER_NAMES), settings.value(TlsSettings.PEER_HOSTS)),
+        isSelfSigned ? SelfSigned.create(now) : null);
+  }
 
   /** The contents of the files at one moment. */
-  record Texts(PemText certificate, PemText key, @Nullable PemText cas) {
+  record Texts(
+      PemText certificate,
+      PemText key,
+      @Nullable PemText cas,
+      @Nullable PemText revoked,
+      AllowedNames names) {
     /** Returns no contents, since a log must not show the key. */
     @Override
     public String toString() {
@@ -35,7 +87,15 @@ record TlsFiles(Path certificate, Path key, @Nullable Path cas) {
    */
   Texts read() {
     return new Texts(
-        read(CERTIFICATE, certificate), read(KEY, key), cas == null ? null : read(CA_FILE, cas));
+        selfSigned == null
+            ? read(prefix + "cert_file", certificate)
+            : new PemText(prefix + "self_signed", certificate, selfSigned.certificate()),
+        selfSigned == null
+            ? read(prefix + "key_file", key)
+            : new PemText(prefix + "self_signed", key, selfSigned.key()),
+        cas == null ? null : read(prefix + "ca_file", cas),
+        revoked == null ? null : read(prefix + "crl_file", revoked),
+        names);
   }
 
   private static PemText read(String setting, Path file) {

@@ -17,6 +17,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import nl.altindag.ssl.util.TrustManagerUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,16 @@ record TlsMaterial(
       if (ofPeer) {
         checkTrusted(texts.certificate(), chain, trust);
       }
+      if (texts.revoked() != null || !texts.names().equals(AllowedNames.ALL)) {
+        trust =
+            new NarrowedTrust(
+                trust,
+                texts.revoked() == null ? List.of() : texts.revoked().revocations(),
+                texts.names(),
+                ofPeer);
+      }
+    } else if (ofPeer) {
+      trust = TrustManagerUtils.createUnsafeTrustManager(); // tls.peer_self_signed
     }
     Instant expiresAt = chain.stream().map(TlsMaterial::end).min(Instant::compareTo).orElseThrow();
     return new TlsMaterial(
@@ -120,7 +131,7 @@ record TlsMaterial(
     } catch (CertificateException e) {
       throw file.error(
           "the other nodes would refuse the certificate, since no authority in "
-              + TlsFiles.CA_FILE
+              + file.setting().replace("cert_file", "ca_file")
               + " vouches for it ("
               + e.getMessage()
               + "); add its authority there, and put intermediate certificates behind the node's own");

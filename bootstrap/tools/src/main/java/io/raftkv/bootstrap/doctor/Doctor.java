@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.doctor;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TlsSettings;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +35,8 @@ public final class Doctor {
     checks.add(
         new PortsCheck(
             configuration, runningNodes, InetAddress::getByName, ListeningProcesses::at));
-    if (configuration.value(Settings.TLS_ENABLED)) {
+    if (configuration.value(Settings.TLS_ENABLED)
+        && !configuration.value(TlsSettings.SELF_SIGNED)) {
       checks.add(new CertificatesCheck(configuration, clock));
     }
     if (configuration.value(Settings.RAFT_ENABLED)) {

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.doctor;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
+import io.raftkv.bootstrap.tls.NodeCertificates;
 import io.raftkv.bootstrap.tls.NodeTls;
 import io.raftkv.bootstrap.tls.TlsException;
 import java.io.IOException;
@@ -64,9 +65,7 @@ final class PeersCheck implements Check {
   /** Returns the node's TLS; empty without it, or if another check reports its files. */
   private Optional<NodeTls> tls() {
     try {
-      return settings.value(Settings.TLS_ENABLED)
-          ? Optional.of(NodeTls.of(settings, InstantSource.system()))
-          : Optional.empty();
+      return NodeCertificates.of(settings, InstantSource.system()).peers();
     } catch (TlsException error) {
       return Optional.empty();
     }

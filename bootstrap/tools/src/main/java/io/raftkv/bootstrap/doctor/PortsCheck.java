@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.doctor;
 
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HostPort;
+import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.Settings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,10 +56,7 @@ final class PortsCheck implements Check {
         .value(Settings.ETCD_ADDR)
         .ifPresent(hostPort -> addresses.put(Settings.ETCD_ADDR.name(), hostPort));
     if (settings.value(Settings.RAFT_ENABLED)) {
-      HostPort raft = settings.value(Settings.RAFT_ADDR);
-      // Other nodes call a name; with one, the server listens on all interfaces.
-      addresses.put(
-          Settings.RAFT_ADDR.name(), raft.isLiteral() ? raft : new HostPort("", raft.port()));
+      addresses.put(Settings.RAFT_ADDR.name(), MemberSettings.listenAddresses(settings).getFirst());
     }
     boolean runs = runningNodes.here().isPresent();
     Optional<ListeningProcesses.Owner> server =

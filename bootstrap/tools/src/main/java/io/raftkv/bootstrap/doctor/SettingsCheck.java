@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.doctor;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -116,7 +117,7 @@ final class SettingsCheck implements Check {
               + " do",
           "add a node, or remove one");
     }
-    if (isOpen(address) && !settings.value(Settings.TLS_ENABLED)) {
+    if (isOpen(address) && !TlsSettings.securesPeers(settings)) {
       warn(
           Settings.TLS_ENABLED.name(),
           "whoever reaches "

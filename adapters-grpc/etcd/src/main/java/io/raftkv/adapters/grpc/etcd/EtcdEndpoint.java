@@ -11,6 +11,7 @@ import io.raftkv.adapters.grpc.etcd.call.BoundedWait;
 import io.raftkv.adapters.grpc.etcd.call.EtcdAuthInterceptor;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
 import io.raftkv.adapters.grpc.etcd.call.EtcdMethodRules;
+import io.raftkv.adapters.grpc.etcd.call.EtcdVersion;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.adapters.grpc.etcd.call.StartWait;
 import io.raftkv.adapters.grpc.etcd.gateway.JsonConnection;
@@ -36,6 +37,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -47,8 +49,9 @@ import org.jspecify.annotations.Nullable;
  * and stopped once; {@link #tick} is for one thread at a time.
  */
 public final class EtcdEndpoint {
-  /** The name under which nodes advertise the address of this API. */
-  public static final String API = EtcdClusterService.API;
+
+  /** The version of etcd that the server reports. */
+  public static final String VERSION = EtcdVersion.API;
 
   /** The time without a leader in which streams that need one wait. */
   private static final Duration LEADER_WAIT = Duration.ofSeconds(2);
@@ -96,7 +99,7 @@ public final class EtcdEndpoint {
                 new EtcdKvService(responseHeaders, reads, options.maxRequestBytes()),
                 watches,
                 new EtcdLeaseService(responseHeaders),
-                new EtcdClusterService(responseHeaders, useCases.cluster()),
+                new EtcdClusterService(responseHeaders, useCases.cluster(), 1),
                 new EtcdMaintenanceService(
                     responseHeaders,
                     useCases,
@@ -167,6 +170,18 @@ public final class EtcdEndpoint {
         // The switch has a timeout of its own: gRPC's would end connections without HTTP/2.
         .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
         .protocolNegotiator(negotiator);
+  }
+
+  /** Returns what a node tells the others about this API, for their lists of members. */
+  public static Map<String, String> advertisement(
+      String address, List<String> clientUrls, List<String> peerUrls) {
+    return Map.of(
+        EtcdClusterService.API,
+        address,
+        EtcdClusterService.CLIENT_URLS,
+        String.join(",", clientUrls),
+        EtcdClusterService.PEER_URLS,
+        String.join(",", peerUrls));
   }
 
   /** Returns the limit of connections, which also counts the open ones. */

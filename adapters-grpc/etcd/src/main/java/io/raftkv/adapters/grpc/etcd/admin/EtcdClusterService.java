@@ -9,7 +9,7 @@ import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
-import io.raftkv.application.problem.ClusterProblems;
+import io.raftkv.application.api.admin.Registration;
 import io.raftkv.protocol.etcd.ClusterGrpc;
 import io.raftkv.protocol.etcd.Member;
 import io.raftkv.protocol.etcd.MemberAddRequest;
@@ -22,10 +22,12 @@ import io.raftkv.protocol.etcd.MemberRemoveRequest;
 import io.raftkv.protocol.etcd.MemberRemoveResponse;
 import io.raftkv.protocol.etcd.MemberUpdateRequest;
 import io.raftkv.protocol.etcd.MemberUpdateResponse;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * etcd's Cluster service, on RaftKV's members. Clients use the members as their list of servers.
@@ -34,64 +36,75 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
   /** The name under which nodes advertise the address of this API. */
   public static final String API = "etcd";
 
+  /** The names under which nodes advertise their URLs, with commas between them. */
+  public static final String CLIENT_URLS = "etcd_urls";
+
+  public static final String PEER_URLS = "peer_urls";
+
   private final ResponseHeaders responseHeaders;
   private final Cluster cluster;
+  private final int maxLearners;
 
-  public EtcdClusterService(ResponseHeaders responseHeaders, Cluster cluster) {
+  public EtcdClusterService(ResponseHeaders responseHeaders, Cluster cluster, int maxLearners) {
     this.responseHeaders = responseHeaders;
     this.cluster = cluster;
+    this.maxLearners = maxLearners;
+  }
+
+  /** Returns the members for the current call. */
+  private EtcdMembers members() {
+    return new EtcdMembers(cluster, CallContext.OVER_TLS.get());
   }
 
   @Override
   public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> client) {
-    String scheme = scheme();
+    EtcdMembers members = members();
     EtcdResponder.of(
         client,
         _ ->
-            members(scheme)
+            members
+                .list()
                 .thenApply(
-                    members ->
+                    all ->
                         MemberListResponse.newBuilder()
                             .setHeader(responseHeaders.bare())
-                            .addAllMembers(members)
+                            .addAllMembers(all)
                             .build()));
   }
 
-  private static String scheme() {
-    return CallContext.OVER_TLS.get() ? "https" : "http";
+  /**
+   * Makes a change, which is chosen from the members before it, and responds with the members after
+   * it.
+   */
+  private <R> void respond(
+      StreamObserver<R> client,
+      Function<List<Member>, CompletableFuture<ChangeReply>> change,
+      Function<List<Member>, R> response) {
+    EtcdMembers members = members();
+    EtcdResponder.of(
+        client,
+        _ ->
+            members
+                .list()
+                .thenCompose(change)
+                .thenAccept(MemberErrors::requireDone)
+                .thenCompose(_ -> members.list())
+                .thenApply(response));
   }
 
-  private CompletableFuture<List<Member>> members(String scheme) {
-    return cluster
-        .members()
-        .thenApply(
-            members -> {
-              List<Member> shown = new ArrayList<>();
-              members.forEach(member -> shown.add(shown(member, scheme)));
-              return shown;
-            });
+  private static Member find(List<Member> members, long id, Status unknown) {
+    return members.stream()
+        .filter(member -> member.getID() == id)
+        .findAny()
+        .orElseThrow(() -> new EtcdException(unknown));
   }
 
-  private static Member shown(Cluster.Member member, String scheme) {
-    Member.Builder shown =
-        Member.newBuilder()
-            .setID(ResponseHeaders.id(member.id()))
-            .setName(member.id())
-            .setIsLearner(!member.voter());
-    String own = member.addresses().get(API);
-    if (own != null) {
-      shown.addClientURLs(scheme + "://" + own);
-    }
-    if (!member.address().isEmpty()) {
-      shown.addPeerURLs(scheme + "://" + member.address());
-    } else if (own != null) { // a node that runs alone has no other address
-      shown.addPeerURLs(scheme + "://" + own);
-    }
-    return shown.build();
+  private static Member find(List<Member> members, long id) {
+    return find(members, id, EtcdErrors.MEMBER_NOT_FOUND);
   }
 
   /**
-   * Makes a change to the member with this id, whose name is not known yet.
+   * Makes a change to the started member with this id.
    *
    * @param unknown the error if there is no such member
    */
@@ -100,55 +113,106 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
       long memberId,
       Status unknown,
       BiFunction<Cluster, String, CompletableFuture<ChangeReply>> change) {
-    return cluster
-        .members()
-        .thenCompose(
-            members ->
-                members.stream()
-                    .filter(member -> ResponseHeaders.id(member.id()) == memberId)
-                    .findAny()
-                    .map(member -> change.apply(cluster, member.id()))
-                    .orElseThrow(() -> new EtcdException(unknown)))
-        .thenAccept(
-            reply -> {
-              if (!(reply instanceof ChangeReply.Done)) {
-                throw new EtcdException(EtcdErrors.of(ClusterProblems.of(reply)));
-              }
-            });
+    return new EtcdMembers(cluster, false)
+        .list()
+        .thenApply(all -> all.stream().filter(member -> !member.getName().isEmpty()).toList())
+        .thenCompose(started -> change.apply(cluster, find(started, memberId, unknown).getName()))
+        .thenAccept(MemberErrors::requireDone);
+  }
+
+  private static Registration registration(Member member, List<String> urls) {
+    if (!Registration.areValid(urls)) {
+      throw new EtcdException(MemberErrors.BAD_URLS);
+    }
+    return new Registration(member.getID(), member.getName(), member.getIsLearner(), urls);
+  }
+
+  @Override
+  public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> client) {
+    Member added =
+        Member.newBuilder()
+            .setID(UUID.randomUUID().getMostSignificantBits())
+            .addAllPeerURLs(request.getPeerURLsList())
+            .setIsLearner(request.getIsLearner())
+            .build();
+    respond(
+        client,
+        before -> {
+          Registration registration = registration(added, added.getPeerURLsList());
+          if (before.stream()
+              .anyMatch(
+                  member -> !Collections.disjoint(member.getPeerURLsList(), registration.urls()))) {
+            throw new EtcdException(MemberErrors.URL_EXISTS);
+          }
+          if (added.getIsLearner()
+              && before.stream().filter(Member::getIsLearner).count() >= maxLearners) {
+            throw new EtcdException(MemberErrors.TOO_MANY_LEARNERS);
+          }
+          return cluster.register(registration);
+        },
+        after ->
+            MemberAddResponse.newBuilder()
+                .setHeader(responseHeaders.bare())
+                .setMember(added)
+                .addAllMembers(after)
+                .build());
   }
 
   @Override
   public void memberRemove(
       MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> client) {
-    String scheme = scheme();
-    EtcdResponder.of(
+    respond(
         client,
-        _ ->
-            change(cluster, request.getID(), EtcdErrors.MEMBER_NOT_FOUND, Cluster::remove)
-                .thenCompose(_ -> members(scheme))
-                .thenApply(
-                    members ->
-                        MemberRemoveResponse.newBuilder()
-                            .setHeader(responseHeaders.bare())
-                            .addAllMembers(members)
-                            .build()));
-  }
-
-  @Override
-  public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> client) {
-    refuse(client, "a new node joins by itself: start it with raft.join_addr");
+        before -> {
+          Member member = find(before, request.getID());
+          return member.getName().isEmpty()
+              ? cluster.unregister(registration(member, member.getPeerURLsList()))
+              : cluster.remove(member.getName());
+        },
+        // A node that has removed itself may never get the entry.
+        after ->
+            MemberRemoveResponse.newBuilder()
+                .setHeader(responseHeaders.bare())
+                .addAllMembers(
+                    after.stream().filter(member -> member.getID() != request.getID()).toList())
+                .build());
   }
 
   @Override
   public void memberUpdate(
       MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> client) {
-    refuse(client, "a node tells its new address by itself: restart it with raft.raft_addr");
+    respond(
+        client,
+        before ->
+            cluster.register(
+                registration(find(before, request.getID()), request.getPeerURLsList())),
+        after ->
+            MemberUpdateResponse.newBuilder()
+                .setHeader(responseHeaders.bare())
+                .addAllMembers(after)
+                .build());
   }
 
   @Override
   public void memberPromote(
       MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> client) {
-    refuse(client, "there are no learners: each member votes");
+    respond(
+        client,
+        before -> {
+          Member member = find(before, request.getID());
+          if (!member.getIsLearner()) {
+            throw new EtcdException(MemberErrors.NOT_LEARNER);
+          }
+          if (member.getName().isEmpty()) {
+            throw new EtcdException(MemberErrors.LEARNER_NOT_READY);
+          }
+          return cluster.promote(member.getName());
+        },
+        after ->
+            MemberPromoteResponse.newBuilder()
+                .setHeader(responseHeaders.bare())
+                .addAllMembers(after)
+                .build());
   }
 
   /** Refuses a change that RaftKV does not support, once the caller is authorized. */

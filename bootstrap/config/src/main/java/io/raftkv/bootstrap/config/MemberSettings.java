@@ -1,0 +1,50 @@
+package io.raftkv.bootstrap.config;
+
+import java.util.List;
+
+/** The settings of how a node enters and leaves its cluster, and where it listens to peers. */
+public final class MemberSettings {
+  static final SettingTable TABLE = new SettingTable();
+
+  public static final Setting<List<HostPort>> LISTEN_ADDRS =
+      TABLE.plain(
+          "raft.listen_addrs",
+          SettingType.ADDRESS.list(),
+          "",
+          "where the node listens to other nodes; if empty, at raft.raft_addr, or on all "
+              + "interfaces if that has a name");
+  public static final Setting<String> CLUSTER_NAME =
+      TABLE.plain(
+          "raft.cluster_name",
+          SettingType.TEXT,
+          "",
+          "keeps new clusters with the same raft.initial_cluster apart; the same on all "
+              + "first members");
+  public static final Setting<Boolean> AWAIT_ADMISSION =
+      TABLE.plain(
+          "raft.await_admission",
+          SettingType.BOOL,
+          "false",
+          "without data, wait until an admin adds this node to a cluster");
+  public static final Setting<Boolean> LEARNER =
+      TABLE.plain(
+          "raft.learner",
+          SettingType.BOOL,
+          "false",
+          "join through raft.join_addr as a learner, which serves clients but does not " + "vote");
+  public static final Setting<Boolean> STOP_WHEN_REMOVED =
+      TABLE.plain(
+          "raft.stop_when_removed",
+          SettingType.BOOL,
+          "false",
+          "end the process once the node is removed from its cluster");
+
+  private MemberSettings() {}
+
+  /** Returns the addresses on which the node listens to its peers. */
+  public static List<HostPort> listenAddresses(Configuration configuration) {
+    HostPort own = configuration.value(Settings.RAFT_ADDR);
+    List<HostPort> given = configuration.value(LISTEN_ADDRS);
+    return given.isEmpty() ? List.of(own.isLiteral() ? own : new HostPort("", own.port())) : given;
+  }
+}

@@ -1,0 +1,183 @@
+package io.raftkv.bootstrap.config;
+
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLServerSocketFactory;
+
+/** The settings that narrow a node's TLS, or give its peers a TLS of their own. */
+public final class TlsSettings {
+  static final SettingTable TABLE = new SettingTable();
+
+  private static final SettingType<String> VERSION = SettingType.oneOf("1.2", "1.3");
+
+  public static final Setting<String> MIN_VERSION =
+      TABLE.plain(
+          "tls.min_version",
+          VERSION,
+          "1.2",
+          "the oldest version of TLS for clients; peers always use 1.3");
+  public static final Setting<String> MAX_VERSION =
+      TABLE.plain("tls.max_version", VERSION, "1.3", "the newest version of TLS for clients");
+  public static final Setting<List<String>> CIPHER_SUITES =
+      TABLE.plain(
+          "tls.cipher_suites",
+          EdgeTypes.TEXTS,
+          "",
+          "the cipher suites that clients of TLS 1.2 may use; if empty, the JDK's");
+  public static final Setting<Optional<Path>> CRL_FILE =
+      TABLE.plain(
+          "tls.crl_file",
+          EdgeTypes.OPTIONAL_PATH,
+          "",
+          "a list of revoked certificates of clients, PEM or DER; read again when the "
+              + "file changes");
+  public static final Setting<List<String>> CLIENT_HOSTS =
+      TABLE.plain(
+          "tls.client_hosts",
+          EdgeTypes.TEXTS,
+          "",
+          "if set, a client's certificate must name one of these hosts");
+  public static final Setting<Boolean> SELF_SIGNED =
+      TABLE.plain(
+          "tls.self_signed",
+          SettingType.BOOL,
+          "false",
+          "show clients a certificate that is made at each start, and that nobody can " + "verify");
+  public static final Setting<Optional<Boolean>> PEER_ENABLED =
+      TABLE.plain(
+          "tls.peer_enabled",
+          SettingType.BOOL.orAuto(),
+          "auto",
+          "whether nodes use TLS between them; auto follows tls.enabled");
+  public static final Setting<Optional<Path>> PEER_CERTIFICATE =
+      TABLE.plain(
+          "tls.peer_cert_file",
+          EdgeTypes.OPTIONAL_PATH,
+          "",
+          "the certificate for other nodes; if empty, tls.cert_file");
+  public static final Setting<Optional<Path>> PEER_KEY =
+      TABLE.plain(
+          "tls.peer_key_file",
+          EdgeTypes.OPTIONAL_PATH,
+          "",
+          "the private key of that certificate; if empty, tls.key_file");
+  public static final Setting<Optional<Path>> PEER_CA_FILE =
+      TABLE.plain(
+          "tls.peer_ca_file",
+          EdgeTypes.OPTIONAL_PATH,
+          "",
+          "the authorities that sign the certificates of nodes; if empty, tls.ca_file");
+  public static final Setting<Optional<Path>> PEER_CRL_FILE =
+      TABLE.plain(
+          "tls.peer_crl_file",
+          EdgeTypes.OPTIONAL_PATH,
+          "",
+          "a list of revoked certificates of nodes");
+  public static final Setting<List<String>> PEER_NAMES =
+      TABLE.plain(
+          "tls.peer_names",
+          EdgeTypes.TEXTS,
+          "",
+          "if set, a node's certificate must have one of these common names");
+  public static final Setting<List<String>> PEER_HOSTS =
+      TABLE.plain(
+          "tls.peer_hosts",
+          EdgeTypes.TEXTS,
+          "",
+          "if set, a node's certificate must name one of these hosts");
+  public static final Setting<Boolean> PEER_SELF_SIGNED =
+      TABLE.plain(
+          "tls.peer_self_signed",
+          SettingType.BOOL,
+          "false",
+          "encrypt between nodes with certificates that are made at each start; whoever "
+              + "reaches the port counts as a node");
+
+  private static final List<Setting<?>> OF_CLIENTS = List.of(CRL_FILE, CLIENT_HOSTS);
+  private static final List<Setting<?>> OF_PEERS =
+      List.of(PEER_CERTIFICATE, PEER_KEY, PEER_CA_FILE, PEER_CRL_FILE, PEER_NAMES, PEER_HOSTS);
+
+  private TlsSettings() {}
+
+  /** Returns whether the node has peers, and uses TLS with them. */
+  public static boolean securesPeers(Configuration configuration) {
+    return configuration.value(Settings.RAFT_ENABLED)
+        && configuration.value(PEER_ENABLED).orElse(configuration.value(Settings.TLS_ENABLED));
+  }
+
+  /** Returns whether clients and peers see the same certificate, and pass the same checks. */
+  public static boolean isShared(Configuration configuration) {
+    return securesPeers(configuration)
+        && configuration.value(Settings.TLS_ENABLED)
+        && !configuration.value(SELF_SIGNED)
+        && !configuration.value(PEER_SELF_SIGNED)
+        && firstSet(configuration, OF_CLIENTS).isEmpty()
+        && firstSet(configuration, OF_PEERS).isEmpty();
+  }
+
+  private static Optional<Setting<?>> firstSet(
+      Configuration configuration, List<Setting<?>> settings) {
+    return settings.stream().filter(setting -> !configuration.text(setting).isEmpty()).findFirst();
+  }
+
+  /** Returns the versions of TLS for clients, by the JDK's names. */
+  public static List<String> protocols(Configuration configuration) {
+    return Stream.of(MAX_VERSION, MIN_VERSION)
+        .map(version -> "TLSv" + configuration.value(version))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the cipher suites for clients, with all of TLS 1.3; none if they are not limited. */
+  public static List<String> cipherSuites(Configuration configuration) {
+    List<String> named = configuration.value(CIPHER_SUITES);
+    return named.isEmpty()
+        ? named
+        : knownSuites().stream()
+            .filter(suite -> named.contains(suite) || !suite.contains("_WITH_"))
+            .toList();
+  }
+
+  private static List<String> knownSuites() {
+    return List.of(
+        ((SSLServerSocketFactory) SSLServerSocketFactory.getDefault()).getSupportedCipherSuites());
+  }
+
+  /** Refuses settings that would have no effect, since the operator relies on them. */
+  static void check(Configuration configuration) throws ConfigException {
+    if (configuration.value(MIN_VERSION).compareTo(configuration.value(MAX_VERSION)) > 0) {
+      throw TlsRules.error(configuration, MIN_VERSION, "it is above tls.max_version");
+    }
+    List<String> suites = configuration.value(CIPHER_SUITES);
+    if (!suites.isEmpty() && Collections.disjoint(suites, knownSuites())) {
+      throw TlsRules.error(configuration, CIPHER_SUITES, "this Java offers none of them");
+    }
+    Optional<Setting<?>> ofClients = firstSet(configuration, OF_CLIENTS);
+    if (ofClients.isPresent() && !configuration.value(Settings.TLS_CLIENTS)) {
+      throw TlsRules.error(
+          configuration,
+          ofClients.get(),
+          "clients show no certificate; set tls.enable_mtls as well");
+    }
+    if (configuration.value(SELF_SIGNED) && !configuration.value(Settings.TLS_ENABLED)) {
+      throw TlsRules.error(configuration, SELF_SIGNED, "TLS is off; set tls.enabled as well");
+    }
+    Optional<Setting<?>> ofPeers = firstSet(configuration, OF_PEERS);
+    boolean isSelfSigned = configuration.value(PEER_SELF_SIGNED);
+    if (ofPeers.isPresent() && isSelfSigned) {
+      throw TlsRules.error(
+          configuration,
+          ofPeers.get(),
+          "tls.peer_self_signed checks no certificate; keep one of them");
+    }
+    if ((ofPeers.isPresent() || isSelfSigned) && !securesPeers(configuration)) {
+      throw TlsRules.error(
+          configuration,
+          ofPeers.orElse(PEER_SELF_SIGNED),
+          "the peers use no TLS; set raft.enabled and tls.peer_enabled as well");
+    }
+  }
+}

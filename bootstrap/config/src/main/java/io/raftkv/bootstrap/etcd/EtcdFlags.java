@@ -1,0 +1,129 @@
+package io.raftkv.bootstrap.etcd;
+
+import io.raftkv.application.syntax.DidYouMean;
+import io.raftkv.bootstrap.config.ConfigException;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The values that an operator has given to etcd's flags. It remembers which ones were read, so that
+ * none is dropped silently. An empty value counts as none. For one thread.
+ */
+final class EtcdFlags {
+  private static final String PREFIX = "ETCD_";
+
+  private final Map<String, Given> values = new TreeMap<>();
+  private final Set<String> read = new HashSet<>();
+
+  /** A value, and the flag, variable or line that it comes from. */
+  private record Given(String text, String origin) {}
+
+  /** Reads the arguments as Go's package flag does. They override the variables. */
+  static EtcdFlags of(List<String> arguments, Map<String, String> environment)
+      throws ConfigException {
+    EtcdFlags flags = new EtcdFlags();
+    environment.forEach(
+        (key, value) -> {
+          if (key.startsWith(PREFIX) && !key.equals("ETCD_VERSION")) { // which images set by custom
+            flags.put(
+                key.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-'),
+                value,
+                "variable " + key);
+          }
+        });
+    for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
+      flags.readArgument(rest.next(), rest);
+    }
+    return flags;
+  }
+
+  private void readArgument(String argument, Iterator<String> rest) throws ConfigException {
+    if (!argument.startsWith("-")) {
+      throw new ConfigException(
+          argument.equals("gateway") || argument.equals("grpc-proxy")
+              ? "RaftKV has no " + argument + "; run that of etcd in front of it"
+              : "unexpected argument \"" + argument + "\"; write a switch as --flag=false");
+    }
+    String[] parts = argument.replaceFirst("^--?", "").split("=", 2);
+    String name = EtcdFlagNames.withoutPrefix(parts[0]);
+    String origin = "flag --" + parts[0];
+    if (EtcdFlagNames.SWITCHES.contains(name)) {
+      put(name, parts.length > 1 ? parts[1] : "true", origin);
+    } else if (!EtcdFlagNames.WITH_VALUE.contains(name)) {
+      String meant = DidYouMean.nearest(name, EtcdFlagNames.all());
+      throw new ConfigException(
+          "unknown "
+              + origin
+              + (meant == null ? "; see --help" : "; did you mean --" + meant + "?"));
+    } else if (parts.length > 1 || rest.hasNext()) {
+      put(name, parts.length > 1 ? parts[1] : rest.next(), origin);
+    } else {
+      throw new ConfigException(origin + " needs a value");
+    }
+  }
+
+  void put(String name, String text, String origin) {
+    values.compute(
+        EtcdFlagNames.withoutPrefix(name),
+        (_, _) -> text.isEmpty() ? null : new Given(text, origin));
+  }
+
+  boolean has(String name) {
+    return values.containsKey(name);
+  }
+
+  /** Returns the value without counting it as read. */
+  String peek(String name) {
+    Given given = values.get(name);
+    return given == null ? "" : given.text();
+  }
+
+  String text(String name, String fallback) {
+    read.add(name);
+    return has(name) ? peek(name) : fallback;
+  }
+
+  List<String> list(String name, String fallback) {
+    return Stream.of(text(name, fallback).split(",", -1))
+        .map(String::strip)
+        .filter(element -> !element.isEmpty())
+        .toList();
+  }
+
+  boolean isOn(String name) throws ConfigException {
+    return switch (text(name, "false").toLowerCase(Locale.ROOT)) {
+      case "true", "t", "1", "yes", "on" -> true;
+      case "false", "f", "0", "no", "off" -> false;
+      default -> throw error(name, "it must be true or false");
+    };
+  }
+
+  /** Returns the value as a number; 0 if there is none. */
+  long number(String name) throws ConfigException {
+    try {
+      return Long.parseLong(text(name, "0"));
+    } catch (NumberFormatException notANumber) {
+      throw error(name, "it must be a whole number");
+    }
+  }
+
+  String origin(String name) {
+    Given given = values.get(name);
+    return given == null ? "the default of --" + name : given.origin();
+  }
+
+  ConfigException error(String name, String what) {
+    return new ConfigException(origin(name) + ": " + what);
+  }
+
+  /** Returns the origins of the values that were never read. */
+  List<String> unused() {
+    return values.keySet().stream().filter(name -> !read.contains(name)).map(this::origin).toList();
+  }
+}

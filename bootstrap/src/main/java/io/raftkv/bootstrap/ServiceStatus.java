@@ -1,0 +1,56 @@
+package io.raftkv.bootstrap;
+
+import io.raftkv.application.api.admin.NodeStatus;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** Follows a node's status for the programs that have started its process. All methods block. */
+final class ServiceStatus {
+  private static final Logger LOG = LogManager.getLogger(ServiceStatus.class);
+
+  private final Supplier<NodeStatus> status;
+
+  ServiceStatus(Supplier<NodeStatus> status) {
+    this.status = status;
+  }
+
+  /**
+   * Tells systemd when the node is ready.
+   *
+   * @param socket systemd's socket; null if it expects no message
+   * @param asEtcd whether to log the line for which scripts around etcd wait
+   */
+  void announceOnceReady(@Nullable String socket, boolean asEtcd) {
+    if (socket == null && !asEtcd) {
+      return;
+    }
+    while (status.get().notReady() != null) {
+      if (isRemoved()) {
+        return;
+      }
+      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+    }
+    if (asEtcd) {
+      LOG.info("ready to serve client requests");
+    }
+    if (socket != null && !SystemdSocket.send(socket, "READY=1")) {
+      LOG.warn("systemd could not be told at {} that the node is ready", socket);
+    }
+  }
+
+  void awaitRemoval() {
+    while (!isRemoved()) {
+      LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+    }
+    LOG.warn("this node is no longer a member of its cluster, and stops");
+  }
+
+  private boolean isRemoved() {
+    NodeStatus.NotReady why = status.get().notReady();
+    return why != null && why.code().equals("removed");
+  }
+}
