@@ -45,6 +45,13 @@
 #  listen_urls: ""
 #  metrics_urls: ""
 #  max_request_bytes: 1572864
+#  advertise_urls: ""
+#  advertise_peer_urls: ""
+#  max_txn_ops: 128
+#  max_learners: 1
+#  progress_interval: 5s
+#  certificate_logins: true
+#  name: ""
 
 #raft:
 #  enabled: false
@@ -57,6 +64,11 @@
 #  cluster_token: ""
 #  heartbeat_timeout: 1.8s
 #  election_timeout: 2.4s
+#  listen_addrs: ""
+#  cluster_name: ""
+#  await_admission: false
+#  learner: false
+#  stop_when_removed: false
 
 #shards:                           # 0 switches a rule off; see docs/shard-operations.md
 #  replicas: 3
@@ -87,6 +99,20 @@
 #  enable_mtls: false
 #  strict_transport: false         # true: browsers use only HTTPS for this host, at all of its ports
 #  allow_plain: false              # true: plain connections are accepted too, while a running cluster switches
+#  min_version: 1.2
+#  max_version: 1.3
+#  cipher_suites: ""
+#  crl_file: ""
+#  client_hosts: ""
+#  self_signed: false
+#  peer_enabled: auto
+#  peer_cert_file: ""
+#  peer_key_file: ""
+#  peer_ca_file: ""
+#  peer_crl_file: ""
+#  peer_names: ""
+#  peer_hosts: ""
+#  peer_self_signed: false
 
 #encryption:                       # of the node's files; see docs/encryption.md
 #  key: ""                         # file:PATH, env:NAME, aws-kms:KEY or vault:URL
@@ -100,6 +126,9 @@
 #  metrics_enabled: true
 #  metrics_auth: false             # true: /metrics needs credentials if auth.enabled is true
 #  ui_enabled: true                # the web console, at /ui
+#  log_outputs: stdout
+#  log_file_bytes: 0
+#  log_files_kept: 0
 
 #performance:
 #  read_timeout: 10s

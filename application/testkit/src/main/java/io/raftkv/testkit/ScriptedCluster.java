@@ -34,6 +34,7 @@ public final class ScriptedCluster implements Cluster {
 
   public volatile List<Member> members = List.of();
 
+  public volatile List<Registration> registrations = List.of();
   public volatile List<Election> elections = List.of();
 
   /** The reply to each change. */
@@ -46,6 +47,11 @@ public final class ScriptedCluster implements Cluster {
   @Override
   public Leadership leadership() {
     return leadership;
+  }
+
+  @Override
+  public List<Registration> registrations() {
+    return registrations;
   }
 
   @Override

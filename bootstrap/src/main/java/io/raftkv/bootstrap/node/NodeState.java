@@ -85,6 +85,7 @@ public final class NodeState implements NodeStatusProvider {
     etcdAddress = reached;
     replication.servesClientsAt(
         EtcdEndpoint.advertisement(
+            configuration.value(EtcdSettings.NAME),
             reached,
             EtcdSettings.advertisedUrls(configuration, reached),
             EtcdSettings.peerUrls(configuration)));

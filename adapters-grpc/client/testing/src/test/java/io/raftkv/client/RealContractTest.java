@@ -43,11 +43,19 @@ final class RealContractTest extends ClientContract {
     assertEquals(List.of(), cluster.members());
     assertEquals(List.of(), cluster.elections());
     cluster.addMember("n2", "n2:7000");
+    cluster.addLearner("n3", "n3:7000");
+    cluster.promoteMember("n3");
     cluster.removeMember("n2");
     assertEquals("n2", cluster.transferLeadership());
     assertEquals("n2", cluster.transferLeadership("n2"));
     assertEquals(
-        List.of("join n2 n2:7000", "remove n2", "stepdown", "transfer n2"),
+        List.of(
+            "join n2 n2:7000",
+            "join n3 n3:7000 as learner",
+            "promote n3",
+            "remove n2",
+            "stepdown",
+            "transfer n2"),
         List.copyOf(server.cluster.requests));
     RaftKvException failure =
         assertThrows(

@@ -25,6 +25,18 @@ public interface Cluster {
   }
 
   /**
+   * Returns the node id for a member of etcd: its name, or else a valid part of it and its hash.
+   */
+  static String nodeIdOf(String name) {
+    return isNodeId(name)
+        ? name
+        : String.format(
+            "%.27s-%s",
+            name.replaceAll("[^A-Za-z0-9._-]", "_"),
+            UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /**
    * Returns the id that all members share; null if the node is in no cluster yet, or runs alone.
    */
   default @Nullable UUID id() {

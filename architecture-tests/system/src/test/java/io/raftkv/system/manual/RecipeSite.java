@@ -146,7 +146,8 @@ final class RecipeSite implements AutoCloseable {
   /** Starts etcd itself at the manual's address of etcd. Closing the page ends it. */
   void startEtcd(RecipeShell page) throws IOException, InterruptedException {
     page.launch(
-        ("exec etcd --listen-client-urls=%1$s --advertise-client-urls=%1$s --listen-peer-urls=%2$s"
+        ("PATH=${PATH#*:*:} exec etcd" // without the distribution, which has an etcd too
+                + " --listen-client-urls=%1$s --advertise-client-urls=%1$s --listen-peer-urls=%2$s"
                 + " --initial-advertise-peer-urls=%2$s --initial-cluster=default=%2$s")
             .formatted("http://" + address("127.0.0.1:2379"), "http://" + freeAddress()));
     page.await("etcdctl endpoint health");

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.config;
 
+import io.raftkv.application.api.admin.Cluster;
 import java.time.Duration;
 import java.util.List;
 
@@ -80,6 +81,14 @@ public final class EtcdSettings {
           "true",
           "whether the common name in a client's certificate logs that user in");
 
+  public static final Setting<String> NAME =
+      TABLE.plain(
+          "etcd.name",
+          SettingType.TEXT,
+          "",
+          "a name in etcd's list of members that is no valid raft.node_id; bin/etcd derives"
+              + " the id from it");
+
   private EtcdSettings() {}
 
   /** Returns the URLs for clients of etcd, from either setting; none if they are not served. */
@@ -134,6 +143,10 @@ public final class EtcdSettings {
   }
 
   static void check(Configuration configuration) throws ConfigException {
+    String name = configuration.value(NAME);
+    if (!name.isEmpty() && !Cluster.nodeIdOf(name).equals(configuration.value(Settings.NODE_ID))) {
+      throw error(configuration, NAME, "raft.node_id must then be " + Cluster.nodeIdOf(name));
+    }
     for (Setting<List<ListenUrl>> urls : List.of(LISTEN_URLS, METRICS_URLS)) {
       if (configuration.value(urls).stream().anyMatch(ListenUrl::hasTls)
           && !configuration.value(Settings.TLS_ENABLED)) {

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.etcd;
 
+import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Registration;
 import io.raftkv.bootstrap.config.ConfigException;
 import io.raftkv.bootstrap.config.ConfigSource;
@@ -72,9 +73,13 @@ final class EtcdTranslation {
   }
 
   private void member() throws ConfigException {
-    String name = flags.text("name", "default");
+    String name = Cluster.nodeIdOf(flags.text("name", "default"));
+    copy("name", EtcdSettings.NAME);
     set("name", Settings.NODE_ID, name);
-    set("data-dir", Settings.DATA_DIR, flags.text("data-dir", name + ".etcd"));
+    set(
+        "data-dir",
+        Settings.DATA_DIR,
+        flags.text("data-dir", flags.text("name", "default") + ".etcd"));
     if (flags.has("wal-dir")) {
       set("wal-dir", Settings.RAFT_DIR, flags.text("wal-dir", "") + "/raft");
     }
@@ -119,7 +124,7 @@ final class EtcdTranslation {
       if (parts.length < 2) {
         throw flags.error("initial-cluster", "each member must have the form NAME=URL");
       }
-      members.putIfAbsent(parts[0], address("initial-cluster", parts[1]));
+      members.putIfAbsent(Cluster.nodeIdOf(parts[0]), address("initial-cluster", parts[1]));
     }
     return members;
   }

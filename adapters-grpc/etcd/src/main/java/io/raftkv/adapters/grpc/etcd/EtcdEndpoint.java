@@ -174,8 +174,10 @@ public final class EtcdEndpoint {
 
   /** Returns what a node tells the others about this API, for their lists of members. */
   public static Map<String, String> advertisement(
-      String address, List<String> clientUrls, List<String> peerUrls) {
+      String name, String address, List<String> clientUrls, List<String> peerUrls) {
     return Map.of(
+        EtcdClusterService.NAME,
+        name,
         EtcdClusterService.API,
         address,
         EtcdClusterService.CLIENT_URLS,

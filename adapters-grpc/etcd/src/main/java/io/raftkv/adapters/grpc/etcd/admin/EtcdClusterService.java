@@ -41,6 +41,9 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
 
   public static final String PEER_URLS = "peer_urls";
 
+  /** The name under which a node advertises its name; empty if that is its id. */
+  public static final String NAME = "etcd_name";
+
   private final ResponseHeaders responseHeaders;
   private final Cluster cluster;
   private final int maxLearners;
@@ -116,15 +119,19 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
     return new EtcdMembers(cluster, false)
         .list()
         .thenApply(all -> all.stream().filter(member -> !member.getName().isEmpty()).toList())
-        .thenCompose(started -> change.apply(cluster, find(started, memberId, unknown).getName()))
+        .thenCompose(started -> change.apply(cluster, nodeId(find(started, memberId, unknown))))
         .thenAccept(MemberErrors::requireDone);
+  }
+
+  private static String nodeId(Member member) {
+    return member.getName().isEmpty() ? "" : Cluster.nodeIdOf(member.getName());
   }
 
   private static Registration registration(Member member, List<String> urls) {
     if (!Registration.areValid(urls)) {
       throw new EtcdException(MemberErrors.BAD_URLS);
     }
-    return new Registration(member.getID(), member.getName(), member.getIsLearner(), urls);
+    return new Registration(member.getID(), nodeId(member), member.getIsLearner(), urls);
   }
 
   @Override
@@ -167,7 +174,7 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
           Member member = find(before, request.getID());
           return member.getName().isEmpty()
               ? cluster.unregister(registration(member, member.getPeerURLsList()))
-              : cluster.remove(member.getName());
+              : cluster.remove(nodeId(member));
         },
         // A node that has removed itself may never get the entry.
         after ->
@@ -206,7 +213,7 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
           if (member.getName().isEmpty()) {
             throw new EtcdException(MemberErrors.LEARNER_NOT_READY);
           }
-          return cluster.promote(member.getName());
+          return cluster.promote(nodeId(member));
         },
         after ->
             MemberPromoteResponse.newBuilder()

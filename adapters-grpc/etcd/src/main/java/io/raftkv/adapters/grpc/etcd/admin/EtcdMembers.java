@@ -43,10 +43,11 @@ record EtcdMembers(Cluster cluster, boolean overTls) {
   }
 
   private Member.Builder shown(Cluster.Member member, String scheme, String peerScheme) {
+    String name = member.addresses().getOrDefault(EtcdClusterService.NAME, "");
     Member.Builder shown =
         Member.newBuilder()
             .setID(cluster.numberOf(member.id()))
-            .setName(member.id())
+            .setName(name.isEmpty() ? member.id() : name)
             .setIsLearner(!member.voter())
             .addAllClientURLs(advertised(member, EtcdClusterService.CLIENT_URLS));
     String own = member.addresses().get(EtcdClusterService.API);

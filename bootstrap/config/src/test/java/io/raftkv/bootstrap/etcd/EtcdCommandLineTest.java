@@ -1,0 +1,151 @@
+package io.raftkv.bootstrap.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.bootstrap.config.ConfigOutcome;
+import io.raftkv.bootstrap.config.EtcdSettings;
+import io.raftkv.bootstrap.config.MemberSettings;
+import io.raftkv.bootstrap.config.Setting;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TlsSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class EtcdCommandLineTest {
+  private static final String TLS = "--listen-client-urls=https://a:1 --cert-file=c --key-file=k";
+
+  private final Map<String, String> variables = new HashMap<>();
+
+  private EtcdCommandLine read(String line) {
+    return EtcdCommandLine.read(
+        line.isEmpty() ? List.of() : List.of(line.split(" ", -1)), variables, "3.7.0");
+  }
+
+  private <T> T value(String line, Setting<T> setting) {
+    ConfigOutcome outcome = read(line).outcome();
+    return assertInstanceOf(ConfigOutcome.Run.class, outcome, outcome.toString())
+        .configuration()
+        .value(setting);
+  }
+
+  @Test
+  void withoutFlagsOnlyEtcdsPortsOpenOnLoopback() {
+    assertFalse(value("", EtcdSettings.ENABLE_HTTP));
+    assertFalse(value("", Settings.ENABLE_GRPC));
+    assertEquals("[http://localhost:2379]", value("", EtcdSettings.LISTEN_URLS).toString());
+    assertEquals("[localhost:2380]", value("", MemberSettings.LISTEN_ADDRS).toString());
+    assertEquals(Path.of("default.etcd"), value("", Settings.DATA_DIR));
+    assertTrue(value("", Settings.BOOTSTRAP));
+  }
+
+  @Test
+  void flagsOverrideEtcdsVariablesWhichOverrideOurs() {
+    variables.put("RAFTKV_STORAGE__DATA_DIR", "ours");
+    assertEquals(Path.of("ours"), value("", Settings.DATA_DIR));
+    variables.put("ETCD_DATA_DIR", "variable");
+    assertEquals(Path.of("variable"), value("", Settings.DATA_DIR));
+    assertEquals(Path.of("last"), value("--data-dir=first -data-dir last", Settings.DATA_DIR));
+  }
+
+  @Test
+  void whatHasNoEffectIsNamedWithoutItsValue() {
+    variables.put("ETCD_ROOT_PASSWORD", "secret");
+    assertEquals(
+        List.of(
+            "flag --cert-file",
+            "flag --experimental-initial-corrupt-check",
+            "variable ETCD_ROOT_PASSWORD"),
+        read("--name=a --experimental-initial-corrupt-check --cert-file=unused").unused());
+  }
+
+  @Test
+  void aNewMemberIgnoresTheListAndWaits() {
+    String line = "--name=b --initial-cluster=a=http://a:1,b=http://b:1,b=http://b:2";
+    assertEquals(Map.of("a", "a:1", "b", "b:1"), value(line, Settings.INITIAL_CLUSTER));
+    assertTrue(
+        value(
+            line + ",=http://c:1 --initial-cluster-state=existing",
+            MemberSettings.AWAIT_ADMISSION));
+  }
+
+  @Test
+  void anyNameGivesANodeIdOfItsOwn() {
+    String line = "--name=a:" + "b".repeat(200);
+    assertNotEquals(value(line + 1, Settings.NODE_ID), value(line + 2, Settings.NODE_ID));
+  }
+
+  @Test
+  void anAuthorityRequiresCertificatesButLogsNobodyIn() {
+    assertFalse(value(TLS, Settings.TLS_CLIENTS));
+    assertEquals(Optional.of(false), value(TLS, TlsSettings.PEER_ENABLED));
+    assertTrue(value(TLS + " --trusted-ca-file=ca", Settings.TLS_CLIENTS));
+    assertFalse(value(TLS + " --trusted-ca-file=ca", EtcdSettings.CERTIFICATE_LOGINS));
+    assertTrue(
+        value(TLS + " --trusted-ca-file=ca --client-cert-auth", EtcdSettings.CERTIFICATE_LOGINS));
+  }
+
+  @Test
+  void theModeOfCompactionDecidesTheUnit() {
+    String line = "--auto-compaction-retention=8";
+    assertEquals(Optional.of(Duration.ofHours(8)), value(line, Settings.HISTORY_RETENTION));
+    assertEquals(
+        Optional.of(8L),
+        value(line + " --auto-compaction-mode=revision", Settings.HISTORY_REVISIONS));
+  }
+
+  @Test
+  void aFileReplacesFlagsAndVariables(@TempDir Path folder) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("etcd.yml"),
+            """
+            name: 'filed'
+            wal-dir:
+            quota-backend-bytes: 0
+            watch-progress-notify-interval: 2000000000
+            listen-peer-urls: https://a:1
+            peer-transport-security:
+              {cert-file: c, key-file: k, trusted-ca-file: ca, allowed-cn: [x, y]}
+            """);
+    String line = "--name=flag --config-file=" + file;
+    assertEquals("filed", value(line, Settings.NODE_ID));
+    assertEquals(List.of("x", "y"), value(line, TlsSettings.PEER_NAMES));
+    assertEquals(Duration.ofSeconds(2), value(line, EtcdSettings.PROGRESS_INTERVAL));
+    assertEquals(List.of("flag --name"), read(line).unused());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--data-dri=x, did you mean --data-dir?",
+    "--name, needs a value",
+    "--auto-tls false, unexpected argument",
+    "--force-new-cluster, raftkv recover",
+    "--discovery-srv=x, no discovery",
+    "--feature-gates=LeaseCheckpoint=true, no checkpoints",
+    "--max-txn-ops=many, flag --max-txn-ops",
+    "--listen-peer-urls=unix://a:1, a URL must be",
+    "--listen-client-urls=https://a:1, needs --cert-file",
+    "--listen-peer-urls=https://a:1 --peer-auto-tls --peer-cert-allowed-cn=x, checks no certificate",
+    TLS + " --client-cert-auth, needs --trusted-ca-file",
+    TLS + " --client-crl-file=x, show no certificate",
+    TLS + " --cipher-suites=none, offers none"
+  })
+  void aPromiseThatCannotBeKeptRefusesTheStart(String line, String reason) {
+    String refusal = assertInstanceOf(ConfigOutcome.Refused.class, read(line).outcome()).line();
+    assertTrue(refusal.contains(reason), refusal);
+  }
+}
