@@ -20,6 +20,7 @@
     <module>application/testkit</module>
     <module>adapters-storage</module>
     <module>adapters-storage/backup</module>
+    <module>adapters-storage/bolt</module>
     <module>adapters-storage/keys</module>
     <module>adapters-http</module>
     <module>adapters-raft/ratis</module>
@@ -130,6 +131,7 @@
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-history</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bolt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-keys</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-raft</artifactId><version>${project.version}</version></dependency>

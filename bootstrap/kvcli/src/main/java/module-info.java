@@ -5,6 +5,7 @@ module io.raftkv.client.cli {
   requires HdrHistogram;
   requires com.fasterxml.jackson.databind;
   requires info.picocli;
+  requires io.raftkv.bolt;
   requires io.raftkv.client;
   requires io.raftkv.protocol.etcd;
   requires java.logging; // the log of JLine

@@ -2,9 +2,9 @@ package io.raftkv.client.cli.migrate.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftkv.client.cli.bolt.BoltCursor;
-import io.raftkv.client.cli.bolt.BoltReader;
-import io.raftkv.client.cli.bolt.DamagedFileException;
+import io.raftkv.bolt.BoltCursor;
+import io.raftkv.bolt.BoltReader;
+import io.raftkv.bolt.DamagedFileException;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.FileErrors;
@@ -22,8 +22,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,12 +37,8 @@ import org.jspecify.annotations.Nullable;
  * of the revisions. They are read from the end, so that the first version of a key is its latest.
  */
 public final class EtcdSnapshot implements CopySource {
-  private static final int HASH_BYTES = 32;
-
   /** The size of a database is a multiple of this one. */
   private static final int BLOCK_BYTES = 512;
-
-  private static final int PART_BYTES = 1 << 20;
 
   /** The size of a revision: two numbers with a sign between them. */
   private static final int REVISION_BYTES = 17;
@@ -58,7 +52,7 @@ public final class EtcdSnapshot implements CopySource {
   private EtcdSnapshot(Path path, FileChannel file, TaskProgress progress) throws IOException {
     this.path = path;
     this.file = file;
-    this.bytes = file.size() - HASH_BYTES;
+    this.bytes = file.size() - BoltReader.HASH_BYTES;
     if (bytes < BLOCK_BYTES) {
       throw error("it is too short for a snapshot of etcd");
     }
@@ -126,26 +120,8 @@ public final class EtcdSnapshot implements CopySource {
 
   private void verify(TaskProgress progress) throws IOException {
     progress.setTotal(bytes);
-    MessageDigest hash = SeenKeys.sha256();
-    ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
-    for (long at = 0; at < bytes; at += part.limit()) {
-      part.clear().limit((int) Math.min(PART_BYTES, bytes - at));
-      read(part, at);
-      hash.update(part.flip());
-      progress.setDone(at);
-    }
-    ByteBuffer wanted = ByteBuffer.allocate(HASH_BYTES);
-    read(wanted, bytes);
-    if (!Arrays.equals(wanted.array(), hash.digest())) {
+    if (!database.isFollowedByItsHash(progress::setDone)) {
       throw error("it is damaged or was cut off, because its checksum is wrong");
-    }
-  }
-
-  private void read(ByteBuffer into, long from) throws IOException {
-    while (into.hasRemaining()) {
-      if (file.read(into, from + into.position()) < 0) {
-        throw error("it became shorter while it was read");
-      }
     }
   }
 

@@ -1,4 +1,4 @@
-package io.raftkv.client.cli.bolt;
+package io.raftkv.bolt;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

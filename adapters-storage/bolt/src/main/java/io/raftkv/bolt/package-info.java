@@ -3,4 +3,4 @@
  * etcd or RaftKV.
  */
 @org.jspecify.annotations.NullMarked
-package io.raftkv.client.cli.bolt;
+package io.raftkv.bolt;

@@ -1,4 +1,4 @@
-package io.raftkv.client.cli.bolt;
+package io.raftkv.bolt;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,8 +21,9 @@ public final class BoltCursor {
    * @param isBucket whether the value describes another bucket
    * @param key the bytes of the key, from position to limit, big-endian
    * @param value the bytes of the value, from position to limit, big-endian
+   * @param valueOffset the position of the value in the file, for {@link BoltReader#bytes}
    */
-  public record Element(boolean isBucket, ByteBuffer key, ByteBuffer value) {}
+  public record Element(boolean isBucket, ByteBuffer key, ByteBuffer value, long valueOffset) {}
 
   /** A page on the way to the current element, with the number of elements that are left. */
   private static final class Level {

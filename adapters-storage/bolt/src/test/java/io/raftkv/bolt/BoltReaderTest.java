@@ -1,4 +1,4 @@
-package io.raftkv.client.cli.bolt;
+package io.raftkv.bolt;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

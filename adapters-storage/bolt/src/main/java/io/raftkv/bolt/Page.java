@@ -1,4 +1,4 @@
-package io.raftkv.client.cli.bolt;
+package io.raftkv.bolt;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -15,8 +15,10 @@ final class Page {
   private static final int LEAF = 2;
 
   private final ByteBuffer bytes;
+  private final long offset; // in the file
 
-  Page(ByteBuffer bytes) throws DamagedFileException {
+  Page(ByteBuffer bytes, long offset) throws DamagedFileException {
+    this.offset = offset;
     this.bytes = bytes.order(ByteOrder.LITTLE_ENDIAN);
     if (bytes.limit() < HEADER) {
       throw new DamagedFileException("a page is too short");
@@ -66,7 +68,8 @@ final class Page {
     return new BoltCursor.Element(
         (bytes.getInt(record) & 1) != 0,
         bytes.slice((int) key, (int) keyBytes),
-        bytes.slice((int) (key + keyBytes), (int) valueBytes));
+        bytes.slice((int) (key + keyBytes), (int) valueBytes),
+        offset + key + keyBytes);
   }
 
   private int record(int index) throws DamagedFileException {

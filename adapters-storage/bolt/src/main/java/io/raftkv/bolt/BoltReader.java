@@ -1,10 +1,13 @@
-package io.raftkv.client.cli.bolt;
+package io.raftkv.bolt;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,13 +15,19 @@ import org.jspecify.annotations.Nullable;
  * memory, so the file may have any size. Not thread-safe.
  *
  * <p>Format: https://github.com/etcd-io/bbolt, version 2. Numbers have the byte order of the
- * machine that wrote the file, which is little-endian on all that etcd supports. The first page
- * describes the file. It names the root of a tree with the buckets, and each bucket is a tree.
+ * machine that wrote the file, which is little-endian on all that etcd supports. The first two
+ * pages describe the file, and are written in turn. The newer one names the root of a tree with the
+ * buckets, and each bucket is a tree.
  */
 public final class BoltReader {
+  /** The size of the hash that follows the database in a snapshot. */
+  public static final int HASH_BYTES = 32;
+
   private static final int MAGIC = 0xED0CDAED;
   private static final int VERSION = 2;
   private static final int META_BYTES = 56;
+  private static final int ROOT_AT = Page.HEADER + 16;
+  private static final int TRANSACTION_AT = Page.HEADER + 48;
   private static final int PAGE_BYTES_MIN = 1024;
   private static final int PAGE_BYTES_MAX = 1 << 20;
   private static final long FNV_START = 0xCBF29CE484222325L;
@@ -54,7 +63,11 @@ public final class BoltReader {
         || pageBytes > PAGE_BYTES_MAX) {
       throw new DamagedFileException("its first page is damaged");
     }
-    root = meta.getLong(Page.HEADER + 16);
+    ByteBuffer second = bytes(pageBytes, meta.limit());
+    boolean isNewer =
+        checksum(second) == second.getLong(Page.HEADER + META_BYTES)
+            && second.getLong(TRANSACTION_AT) > meta.getLong(TRANSACTION_AT);
+    root = (isNewer ? second : meta).getLong(ROOT_AT);
   }
 
   private static long checksum(ByteBuffer meta) {
@@ -71,21 +84,43 @@ public final class BoltReader {
     BoltCursor buckets = new BoltCursor(this, page(root));
     for (var found = buckets.next(); found != null; found = buckets.next()) {
       if (found.isBucket() && found.key().equals(name)) {
-        return new BoltCursor(this, rootOf(found.value()));
+        return new BoltCursor(this, rootOf(found.value(), found.valueOffset()));
       }
     }
     return null;
   }
 
   /** Returns the root of a bucket. A small bucket has its only page within its description. */
-  private Page rootOf(ByteBuffer bucket) throws IOException {
+  private Page rootOf(ByteBuffer bucket, long offset) throws IOException {
     if (bucket.remaining() < Page.HEADER) {
       throw new DamagedFileException("the description of a bucket is too short");
     }
     long page = bucket.order(ByteOrder.LITTLE_ENDIAN).getLong(bucket.position());
     return page == 0
-        ? new Page(bucket.slice(bucket.position() + Page.HEADER, bucket.remaining() - Page.HEADER))
+        ? new Page(
+            bucket.slice(bucket.position() + Page.HEADER, bucket.remaining() - Page.HEADER),
+            offset + Page.HEADER)
         : page(page);
+  }
+
+  /**
+   * Returns whether the database is followed by its SHA-256, as in a snapshot. Reads the whole
+   * file.
+   *
+   * @param progress takes the number of bytes that have been read so far
+   */
+  public boolean isFollowedByItsHash(LongConsumer progress) throws IOException {
+    MessageDigest hash;
+    try {
+      hash = MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("each Java has SHA-256", e);
+    }
+    for (long at = 0; at < bytes; at += PAGE_BYTES_MAX) {
+      hash.update(bytes(at, Math.min(PAGE_BYTES_MAX, bytes - at)));
+      progress.accept(at);
+    }
+    return read(bytes, HASH_BYTES).equals(ByteBuffer.wrap(hash.digest()));
   }
 
   long size() {
@@ -96,19 +131,24 @@ public final class BoltReader {
     if (id < 0 || id >= bytes / pageBytes) {
       throw new DamagedFileException("page " + id + " lies behind its end");
     }
-    Page page = new Page(bytes(id * pageBytes, pageBytes));
+    Page page = new Page(bytes(id * pageBytes, pageBytes), id * pageBytes);
     if (page.id() != id) {
       throw new DamagedFileException("page " + id + " is damaged");
     }
     long whole = (1 + page.overflow()) * pageBytes;
-    return whole == pageBytes ? page : new Page(bytes(id * pageBytes, whole));
+    return whole == pageBytes ? page : new Page(bytes(id * pageBytes, whole), id * pageBytes);
   }
 
-  private ByteBuffer bytes(long from, long count) throws IOException {
+  /** Reads a part of the file. The buffer is little-endian. */
+  public ByteBuffer bytes(long from, long count) throws IOException {
     if (count > Integer.MAX_VALUE - 8 || from + count > bytes) {
       throw new DamagedFileException("it ends within a page");
     }
-    ByteBuffer read = ByteBuffer.allocate((int) count).order(ByteOrder.LITTLE_ENDIAN);
+    return read(from, (int) count);
+  }
+
+  private ByteBuffer read(long from, int count) throws IOException {
+    ByteBuffer read = ByteBuffer.allocate(count).order(ByteOrder.LITTLE_ENDIAN);
     while (read.hasRemaining()) {
       if (file.read(read, from + read.position()) < 0) {
         throw new DamagedFileException("it became shorter while it was read");
