@@ -6,7 +6,9 @@ module io.raftkv.bootstrap.tools {
   requires info.picocli;
   requires io.raftkv.adapters.raft;
   requires io.raftkv.adapters.storage;
+  requires io.raftkv.bolt;
   requires transitive io.raftkv.bootstrap.config;
+  requires io.raftkv.protocol.etcd;
   requires java.net.http;
   requires jdk.management;
   requires me.tongfei.progressbar;
@@ -21,6 +23,8 @@ module io.raftkv.bootstrap.tools {
   opens io.raftkv.bootstrap.tools.backup to
       info.picocli;
   opens io.raftkv.bootstrap.tools.context to
+      info.picocli;
+  opens io.raftkv.bootstrap.tools.convert to
       info.picocli;
   opens io.raftkv.bootstrap.tools.dump to
       info.picocli;

@@ -26,6 +26,7 @@ final class House {
           "application",
           "adapters-storage",
           "adapters-storage/backup",
+          "adapters-storage/bolt",
           "adapters-storage/keys",
           "adapters-http",
           "adapters-raft",

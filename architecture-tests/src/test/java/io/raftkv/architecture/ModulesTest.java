@@ -37,7 +37,8 @@ final class ModulesTest {
           Map.entry("protocol.etcd", Set.of()),
           Map.entry("client", Set.of("protocol")),
           Map.entry("client.testing", Set.of("client", "protocol")),
-          Map.entry("client.cli", Set.of("client", "protocol.etcd")),
+          Map.entry("bolt", Set.of()),
+          Map.entry("client.cli", Set.of("bolt", "client", "protocol.etcd")),
           Map.entry("embedded", Set.of("bootstrap", "client")),
           Map.entry("testkit", Set.of("application")),
           Map.entry("history", Set.of("domain")),
@@ -51,7 +52,13 @@ final class ModulesTest {
                   "adapters.raft",
                   "bootstrap.access")),
           Map.entry(
-              "bootstrap.tools", Set.of("adapters.raft", "adapters.storage", "bootstrap.config")),
+              "bootstrap.tools",
+              Set.of(
+                  "adapters.raft",
+                  "adapters.storage",
+                  "bolt",
+                  "bootstrap.config",
+                  "protocol.etcd")),
           Map.entry(
               "bootstrap",
               Set.of(

@@ -189,6 +189,7 @@ final class WallsTest {
             "io.raftkv.adapters.backup..",
             "io.raftkv.adapters.keys..",
             "io.raftkv.adapters.raft..",
+            "io.raftkv.bolt..",
             "io.raftkv.bootstrap..",
             "io.raftkv.client..",
             "io.raftkv.embedded..",

@@ -29,5 +29,8 @@ public final class DataFolderNames {
   /** The empty file in a folder that has run with values on disk. */
   public static final String VALUES_ON_DISK = "values-on-disk";
 
+  /** The file that records a conversion from etcd. */
+  public static final String CONVERSION = "etcd-conversion.properties";
+
   private DataFolderNames() {}
 }

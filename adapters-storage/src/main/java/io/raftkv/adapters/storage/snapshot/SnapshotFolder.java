@@ -400,6 +400,12 @@ public final class SnapshotFolder {
         image, new SnapshotHeader(image.view(), nowMillis), List.of(), List.of(), () -> {});
   }
 
+  /** Works as {@link #write(StateSource, long)}, and adds a history, the newest revision first. */
+  public Written write(StateSource image, List<Changes> history, long nowMillis)
+      throws IOException {
+    return write(image, new SnapshotHeader(image.view(), nowMillis), List.of(), history, () -> {});
+  }
+
   /** A step that runs between two others. */
   @FunctionalInterface
   public interface Step {

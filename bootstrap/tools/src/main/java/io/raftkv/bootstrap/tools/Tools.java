@@ -9,6 +9,7 @@ import io.raftkv.bootstrap.tools.backup.RestoreCommand;
 import io.raftkv.bootstrap.tools.context.ShellTerminals;
 import io.raftkv.bootstrap.tools.context.ToolContext;
 import io.raftkv.bootstrap.tools.context.ToolException;
+import io.raftkv.bootstrap.tools.convert.ConvertCommand;
 import io.raftkv.bootstrap.tools.dump.DumpCommand;
 import io.raftkv.bootstrap.tools.folder.MigrateCommand;
 import io.raftkv.bootstrap.tools.folder.RecoverCommand;
@@ -42,7 +43,7 @@ public final class Tools {
   private static final Set<String> COMMANDS =
       Set.of(
           "verify", "restore", "backups", "export", "drill", "dump", "migrate", "recover",
-          "doctor");
+          "convert", "doctor");
   private static final int WIDTH = 100;
 
   private final ToolContext context;
@@ -83,6 +84,7 @@ public final class Tools {
             .addSubcommand(new DumpCommand(context))
             .addSubcommand(new MigrateCommand(context))
             .addSubcommand(new RecoverCommand(context))
+            .addSubcommand(new ConvertCommand(context))
             .addSubcommand(new DoctorCommand(context));
     help(line);
     line.setCaseInsensitiveEnumValuesAllowed(true);

@@ -1,0 +1,169 @@
+package io.raftkv.adapters.storage.offline.restore;
+
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.adapters.storage.disk.NioFolder;
+import io.raftkv.adapters.storage.keyring.StoredKeys;
+import io.raftkv.adapters.storage.recovery.DataFolderNames;
+import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.value.ValueFormat;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.MasterKeys;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.snapshot.StateCheck;
+import io.raftkv.domain.snapshot.StateSource;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The conversion of a data folder from etcd: its files, and their checks at a start. Files of etcd
+ * in the same folder are only read. No server starts with a conversion that was interrupted.
+ */
+public final class Conversion {
+  /** The name under which a recovery keeps the identity of the node. */
+  private static final String RECOVERED = DataFolderNames.MEMBER + ".before-recovery";
+
+  private final Path folder;
+  private final EtcdFiles etcd;
+
+  public Conversion(Path dataFolder) {
+    this.folder = dataFolder;
+    this.etcd = new EtcdFiles(dataFolder);
+  }
+
+  /**
+   * Returns why no server may start with the folder, and what to do; null if one may. Changes
+   * nothing.
+   */
+  public @Nullable String startRejectionReason() throws IOException {
+    ConversionMark mark = ConversionMark.of(folder);
+    if (mark != null && !mark.isComplete()) {
+      return "the conversion of " + folder + " was interrupted; run raftkv convert again";
+    }
+    if (!etcd.exist()) {
+      return null;
+    }
+    String command = "raftkv convert --from-etcd " + folder + " --data-dir " + folder;
+    boolean isConverted = mark != null && newestSnapshot() > 0;
+    if (mark != null && isConverted && mark.fingerprint().equals(etcd.fingerprint())) {
+      return null;
+    }
+    String problem =
+        isConverted
+            ? "etcd has written to " + folder + " since its conversion"
+            : folder + " holds data of etcd";
+    return ownData().isEmpty()
+        ? problem + "; stop etcd, and convert its data with: " + command
+        : problem
+            + ", and RaftKV has data there, too; to continue with RaftKV's, move "
+            + etcd.member()
+            + " away; to continue with etcd's, move everything else away, and run: "
+            + command;
+  }
+
+  /**
+   * Returns the addresses of the members with which a converted node creates its cluster, by name.
+   * Returns none if the folder was not converted, or has a later snapshot, or was recovered.
+   */
+  public Map<String, String> initialMembers() throws IOException {
+    ConversionMark mark = ConversionMark.of(folder);
+    return mark != null
+            && mark.index() == newestSnapshot()
+            && ownData().stream().noneMatch(name -> name.startsWith(RECOVERED))
+        ? mark.members()
+        : Map.of();
+  }
+
+  /** Returns the index of the newest snapshot; 0 if there is none. */
+  private long newestSnapshot() throws IOException {
+    Path path = folder.resolve(DataFolderNames.SNAPSHOTS);
+    List<SnapshotFolder.Stored> stored =
+        Files.exists(path) ? new SnapshotFolder(NioFolder.existing(path)).newestFirst() : List.of();
+    return stored.isEmpty() ? 0 : stored.getFirst().index();
+  }
+
+  /** Returns the files with data of RaftKV, except for the snapshot of an earlier conversion. */
+  private List<String> ownData() throws IOException {
+    ConversionMark mark = ConversionMark.of(folder);
+    boolean hasOnlySeed = mark != null && (!mark.isComplete() || mark.index() == newestSnapshot());
+    return ExistingData.of(folder).stream()
+        .filter(
+            name ->
+                name.startsWith(DataFolderNames.LOG + "/")
+                    || name.startsWith(DataFolderNames.SHARDS + "/")
+                    || name.startsWith(DataFolderNames.MEMBER)
+                    || (name.startsWith(DataFolderNames.SNAPSHOTS + "/") && !hasOnlySeed))
+        .toList();
+  }
+
+  /**
+   * Fails if the folder has data of RaftKV. A conversion that no server has used may be replaced.
+   */
+  public void requireUnused() throws IOException {
+    List<String> existing = ownData();
+    if (!existing.isEmpty()) {
+      throw new IOException(
+          folder
+              + " holds data of RaftKV: "
+              + ExistingData.describe(existing)
+              + "; nothing was changed: convert into a new folder, or move everything but etcd's folder member away");
+    }
+  }
+
+  /**
+   * Writes the state as the folder's only snapshot, and verifies it. No server starts with the
+   * folder until {@link #complete}.
+   *
+   * @param history the changes that have led to the state, the newest first
+   * @param masters null for a folder without encryption
+   */
+  public void write(StateSource state, List<Changes> history, @Nullable MasterKeys masters)
+      throws IOException {
+    try (Closeable _ = lock()) {
+      requireUnused();
+      ConversionMark.BEGUN.write(folder);
+    }
+    DataKeys keys = StoredKeys.create(folder, masters); // takes the lock itself
+    try (Closeable _ = lock()) {
+      Folder files = NioFolder.at(folder.resolve(DataFolderNames.SNAPSHOTS), keys);
+      for (String name : files.list()) {
+        if (SnapshotFolder.isSnapshot(name)
+            || SnapshotFolder.isUnfinished(name)
+            || ValueFormat.isValueFile(name)) {
+          files.delete(name);
+        }
+      }
+      SnapshotFolder snapshots = new SnapshotFolder(files);
+      SnapshotFolder.Written written = snapshots.write(state, history, System.currentTimeMillis());
+      var _ = snapshots.load(written.stored(), new StateCheck());
+    } catch (MalformedBytesException e) {
+      throw new IOException("the new snapshot cannot be read again: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Lets servers start with the written state.
+   *
+   * @param fingerprint the folder's {@link EtcdFiles#fingerprint} from before etcd's data were read
+   * @param members the addresses of the initial members, by name; empty if the settings name them
+   */
+  public void complete(String fingerprint, Map<String, String> members) throws IOException {
+    try (Closeable _ = lock()) {
+      new ConversionMark(newestSnapshot(), fingerprint, members).write(folder);
+    }
+  }
+
+  private Closeable lock() throws IOException {
+    Closeable lock =
+        NioFolder.at(folder.resolve(DataFolderNames.LOG)).tryLock(DataFolderNames.LOCK);
+    if (lock == null) {
+      throw new IOException(folder + " is in use by a server or another tool; stop that first");
+    }
+    return lock;
+  }
+}

@@ -1,0 +1,72 @@
+package io.raftkv.adapters.storage.offline.restore;
+
+import io.raftkv.adapters.storage.disk.AtomicReplace;
+import io.raftkv.adapters.storage.disk.NioFolder;
+import io.raftkv.adapters.storage.recovery.DataFolderNames;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file that records a conversion from etcd. It is written before all other files, and again
+ * after them.
+ *
+ * @param index the index of the snapshot that the conversion wrote; 0 until it is complete
+ * @param fingerprint the {@link EtcdFiles#fingerprint} of the same folder at the conversion
+ * @param members the addresses of the initial members, by name; empty if the settings name them
+ */
+record ConversionMark(long index, String fingerprint, Map<String, String> members) {
+  static final ConversionMark BEGUN = new ConversionMark(0, "", Map.of());
+
+  private static final String MEMBER = "member.";
+
+  /** Returns the mark of a data folder, or null if it has none. */
+  static @Nullable ConversionMark of(Path dataFolder) throws IOException {
+    Path file = dataFolder.resolve(DataFolderNames.CONVERSION);
+    if (!Files.exists(file)) {
+      return null;
+    }
+    try (Reader in = Files.newBufferedReader(file)) {
+      Properties lines = new Properties();
+      lines.load(in);
+      Map<String, String> members = new TreeMap<>();
+      for (String name : lines.stringPropertyNames()) {
+        if (name.startsWith(MEMBER)) {
+          members.put(name.substring(MEMBER.length()), lines.getProperty(name, ""));
+        }
+      }
+      return new ConversionMark(
+          Long.parseLong(lines.getProperty("index", "")),
+          lines.getProperty("fingerprint", ""),
+          members);
+    } catch (IllegalArgumentException e) {
+      throw new IOException(file + " is damaged", e);
+    }
+  }
+
+  boolean isComplete() {
+    return index > 0;
+  }
+
+  /** Replaces the mark of the data folder, atomically and durably. */
+  void write(Path dataFolder) throws IOException {
+    Properties lines = new Properties();
+    lines.setProperty("index", Long.toString(index));
+    lines.setProperty("fingerprint", fingerprint);
+    members.forEach((name, address) -> lines.setProperty(MEMBER + name, address));
+    StringWriter text = new StringWriter();
+    lines.store(text, "Written by raftkv convert");
+    AtomicReplace.write(
+        NioFolder.at(dataFolder),
+        DataFolderNames.CONVERSION,
+        DataFolderNames.CONVERSION + ".tmp",
+        file -> file.write(StandardCharsets.UTF_8.encode(text.toString()), 0));
+  }
+}

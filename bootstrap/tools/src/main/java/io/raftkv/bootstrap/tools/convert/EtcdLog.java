@@ -1,0 +1,194 @@
+package io.raftkv.bootstrap.tools.convert;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkv.bolt.DamagedFileException;
+import io.raftkv.bootstrap.tools.context.ToolException;
+import io.raftkv.protocol.etcd.WalEntry;
+import io.raftkv.protocol.etcd.WalMetadata;
+import io.raftkv.protocol.etcd.WalRecord;
+import io.raftkv.protocol.etcd.WalSnapshot;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A reader of etcd's write-ahead log, which holds one record in memory at a time. Used once.
+ *
+ * <p>The name of a file has its number and its first index, in hexadecimal. Each record follows its
+ * length of 8 bytes, little-endian, and is padded to a multiple of 8 bytes. Zeros fill the rest of
+ * the file.
+ */
+final class EtcdLog {
+  private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.wal");
+  private static final long LENGTH_MASK = (1L << 56) - 1;
+  private static final int METADATA = 1;
+  private static final int ENTRY = 2;
+  private static final int VOTE = 3;
+  private static final int EARLIER_CRC = 4;
+  private static final int SNAPSHOT = 5;
+
+  /** The table of CRC32C. The JDK's class cannot continue the checksum of an earlier file. */
+  private static final int[] CRC_TABLE = IntStream.range(0, 256).map(EtcdLog::crcOfByte).toArray();
+
+  private final Path folder;
+  private final List<Path> files;
+  private int crc;
+  private long memberId;
+  private long lastIndex;
+
+  /** A receiver of entries. An entry replaces all earlier ones with the same or a higher index. */
+  interface Entries {
+    void add(WalEntry entry) throws IOException;
+  }
+
+  EtcdLog(Path folder) throws IOException {
+    this.folder = folder;
+    try (Stream<Path> all = Files.notExists(folder) ? Stream.empty() : Files.list(folder)) {
+      files =
+          all.filter(file -> NAME.matcher(file.getFileName().toString()).matches())
+              .sorted()
+              .toList();
+    }
+    if (files.isEmpty()) {
+      throw new ToolException(
+          ToolException.FAILED,
+          folder
+              + " has no log of etcd, so writes could be missing; name the log's folder with --wal-dir");
+    }
+  }
+
+  /** Returns whether etcd runs. It locks the files that it still needs. */
+  boolean isInUse() throws IOException {
+    try (FileChannel last = FileChannel.open(files.getLast())) {
+      return last.tryLock(0, Long.MAX_VALUE, true) == null;
+    } catch (OverlappingFileLockException e) {
+      return true;
+    }
+  }
+
+  /** Returns the id of the member that wrote the log, once the log is read. */
+  long memberId() {
+    return memberId;
+  }
+
+  /**
+   * Reads the files that have the entries from an index on.
+   *
+   * @throws DamagedFileException if the log is damaged, or lacks entries after that index
+   */
+  void read(long from, Entries into) throws IOException {
+    int first = files.size() - 1;
+    while (first >= 0 && firstIndex(files.get(first)) > from + 1) {
+      first--;
+    }
+    if (first < 0) {
+      throw new DamagedFileException("its database is older than all of " + folder);
+    }
+    lastIndex = firstIndex(files.get(first)) - 1;
+    for (Path file : files.subList(first, files.size())) {
+      try {
+        read(file, from, into);
+      } catch (EOFException | InvalidProtocolBufferException e) {
+        throw damaged(file);
+      }
+    }
+  }
+
+  private static long firstIndex(Path file) {
+    return Long.parseUnsignedLong(file.getFileName().toString(), 17, 33, 16);
+  }
+
+  private void read(Path file, long from, Entries into) throws IOException {
+    try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+      for (long left = Files.size(file); left > 0; ) {
+        long length = Long.reverseBytes(in.readLong()) & LENGTH_MASK;
+        if (length == 0 && hasOnlyZeros(in)) {
+          return;
+        }
+        if (length > Math.min(left, Integer.MAX_VALUE)
+            || !take(WalRecord.parseFrom(in.readNBytes((int) length)), from, into)) {
+          throw damaged(file);
+        }
+        long padding = Math.floorMod(-length, Long.BYTES);
+        in.skipNBytes(padding);
+        left -= Long.BYTES + length + padding;
+      }
+    }
+  }
+
+  /** Takes a record, and returns whether it is sound. */
+  private boolean take(WalRecord record, long from, Entries into) throws IOException {
+    crc = record.getType() == EARLIER_CRC && crc == 0 ? record.getCrc() : crcWith(record.getData());
+    if (crc != record.getCrc()) {
+      return false;
+    }
+    switch ((int) record.getType()) {
+      case METADATA -> memberId = WalMetadata.parseFrom(record.getData()).getMemberId();
+      case ENTRY -> {
+        WalEntry entry = WalEntry.parseFrom(record.getData());
+        lastIndex = entry.getIndex();
+        into.add(entry);
+      }
+      case SNAPSHOT -> {
+        long index = WalSnapshot.parseFrom(record.getData()).getIndex();
+        if (index > from) {
+          throw new DamagedFileException("its database is older than its last snapshot");
+        }
+        lastIndex = Math.max(lastIndex, index);
+      }
+      case VOTE, EARLIER_CRC -> {}
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns the index of the last entry, once the log is read. */
+  long lastIndex() {
+    return lastIndex;
+  }
+
+  private static boolean hasOnlyZeros(InputStream in) throws IOException {
+    byte[] zeros = new byte[64 << 10];
+    byte[] part = new byte[zeros.length];
+    while (in.read(part) >= 0) {
+      if (!Arrays.equals(part, zeros)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static DamagedFileException damaged(Path file) {
+    return new DamagedFileException(file + " has a damaged or unfinished record");
+  }
+
+  private int crcWith(ByteString data) {
+    int state = ~crc;
+    for (int i = 0; i < data.size(); i++) {
+      state = CRC_TABLE[(state ^ data.byteAt(i)) & 0xFF] ^ (state >>> Byte.SIZE);
+    }
+    return ~state;
+  }
+
+  private static int crcOfByte(int value) {
+    int state = value;
+    for (int bit = 0; bit < Byte.SIZE; bit++) {
+      state = (state >>> 1) ^ ((state & 1) == 0 ? 0 : 0x82F63B78);
+    }
+    return state;
+  }
+}

@@ -1,0 +1,43 @@
+package io.raftkv.bootstrap.tools.convert;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A member of etcd's cluster, as the database lists it.
+ *
+ * @param name empty if the member has never started
+ * @param address the host and port of its first peer URL
+ */
+record EtcdMember(long id, String name, String address, boolean isLearner) {
+  static List<EtcdMember> allOf(EtcdDatabase database) throws IOException {
+    List<EtcdMember> members = new ArrayList<>();
+    for (ByteString value : database.values("members")) {
+      try (JsonParser json = new JsonFactory().createParser(value.toByteArray())) {
+        members.add(parse(json));
+      }
+    }
+    return members;
+  }
+
+  private static EtcdMember parse(JsonParser json) throws IOException {
+    Map<String, String> fields = new HashMap<>();
+    for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+      if (token.isScalarValue()) {
+        fields.put(json.getParsingContext().pathAsPointer().toString(), json.getText());
+      }
+    }
+    return new EtcdMember(
+        Long.parseUnsignedLong(fields.getOrDefault("/id", "0")),
+        fields.getOrDefault("/name", ""),
+        fields.getOrDefault("/peerURLs/0", "").replaceFirst("^\\w+://", ""),
+        Boolean.parseBoolean(fields.get("/isLearner")));
+  }
+}

@@ -1,0 +1,73 @@
+package io.raftkv.bootstrap.tools.convert;
+
+import io.raftkv.adapters.storage.offline.restore.EtcdFiles;
+import io.raftkv.bolt.DamagedFileException;
+import io.raftkv.bootstrap.tools.context.ToolException;
+import io.raftkv.bootstrap.tools.text.ReportText;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The data folder of an etcd that does not run.
+ *
+ * @param memberId the member to which the folder belongs
+ */
+record StoppedEtcd(long memberId, List<EtcdMember> members) {
+  /**
+   * Checks that the folder has no write which the source lacks.
+   *
+   * @param source the database to convert: the folder's own, another member's, or a snapshot
+   * @param advice what to do if the source lacks writes
+   */
+  static StoppedEtcd check(EtcdFiles files, EtcdLog log, EtcdDatabase source, String advice)
+      throws IOException {
+    try (EtcdDatabase own = EtcdDatabase.of(files)) {
+      if (own.revision() > source.revision()) {
+        throw new ToolException(
+            ToolException.FAILED,
+            files.dataFolder()
+                + " has revision "
+                + own.revision()
+                + ", and the source only "
+                + source.revision()
+                + "; "
+                + advice);
+      }
+      UnappliedWrites unapplied = new UnappliedWrites(source);
+      log.read(own.appliedIndex(), unapplied);
+      if (log.lastIndex() < own.appliedIndex()) {
+        throw new DamagedFileException("the end of its log is missing");
+      }
+      if (unapplied.count() > 0) {
+        throw new ToolException(
+            ToolException.FAILED,
+            "the log of "
+                + files.dataFolder()
+                + " has "
+                + ReportText.count(unapplied.count(), "write")
+                + " that the database to convert may lack; "
+                + advice);
+      }
+      return new StoppedEtcd(log.memberId(), EtcdMember.allOf(own));
+    }
+  }
+
+  /** Returns the name of the folder's member; empty if the database does not list it. */
+  String name() {
+    return members.stream()
+        .filter(one -> one.id() == memberId)
+        .map(EtcdMember::name)
+        .findAny()
+        .orElse("");
+  }
+
+  /** Returns the voting members, in the form of {@code raft.initial_cluster}. */
+  String voters() {
+    return members.stream()
+        .filter(one -> !one.isLearner())
+        .map(one -> one.name() + "=" + one.address())
+        .sorted()
+        .collect(Collectors.joining(","));
+  }
+}
