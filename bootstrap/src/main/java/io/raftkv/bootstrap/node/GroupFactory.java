@@ -341,7 +341,11 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     RaftGroup group =
         new RaftGroup(
             raftOptions(
-                "", configuration.raftFolder(), data, startMode(configuration), ENTRY_BYTES_MAX),
+                "",
+                configuration.raftFolder(),
+                data,
+                ConvertedStart.mode(data, startMode(configuration)),
+                ENTRY_BYTES_MAX),
             network(),
             new MemberSnapshots(
                 data, keys, values, configuration.value(Settings.SNAPSHOT_EVERY), log),

@@ -104,6 +104,10 @@ public final class Node implements LocalServer {
   @Override
   public @Nullable String start() {
     long began = System.nanoTime();
+    String unconverted = ConvertedStart.rejectionReason(configuration);
+    if (unconverted != null) {
+      return unconverted;
+    }
     try {
       audit.open();
     } catch (IOException e) {

@@ -1,0 +1,70 @@
+package io.raftkv.bootstrap.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.adapters.storage.offline.restore.Conversion;
+import io.raftkv.bootstrap.config.ConfigOutcome;
+import io.raftkv.bootstrap.config.ConfigSource;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.wiring.NodeComponent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the start in a folder of etcd, before and after its conversion. */
+final class ConvertedStartTest {
+  @TempDir private Path data;
+
+  private Configuration node(String name) {
+    String[] flags = {
+      "--storage.data-dir=" + data,
+      "--server.http-addr=127.0.0.1:0",
+      "--server.grpc-addr=127.0.0.1:0",
+      "--raft.enabled",
+      "--raft.bootstrap",
+      "--raft.raft-dir=" + data.resolve("raft"),
+      "--raft.node-id=" + name,
+      "--raft.raft-addr=127.0.0.1:23201"
+    };
+    return assertInstanceOf(ConfigOutcome.Run.class, ConfigSource.load(flags, Map.of(), false, "1"))
+        .configuration();
+  }
+
+  @Test
+  void aNodeWritesNothingIntoAFolderOfEtcd() throws IOException {
+    Files.createDirectories(data.resolve("member/wal"));
+    Node node = NodeComponent.createNode(node("a"));
+    String reason = String.valueOf(node.start());
+    node.stop();
+    assertTrue(
+        reason.endsWith("raftkv convert --from-etcd " + data + " --data-dir " + data), reason);
+    try (Stream<Path> files = Files.list(data)) {
+      assertEquals(List.of(data.resolve("member")), files.toList());
+    }
+  }
+
+  @Test
+  void theMembersOfTheConversionReplaceTheSettingsUntilALaterSnapshot() throws IOException {
+    Path snapshots = Files.createDirectory(data.resolve("snapshots"));
+    Files.createFile(snapshots.resolve("snapshot-00000000000000000007.rkv"));
+    Map<String, String> members = Map.of("a", "127.0.0.1:23201", "b", "127.0.0.1:23202");
+    new Conversion(data).complete("", members);
+    StartMode configured = new StartMode.CreateAlone();
+    assertEquals(new StartMode.CreateTogether(members), ConvertedStart.mode(data, configured));
+    assertNull(ConvertedStart.rejectionReason(node("a")));
+    assertTrue(
+        String.valueOf(ConvertedStart.rejectionReason(node("b")))
+            .contains("was converted for the members"));
+    Files.createFile(snapshots.resolve("snapshot-00000000000000000009.rkv"));
+    assertEquals(configured, ConvertedStart.mode(data, configured));
+  }
+}
