@@ -4,9 +4,12 @@ import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.EtcdSettings;
+import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.StoreBudget;
+import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.startup.StartupErrors;
 import io.raftkv.domain.hash.AppliedState;
@@ -80,6 +83,7 @@ final class StartupLog {
     }
     // Log collectors have no use for the line, but people who read text do.
     if (configuration.value(Settings.LOG_FORMAT).equals("text")
+        && configuration.value(EtcdSettings.ENABLE_HTTP)
         && configuration.value(Settings.UI_ENABLED)) {
       LOG.info(
           "The web console is at {}://{}/ui",
@@ -99,6 +103,16 @@ final class StartupLog {
       insecure.add("no TLS");
     } else if (TransitionSettings.allowsPlain(configuration)) {
       insecure.add("TLS is optional");
+    } else if (!EtcdSettings.clientUrls(configuration).stream().allMatch(ListenUrl::hasTls)) {
+      insecure.add("TLS is optional for clients of etcd");
+    }
+    if (configuration.value(Settings.TLS_ENABLED)
+        && configuration.value(Settings.RAFT_ENABLED)
+        && !TlsSettings.securesPeers(configuration)) {
+      insecure.add("no TLS between nodes");
+    }
+    if (configuration.value(TlsSettings.PEER_SELF_SIGNED)) {
+      insecure.add("nodes are not verified");
     }
     if (!configuration.value(Settings.SYNC_ON_WRITE)) {
       insecure.add("writes are not synced");

@@ -441,8 +441,12 @@ public final class Settings {
   public static List<Setting<?>> all() {
     return SettingTable.merged(
         TABLE,
+        EtcdSettings.TABLE,
         ShardSettings.TABLE,
         TransitionSettings.TABLE,
+        TlsSettings.TABLE,
+        MemberSettings.TABLE,
+        LogSettings.TABLE,
         EncryptionSettings.TABLE,
         BackupSettings.TABLE);
   }
