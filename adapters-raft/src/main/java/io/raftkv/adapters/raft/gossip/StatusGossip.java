@@ -124,9 +124,7 @@ public final class StatusGossip {
    */
   public CompletableFuture<@Nullable PeerStatus> poll(String nodeId, String address) {
     return handleReply(
-        nodeId,
-        acknowledgedIndex(nodeId),
-        peers.call(address, statusRequest(), PeerCalls.SHORT_TIMEOUT));
+        nodeId, acknowledgedIndex(nodeId), peers.probe(nodeId, address, statusRequest()));
   }
 
   /** Asks the node as {@link #poll} does, but waits for a node that is still starting. */

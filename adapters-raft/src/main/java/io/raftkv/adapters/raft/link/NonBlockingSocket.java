@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.link;
 
+import io.raftkv.adapters.raft.options.PeerObserver;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -49,6 +50,7 @@ final class NonBlockingSocket implements Closeable {
   private final Deque<ByteBuffer> unsent = new ArrayDeque<>(); // guarded by lock
   private long unsentBytes; // guarded by lock
   private volatile boolean hasUnsent;
+  private volatile PeerObserver observer = PeerObserver.NONE;
 
   /**
    * Takes over a connected socket.
@@ -61,6 +63,11 @@ final class NonBlockingSocket implements Closeable {
     channel.configureBlocking(false);
     selector = Selector.open();
     key = channel.register(selector, SelectionKey.OP_READ);
+  }
+
+  /** Sets the observer of all further frames. */
+  void observe(PeerObserver next) {
+    observer = next;
   }
 
   /** Does the TLS handshake, if there is one. Blocks. Called once, before anything else. */
@@ -86,7 +93,9 @@ final class NonBlockingSocket implements Closeable {
     if (length < 0 || length > Frame.PAYLOAD_BYTES_MAX) {
       throw new IOException("no frame has " + length + " bytes");
     }
-    return new Frame(kind, id, payload(length));
+    Frame frame = new Frame(kind, id, payload(length));
+    observer.received(Frame.HEAD_BYTES + length);
+    return frame;
   }
 
   /**
@@ -176,6 +185,7 @@ final class NonBlockingSocket implements Closeable {
   /** Sends the frame after those of earlier calls. Never waits for the other side. */
   void send(byte kind, long id, Payload payload) throws IOException {
     int size = Frame.HEAD_BYTES + payload.size();
+    observer.sent(size);
     synchronized (lock) {
       ByteBuffer frame = size > outgoing.capacity() ? ByteBuffer.allocate(size) : outgoing.clear();
       frame.putInt(size - Integer.BYTES).put(kind).putLong(id);

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.link;
 
+import io.raftkv.adapters.raft.options.PeerObserver;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -54,6 +55,7 @@ public final class PeerConnection implements AutoCloseable {
   private final Runnable tickTask = this::tick;
   private volatile @Nullable Connection connection;
   private volatile @Nullable Runnable onLoss;
+  private volatile PeerObserver observer = PeerObserver.NONE;
   private volatile boolean closed; // written under the lock of this
 
   /**
@@ -107,6 +109,16 @@ public final class PeerConnection implements AutoCloseable {
    */
   public void onLoss(Runnable action) {
     onLoss = action;
+  }
+
+  /** Sets the observer of all further messages. */
+  public void observe(PeerObserver next) {
+    observer = next;
+    Connection present = connection;
+    NonBlockingSocket socket = present == null ? null : present.socket;
+    if (socket != null) {
+      socket.observe(next);
+    }
   }
 
   private void checkLoss(Runnable action, long pauseMillis) {
@@ -204,6 +216,7 @@ public final class PeerConnection implements AutoCloseable {
       channel.write(opening(engine));
       socket = new NonBlockingSocket(channel, engine);
       greet(socket);
+      socket.observe(observer);
       return socket;
     } catch (IOException | RuntimeException e) {
       if (socket == null) {

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.link;
 
+import io.raftkv.adapters.raft.options.PeerObserver;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,11 @@ public final class ResponseSink {
   ResponseSink(NonBlockingSocket socket, long id) {
     this.socket = socket;
     this.id = id;
+  }
+
+  /** Sets the observer of all further messages on the request's connection. */
+  public void observe(PeerObserver observer) {
+    socket.observe(observer);
   }
 
   public void respond(Payload response) {

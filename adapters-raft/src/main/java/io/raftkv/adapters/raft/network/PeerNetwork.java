@@ -6,6 +6,7 @@ import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.message.AdvertisedAddresses;
 import io.raftkv.adapters.raft.options.NetworkOptions;
+import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.adapters.raft.options.PeerTls;
 import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.peer.PeerCalls;
@@ -19,6 +20,7 @@ import io.raftkv.application.api.admin.NodeCondition;
 import java.net.BindException;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,12 @@ public final class PeerNetwork implements AutoCloseable {
     connections = new PeerChannels(security, threads, groups::peerLost);
     shardTransport = new PeerShardTransport(connections);
     endpoint = new PeerEndpoint(groups, security, threads);
+  }
+
+  /** Sets what returns the observer for each node's name. */
+  public void observe(Function<String, PeerObserver> byName) {
+    connections.observe(byName);
+    endpoint.observe(byName);
   }
 
   /** Returns the connections of other nodes to this one, and their limit. */

@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.peer;
 
 import io.raftkv.adapters.raft.link.PeerRefusedException;
 import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.application.port.MalformedBytesException;
 import java.io.ByteArrayInputStream;
@@ -74,6 +75,30 @@ public final class PeerCalls {
                     reply.complete(PeerMessage.of(response));
                   } catch (MalformedBytesException e) {
                     reply.completeExceptionally(e);
+                  }
+                });
+    return reply;
+  }
+
+  /**
+   * Sends a request for a node's status as {@link #call} does. Only the first group tells the
+   * node's observer, since a healthy node may have no replica of a shard yet.
+   */
+  public CompletableFuture<PeerMessage> probe(String nodeId, String address, PeerMessage request) {
+    PeerObserver observer =
+        group.isEmpty() ? connections.identify(nodeId, address) : PeerObserver.NONE;
+    long began = System.nanoTime();
+    CompletableFuture<PeerMessage> reply = new CompletableFuture<>(); // fails without a wrapper
+    var _ =
+        call(address, request, SHORT_TIMEOUT)
+            .whenComplete(
+                (response, error) -> {
+                  if (response == null) {
+                    observer.failed();
+                    reply.completeExceptionally(error);
+                  } else {
+                    observer.answered(System.nanoTime() - began);
+                    reply.complete(response);
                   }
                 });
     return reply;

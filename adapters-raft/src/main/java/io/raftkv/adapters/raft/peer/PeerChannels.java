@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.peer;
 
 import io.raftkv.adapters.raft.link.PeerConnection;
 import io.raftkv.adapters.raft.link.PeerThreads;
+import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannels;
 import io.raftkv.adapters.raft.rpc.FramedChannel;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
@@ -9,6 +10,7 @@ import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ public final class PeerChannels implements AutoCloseable {
   private final PeerThreads threads;
   private final LegacyGrpcChannels grpc;
   private final Consumer<String> lost;
+  private volatile Function<String, PeerObserver> observers = _ -> PeerObserver.NONE;
 
   private record Opened(PeerConnection connection, PeerChannel channel) {}
 
@@ -44,6 +47,18 @@ public final class PeerChannels implements AutoCloseable {
     return known == null
         ? channels.computeIfAbsent(address, this::open).channel()
         : known.channel();
+  }
+
+  /** Sets what returns the observer for each node's name. */
+  public void observe(Function<String, PeerObserver> byName) {
+    observers = byName;
+  }
+
+  /** Notes which node has the address, and returns the observer of that node. */
+  PeerObserver identify(String nodeId, String address) {
+    PeerObserver observer = observers.apply(nodeId);
+    channels.computeIfAbsent(address, this::open).connection().observe(observer);
+    return observer;
   }
 
   private Opened open(String address) {

@@ -7,6 +7,7 @@ import io.raftkv.adapters.raft.link.PeerThreads;
 import io.raftkv.adapters.raft.link.ResponseSink;
 import io.raftkv.adapters.raft.message.MessageKinds;
 import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcServer;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
@@ -19,6 +20,7 @@ import java.io.InputStream;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.util.function.Function;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,7 @@ public final class PeerEndpoint implements AutoCloseable {
   private final LegacyGrpcServer legacyPlain;
   private final LegacyGrpcServer legacyOverTls;
   private @Nullable PeerListener port; // guarded by this
+  private volatile Function<String, PeerObserver> observers = _ -> PeerObserver.NONE;
 
   /**
    * Creates an endpoint that does not listen yet.
@@ -58,6 +61,11 @@ public final class PeerEndpoint implements AutoCloseable {
     raft = new RaftRpcHandler(groups);
     legacyPlain = new LegacyGrpcServer(groups, null);
     legacyOverTls = new LegacyGrpcServer(groups, security);
+  }
+
+  /** Sets what returns the observer for each node's name. */
+  public void observe(Function<String, PeerObserver> byName) {
+    observers = byName;
   }
 
   /** Returns the connections of other nodes, and their limit. */
@@ -113,6 +121,11 @@ public final class PeerEndpoint implements AutoCloseable {
     }
     try {
       PeerMessage message = PeerMessage.of(MessageKinds.message(request.payload()));
+      if (message instanceof PeerMessage.Report status) {
+        sink.observe(observers.apply(status.report().nodeId()));
+      } else if (request.kind() == MessageKinds.SNAPSHOT) {
+        sink.observe(observers.apply(PeerObserver.UNNAMED)); // its connection carries no report
+      }
       if (request.kind() == MessageKinds.MESSAGE) {
         handle(handler, message, sink);
       } else if (request.kind() == MessageKinds.SNAPSHOT
