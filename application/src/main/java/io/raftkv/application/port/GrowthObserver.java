@@ -1,6 +1,9 @@
 package io.raftkv.application.port;
 
-/** An observer of the steps by which a state takes memory. Called before each step; thread-safe. */
+/**
+ * An observer of the steps by which a state takes memory. Called before each step, by one thread at
+ * a time for entries.
+ */
 public interface GrowthObserver {
   /** The observer that does nothing. */
   GrowthObserver NONE = new GrowthObserver() {};
@@ -10,4 +13,7 @@ public interface GrowthObserver {
 
   /** Notes that an entry of the log is applied. */
   default void applying() {}
+
+  /** Notes that the entry has been applied. */
+  default void applied() {}
 }

@@ -66,7 +66,9 @@ public interface ReplicatedState {
       @Override
       public synchronized List<Outcome> apply(LogEntry entry) {
         growth.applying();
-        return machine.apply(entry);
+        List<Outcome> outcomes = machine.apply(entry);
+        growth.applied();
+        return outcomes;
       }
 
       @Override
