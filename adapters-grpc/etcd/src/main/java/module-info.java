@@ -8,6 +8,7 @@ module io.raftkv.adapters.grpc.etcd {
   requires com.google.gson;
   requires com.google.protobuf.util;
   requires io.grpc.netty.shaded;
+  requires io.grpc.services;
 
   exports io.raftkv.adapters.grpc.etcd;
   exports io.raftkv.adapters.grpc.etcd.options;

@@ -16,14 +16,31 @@ import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.domain.command.Outcome;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A store that counts and times the operations of another store. */
 public final class MeteredStore implements KeyValueStore {
+  private static final Set<Operation> WRITES =
+      EnumSet.complementOf(
+          EnumSet.of(
+              Operation.GET,
+              Operation.SCAN,
+              Operation.LEASE_RENEW,
+              Operation.LEASE_GET,
+              Operation.LEASE_LIST));
+
+  private static final Set<Status> FAILED =
+      EnumSet.of(Status.REFUSED, Status.UNKNOWN, Status.ERROR);
+
   private final KeyValueStore store;
   private final Map<Operation, Meters> meters;
 
@@ -54,7 +71,7 @@ public final class MeteredStore implements KeyValueStore {
     ERROR
   }
 
-  private record Meters(Timer duration, Map<Status, Counter> counts) {}
+  private record Meters(Timer duration, Map<Status, Counter> counts, LongAdder pending) {}
 
   /** Registers the metrics and wraps the store. */
   public MeteredStore(KeyValueStore store, MeterRegistry registry) {
@@ -93,7 +110,8 @@ public final class MeteredStore implements KeyValueStore {
                   "from the call to its reply",
                   "operation",
                   name),
-              counts));
+              counts,
+              new LongAdder()));
     }
     return meters;
   }
@@ -109,9 +127,30 @@ public final class MeteredStore implements KeyValueStore {
       count(found, status.apply(reply.join()), start);
       return reply;
     }
+    found.pending().increment();
     return reply.whenComplete(
-        (result, error) ->
-            count(found, error == null ? status.apply(result) : Status.ERROR, start));
+        (result, error) -> {
+          found.pending().decrement();
+          count(found, error == null ? status.apply(result) : Status.ERROR, start);
+        });
+  }
+
+  private Stream<Meters> writes() {
+    return WRITES.stream().map(operation -> Objects.requireNonNull(meters.get(operation)));
+  }
+
+  /** Returns how many writes and transactions wait for their replies. */
+  long pendingWrites() {
+    return writes().mapToLong(one -> one.pending().sum()).sum();
+  }
+
+  /** Returns how many writes and transactions were refused, or have no known outcome. */
+  double failedWrites() {
+    return writes()
+        .flatMap(one -> one.counts().entrySet().stream())
+        .filter(count -> FAILED.contains(count.getKey()))
+        .mapToDouble(count -> count.getValue().count())
+        .sum();
   }
 
   private static void count(Meters meters, Status status, long start) {

@@ -11,6 +11,7 @@ import io.raftkv.application.admission.UseCases;
 import io.raftkv.bootstrap.config.ConnectionBudget;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
+import io.raftkv.bootstrap.metrics.EtcdMeters;
 import io.raftkv.bootstrap.metrics.GrpcMeters;
 import io.raftkv.bootstrap.metrics.HttpMeters;
 import io.raftkv.bootstrap.startup.StartupErrors;
@@ -43,6 +44,7 @@ final class Endpoints {
   private final Optional<EtcdOptions> etcdOptions;
   private final UseCases useCases;
   private final PrometheusMeterRegistry prometheus;
+  private final EtcdMeters etcdMeters;
   private final NodeState status;
   private final ConnectionBudget connectionBudget;
   private final ConnectionMonitor connections;
@@ -61,6 +63,7 @@ final class Endpoints {
       UseCases useCases,
       NodeState status,
       PrometheusMeterRegistry prometheus,
+      EtcdMeters etcdMeters,
       ConnectionBudget connectionBudget,
       ConnectionMonitor connections) {
     this.httpOptions = httpOptions;
@@ -68,6 +71,7 @@ final class Endpoints {
     this.etcdOptions = etcdOptions;
     this.useCases = useCases;
     this.prometheus = prometheus;
+    this.etcdMeters = etcdMeters;
     this.status = status;
     this.connectionBudget = connectionBudget;
     this.connections = connections;
@@ -102,7 +106,13 @@ final class Endpoints {
     }
     try {
       if (etcdOptions.isPresent()) {
-        etcd = EtcdEndpoint.start(etcdOptions.get(), useCases, new GrpcMeters(prometheus), scans);
+        etcd =
+            EtcdEndpoint.start(
+                etcdOptions.get(),
+                useCases,
+                etcdMeters.calls(new GrpcMeters(prometheus)),
+                etcdMeters::scrape,
+                scans);
         status.listeningForEtcd(etcd.address().getPort());
         connections.add("etcd", etcd.connections());
       }

@@ -42,6 +42,7 @@ import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
+import io.raftkv.bootstrap.metrics.EtcdMeters;
 import io.raftkv.bootstrap.metrics.LeaseMeters;
 import io.raftkv.bootstrap.metrics.RaftMeters;
 import io.raftkv.bootstrap.metrics.ValueMeters;
@@ -94,6 +95,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final HeapBudget heap;
   private final MeterRegistry registry;
   private final WalMeters log;
+  private final EtcdMeters etcdMeters;
   private final ConnectionMonitor connections;
   private final Optional<NodeTls> tls;
   private final Environment environment;
@@ -113,6 +115,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
       HeapBudget heap,
       MeterRegistry registry,
       WalMeters log,
+      EtcdMeters etcdMeters,
       ConnectionMonitor connections,
       Optional<NodeTls> tls,
       Environment environment,
@@ -125,6 +128,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.heap = heap;
     this.registry = registry;
     this.log = log;
+    this.etcdMeters = etcdMeters;
     this.connections = connections;
     this.tls = tls;
     this.environment = environment;
@@ -157,7 +161,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             environment,
             watching,
             meters);
-    group.observe(guard);
+    group.observe(etcdMeters.entries(guard));
     meters.count(group.watches()::watches);
     ValueMeters.bind(registry, nodeValues.environment());
     LeaseMeters.bind(registry, group.stateMachine(), group.leaseExpirer());
@@ -220,7 +224,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             environment,
             watching,
             new WatchMeters(registry));
-    group.observe(guard);
+    group.observe(etcdMeters.entries(guard));
     return group;
   }
 
@@ -398,6 +402,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                       .orElse(null)),
               condition::latest);
       connections.add("peer", known.peers());
+      known.observe(etcdMeters::peer);
       network = known;
     }
     return known;

@@ -38,6 +38,7 @@ import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
+import io.raftkv.bootstrap.metrics.EtcdMeters;
 import io.raftkv.bootstrap.metrics.MeteredStore;
 import io.raftkv.bootstrap.metrics.MetricsRegistry;
 import io.raftkv.bootstrap.metrics.ResponseMeters;
@@ -72,8 +73,10 @@ interface EndpointModule {
 
   @Provides
   @Singleton
-  static MeteredStore store(ReplicatedStore store, MeterRegistry registry) {
-    return new MeteredStore(store, registry);
+  static MeteredStore store(ReplicatedStore store, MeterRegistry registry, EtcdMeters etcd) {
+    MeteredStore metered = new MeteredStore(store, registry);
+    etcd.bind(metered);
+    return metered;
   }
 
   @Provides

@@ -11,6 +11,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.health.DiskLatency;
 import io.raftkv.bootstrap.health.DiskMonitor;
+import io.raftkv.bootstrap.metrics.EtcdMeters;
 import io.raftkv.bootstrap.metrics.WalMeters;
 import io.raftkv.bootstrap.node.NodeEncryption;
 import jakarta.inject.Singleton;
@@ -40,8 +41,8 @@ final class StorageModule {
   /** Provides the metrics of log and snapshots. In a cluster the log is that of Ratis. */
   @Provides
   @Singleton
-  static WalMeters meters(MeterRegistry registry, DiskLatency disk) {
-    return new WalMeters(registry, disk);
+  static WalMeters meters(MeterRegistry registry, DiskLatency disk, EtcdMeters etcd) {
+    return new WalMeters(registry, etcd.syncs(disk));
   }
 
   @Provides

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.grpc.server;
 
-/** An observer of finished gRPC calls. Called on many threads: must not block or throw. */
+/** An observer of gRPC calls. Called on many threads: must not block or throw. */
 @FunctionalInterface
 public interface GrpcObserver {
   /**
@@ -11,4 +11,20 @@ public interface GrpcObserver {
    * @param nanos the time from the call's headers to its end
    */
   void call(String method, String code, long nanos);
+
+  /**
+   * Reports a method of the server, before any call.
+   *
+   * @param type the name of gRPC's type of the method, such as {@code UNARY}
+   */
+  default void serves(String method, String type) {}
+
+  /** Reports that a call has begun. */
+  default void started(String method) {}
+
+  /** Reports a message from a client, with its size as protobuf. */
+  default void received(int bytes) {}
+
+  /** Reports a message to a client, with its size as protobuf. */
+  default void sent(int bytes) {}
 }

@@ -104,6 +104,10 @@ public final class GrpcServer {
                 service ->
                     ServerInterceptors.intercept(MalformedRequestGuard.of(service), interceptors))
             .toList();
+    services.stream()
+        .flatMap(service -> service.getServiceDescriptor().getMethods().stream())
+        .forEach(
+            method -> observer.serves("/" + method.getFullMethodName(), method.getType().name()));
     for (int i = 0; i < ports.size(); i++) {
       NettyServerBuilder builder =
           builder(addresses.get(i))

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.grpc.server;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -24,8 +25,8 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * Gives each gRPC call its id, and reports its end to the observer. Calls are logged at debug
- * level, and slow calls as warnings.
+ * Gives each gRPC call its id, and reports its start, messages and end to the observer. Calls are
+ * logged at debug level, and slow calls as warnings.
  */
 public final class MetricsInterceptor implements ServerInterceptor {
   /** The ids under which logs know the call. */
@@ -62,6 +63,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
         // Several traceparent headers contradict each other, so none of them counts.
         ids.choose(headers.get(REQUEST_ID_HEADER), CallAdmission.single(headers, TRACEPARENT));
     Ending ending = new Ending(call, trace);
+    observer.started(ending.name);
     ServerCall<Q, R> metered =
         new SimpleForwardingServerCall<>(call) {
           private boolean headersSent;
@@ -71,6 +73,12 @@ public final class MetricsInterceptor implements ServerInterceptor {
             headersSent = true;
             responseHeaders.put(REQUEST_ID_HEADER, trace.requestId());
             super.sendHeaders(responseHeaders);
+          }
+
+          @Override
+          public void sendMessage(R message) {
+            observer.sent(sizeOf(message));
+            super.sendMessage(message);
           }
 
           @Override
@@ -86,6 +94,12 @@ public final class MetricsInterceptor implements ServerInterceptor {
         Contexts.interceptCall(Context.current().withValue(TRACE, trace), metered, headers, next);
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
+      public void onMessage(Q message) {
+        observer.received(sizeOf(message));
+        super.onMessage(message);
+      }
+
+      @Override
       public void onCancel() {
         ending.report(Status.Code.CANCELLED);
         super.onCancel();
@@ -100,15 +114,21 @@ public final class MetricsInterceptor implements ServerInterceptor {
     };
   }
 
+  private static int sizeOf(Object message) {
+    return message instanceof MessageLite parsed ? parsed.getSerializedSize() : 0;
+  }
+
   /** The end of a call, which is reported once. */
   private final class Ending {
     private final ServerCall<?, ?> call;
+    private final String name;
     private final RequestTrace trace;
     private final long began = System.nanoTime();
     private final AtomicBoolean ended = new AtomicBoolean();
 
     Ending(ServerCall<?, ?> call, RequestTrace trace) {
       this.call = call;
+      this.name = "/" + call.getMethodDescriptor().getFullMethodName();
       this.trace = trace;
     }
 
@@ -117,11 +137,10 @@ public final class MetricsInterceptor implements ServerInterceptor {
         return;
       }
       long nanos = System.nanoTime() - began;
-      String method = "/" + call.getMethodDescriptor().getFullMethodName();
-      observer.call(method, code.name(), nanos);
+      observer.call(name, code.name(), nanos);
       long leftOut = isLongLived() ? SlowRequests.SILENT : slow.leftOut(nanos);
       if (leftOut != SlowRequests.SILENT || LOG.isDebugEnabled()) {
-        log(method, code, nanos, leftOut);
+        log(name, code, nanos, leftOut);
       }
     }
 

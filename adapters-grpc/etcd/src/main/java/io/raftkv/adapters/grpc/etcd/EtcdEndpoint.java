@@ -16,6 +16,7 @@ import io.raftkv.adapters.grpc.etcd.call.StartWait;
 import io.raftkv.adapters.grpc.etcd.gateway.JsonConnection;
 import io.raftkv.adapters.grpc.etcd.gateway.JsonServer;
 import io.raftkv.adapters.grpc.etcd.gateway.ProtocolSwitch;
+import io.raftkv.adapters.grpc.etcd.health.GrpcHealth;
 import io.raftkv.adapters.grpc.etcd.kv.EtcdKvService;
 import io.raftkv.adapters.grpc.etcd.kv.RangeReads;
 import io.raftkv.adapters.grpc.etcd.lease.EtcdElectionService;
@@ -40,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +58,11 @@ public final class EtcdEndpoint {
   private final GrpcServer server;
   private final BoundedWait leader;
   private final EtcdWatchService watches;
+  private final GrpcHealth health;
 
-  private EtcdEndpoint(GrpcServer server, EtcdWatchService watches, BoundedWait leader) {
+  private EtcdEndpoint(
+      GrpcServer server, EtcdWatchService watches, BoundedWait leader, GrpcHealth health) {
+    this.health = health;
     this.leader = leader;
     this.server = server;
     this.watches = watches;
@@ -66,11 +71,17 @@ public final class EtcdEndpoint {
   /**
    * Starts to listen.
    *
+   * @param metrics returns the node's counts and times for {@code /metrics}, in Prometheus' text
+   *     format
    * @param scans runs work that takes long, so that other calls of the connection need not wait
    * @throws IOException if an address cannot be bound
    */
   public static EtcdEndpoint start(
-      EtcdOptions options, UseCases useCases, GrpcObserver observer, Executor scans)
+      EtcdOptions options,
+      UseCases useCases,
+      GrpcObserver observer,
+      Supplier<String> metrics,
+      Executor scans)
       throws IOException {
     Scheduler scheduler = useCases.admissionControl().scheduler();
     ResponseHeaders responseHeaders =
@@ -87,6 +98,10 @@ public final class EtcdEndpoint {
     BoundedWait leader =
         new BoundedWait(
             () -> useCases.cluster().leadership().leaderId() != null, LEADER_WAIT, scheduler);
+    GrpcHealth health =
+        new GrpcHealth(
+            useCases,
+            new EtcdAuthInterceptor(useCases.admissionControl(), leader, useCases.node()));
     GrpcServer.Api api =
         new GrpcServer.Api(
             "raftkv-etcd",
@@ -103,15 +118,18 @@ public final class EtcdEndpoint {
                     new FullScan(responseHeaders, useCases.storedValues(), scans, scheduler)),
                 new EtcdLockService(responseHeaders),
                 new EtcdElectionService(responseHeaders, reads),
-                new EtcdAuthService(responseHeaders, useCases)),
-            List.of(new EtcdAuthInterceptor(useCases.admissionControl(), leader, useCases.node())));
+                new EtcdAuthService(responseHeaders, useCases),
+                health.service()),
+            List.of(health));
     GrpcServer server =
-        new GrpcServer(api, ports(options, useCases), options.maxConnections(), useCases, observer);
+        new GrpcServer(
+            api, ports(options, useCases, metrics), options.maxConnections(), useCases, observer);
     server.start();
-    return new EtcdEndpoint(server, watches, leader);
+    return new EtcdEndpoint(server, watches, leader, health);
   }
 
-  private static List<GrpcServer.Port> ports(EtcdOptions options, UseCases useCases) {
+  private static List<GrpcServer.Port> ports(
+      EtcdOptions options, UseCases useCases, Supplier<String> metrics) {
     CompletableFuture<?> ready =
         StartWait.begin(
             () -> useCases.node().status().notReady(), useCases.admissionControl().scheduler());
@@ -126,7 +144,7 @@ public final class EtcdEndpoint {
                   configure(
                       builder.maxInboundMessageSize(options.maxMessageBytes()),
                       port,
-                      new JsonServer(services, useCases, options),
+                      new JsonServer(services, useCases, options, metrics),
                       ready)));
     }
     for (EtcdOptions.Port port : options.monitoringPorts()) {
@@ -136,7 +154,8 @@ public final class EtcdEndpoint {
               port.number(),
               true,
               (builder, _) ->
-                  configure(builder, port, new JsonServer(List.of(), useCases, options), null)));
+                  configure(
+                      builder, port, new JsonServer(List.of(), useCases, options, metrics), null)));
     }
     return ports;
   }
@@ -169,6 +188,11 @@ public final class EtcdEndpoint {
         .protocolNegotiator(negotiator);
   }
 
+  /** Returns the id by which clients of etcd know the node with this name. */
+  public static long memberId(String nodeId) {
+    return ResponseHeaders.id(nodeId);
+  }
+
   /** Returns the limit of connections, which also counts the open ones. */
   public ConnectionLimit connections() {
     return server.connections();
@@ -184,10 +208,14 @@ public final class EtcdEndpoint {
     return server.addresses();
   }
 
-  /** Ends the streams whose clients need a leader, if there is none. Called regularly. */
+  /**
+   * Updates the health service, and ends the streams whose clients need a leader, if there is none.
+   * Called regularly.
+   */
   public void tick() {
     var _ = leader.whenMet(); // so that the wait begins and ends without a call
     watches.tick();
+    health.tick();
   }
 
   /** Tells clients to send new calls to other nodes. Calls under way continue. */
@@ -207,6 +235,8 @@ public final class EtcdEndpoint {
    * @return whether all calls ended in time
    */
   public boolean stop(Duration grace) throws InterruptedException {
+    drain();
+    health.endCalls();
     return server.stop(grace);
   }
 }

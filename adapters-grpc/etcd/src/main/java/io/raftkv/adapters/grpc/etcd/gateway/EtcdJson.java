@@ -83,6 +83,11 @@ final class EtcdJson {
     return message.build();
   }
 
+  /** Returns one message of a stream in its envelope. */
+  static String result(String json) {
+    return "{\"result\":" + json + "}";
+  }
+
   /** Returns an error, with all the fields by which clients of several versions know it. */
   static String error(Status status) {
     return fields(status).toString();

@@ -2,6 +2,7 @@ package io.raftkv.adapters.grpc.etcd.gateway;
 
 import io.raftkv.adapters.grpc.etcd.call.EtcdVersion;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.adapters.grpc.etcd.health.HealthChecks;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.StoreStatistics;
@@ -19,13 +20,14 @@ final class EtcdMetrics {
   static String of(UseCases useCases) {
     Leadership leadership = useCases.cluster().leadership();
     StoreStatistics store = useCases.node().statistics();
+    boolean isFull = new HealthChecks(useCases).isFull();
     EtcdMetrics metrics = new EtcdMetrics();
     metrics.add("server_has_leader", "gauge", leadership.leaderId() == null ? 0 : 1);
     metrics.add("server_is_leader", "gauge", leadership.isLeader() ? 1 : 0);
     metrics.add("server_leader_changes_seen_total", "counter", leadership.leaderChanges());
     metrics.add("server_proposals_committed_total", "gauge", leadership.commitIndex());
     metrics.add("server_proposals_applied_total", "gauge", leadership.appliedIndex());
-    metrics.add("server_quota_backend_bytes", "gauge", store.quotaBytes());
+    metrics.add("server_quota_backend_bytes", "gauge", quotaBytes(store, isFull));
     metrics.add("mvcc_db_total_size_in_bytes", "gauge", store.memoryBytes());
     metrics.add("mvcc_db_total_size_in_use_in_bytes", "gauge", store.memoryBytes());
     metrics.add("debugging_mvcc_keys_total", "gauge", store.keyCount());
@@ -36,6 +38,17 @@ final class EtcdMetrics {
     metrics.add("server_version", "server_version", EtcdVersion.API);
     metrics.add("cluster_version", "cluster_version", EtcdVersion.CLUSTER);
     return metrics.text.toString();
+  }
+
+  /**
+   * Returns the size at which the node refuses writes, which alerts compare with the present size.
+   * Small values fill the heap long before the quota for the disk.
+   */
+  static long quotaBytes(StoreStatistics store, boolean isFull) {
+    StoreStatistics.Heap heap = store.heap();
+    double sizePerHeapByte = heap.bytes() == 0 ? 1 : (double) store.memoryBytes() / heap.bytes();
+    long limit = isFull ? store.memoryBytes() : (long) (sizePerHeapByte * heap.quotaBytes());
+    return Math.min(store.quotaBytes(), limit);
   }
 
   private void add(String name, String type, long value) {

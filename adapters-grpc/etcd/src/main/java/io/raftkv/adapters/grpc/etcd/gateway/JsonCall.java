@@ -11,15 +11,16 @@ import io.grpc.Status;
 import io.raftkv.adapters.grpc.server.InternalErrors;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * A call to etcd's JSON gateway, whose messages are JSON over HTTP/1.1. The services cannot tell it
- * from a call over gRPC. Its listener is called by the connection's thread; the other methods may
- * be called by any thread.
+ * A call to etcd's JSON gateway, whose messages are JSON over HTTP/1.1 or a WebSocket. The services
+ * cannot tell it from a call over gRPC. Its listener is called by the connection's thread; the
+ * other methods may be called by any thread.
  */
 final class JsonCall<Q, R> extends ServerCall<Q, R> {
   /** The size of the messages on their way to the connection's thread at which a stream waits. */
@@ -37,6 +38,7 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
   private final Queue<Q> requests = new ArrayDeque<>();
   private ServerCall.Listener<Q> listener = new ServerCall.Listener<>() {};
   private int wanted;
+  private boolean hasAllRequests;
   private boolean halfClosed;
   private boolean ended;
 
@@ -58,6 +60,9 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
 
     /** Ends the response, and runs the step once it has left the socket or never will. */
     void end(Status status, Runnable sent);
+
+    /** Notes that the handler has taken all requests so far. */
+    default void drained() {}
   }
 
   JsonCall(
@@ -73,10 +78,17 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
     this.response = response;
   }
 
-  /** Starts the call with all its messages. */
-  @SuppressWarnings("unchecked") // the messages were parsed for this method
-  void start(ServerMethodDefinition<?, ?> handler, Metadata headers, List<Message> messages) {
-    messages.forEach(message -> requests.add((Q) message));
+  /** Returns an empty request of the method. */
+  Message prototype() {
+    return (Message)
+        Objects.requireNonNull(
+            ((MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller())
+                .getMessagePrototype());
+  }
+
+  /** Starts the call, before its first request. */
+  @SuppressWarnings("unchecked") // the handler is that of this method
+  void start(ServerMethodDefinition<?, ?> handler, Metadata headers) {
     Context before = context.attach();
     try {
       listener =
@@ -85,6 +97,15 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
       context.detach(before);
     }
     ready();
+  }
+
+  /** Takes requests of the client. Those after the last are dropped. */
+  @SuppressWarnings("unchecked") // the messages were parsed for this method
+  void receive(List<Message> messages, boolean areLast) {
+    if (!hasAllRequests) {
+      messages.forEach(message -> requests.add((Q) message));
+      hasAllRequests = areLast;
+    }
     deliver();
   }
 
@@ -104,7 +125,10 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
       Q message = requests.remove();
       notifyListener(known -> known.onMessage(message));
     }
-    if (requests.isEmpty() && !halfClosed && !ended) {
+    if (requests.isEmpty()) {
+      response.drained();
+    }
+    if (requests.isEmpty() && hasAllRequests && !halfClosed && !ended) {
       halfClosed = true;
       notifyListener(ServerCall.Listener::onHalfClose);
     }

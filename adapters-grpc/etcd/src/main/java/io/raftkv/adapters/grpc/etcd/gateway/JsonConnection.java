@@ -35,7 +35,7 @@ import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +49,9 @@ public final class JsonConnection extends ChannelDuplexHandler {
 
   /** The number of requests that may wait for the response to an earlier one. */
   private static final int WAITING_MAX = 16;
+
+  private static final String BAD_REQUEST =
+      EtcdJson.error(Status.INVALID_ARGUMENT.withDescription("bad request"));
 
   private static final List<String> HEADERS =
       List.of(
@@ -118,11 +121,11 @@ public final class JsonConnection extends ChannelDuplexHandler {
     if (request.decoderResult().cause() instanceof EtcdException refusal) {
       respond(context, keepsAlive, 503, EtcdJson.error(refusal.status()));
     } else if (request.decoderResult().isFailure() || path == null) {
-      respond(
-          context,
-          false,
-          400,
-          EtcdJson.error(Status.INVALID_ARGUMENT.withDescription("bad request")));
+      respond(context, false, 400, BAD_REQUEST);
+    } else if (method != null && JsonWebSocket.accepts(context, request, method)) {
+      if (!waiting.isEmpty() || !JsonWebSocket.open(context, request, method, server)) {
+        respond(context, false, 400, BAD_REQUEST);
+      }
     } else if (request.headers().contains(HttpHeaderNames.ORIGIN)) {
       // A page of any site could otherwise make a browser write to a store without credentials.
       respond(
@@ -132,7 +135,8 @@ public final class JsonConnection extends ChannelDuplexHandler {
           EtcdJson.error(
               Status.PERMISSION_DENIED.withDescription("browsers may not call this API")));
     } else if (method == null) {
-      JsonServer.Page page = request.method().equals(HttpMethod.GET) ? server.page(path) : null;
+      JsonServer.Page page =
+          request.method().equals(HttpMethod.GET) ? server.page(path, query(request)) : null;
       respond(context, keepsAlive, page == null ? JsonServer.NOT_FOUND : page);
     } else if (!request.method().equals(HttpMethod.POST)) {
       respond(
@@ -152,6 +156,15 @@ public final class JsonConnection extends ChannelDuplexHandler {
       return new QueryStringDecoder(request.uri()).path();
     } catch (IllegalArgumentException _) {
       return null;
+    }
+  }
+
+  /** Returns the decoded parameters; none if they have a broken escape. */
+  private static Map<String, List<String>> query(FullHttpRequest request) {
+    try {
+      return new QueryStringDecoder(request.uri()).parameters();
+    } catch (IllegalArgumentException _) {
+      return Map.of();
     }
   }
 
@@ -239,6 +252,30 @@ public final class JsonConnection extends ChannelDuplexHandler {
     }
   }
 
+  /** Returns the addresses and the TLS session of a connection, as gRPC has them. */
+  static Attributes attributes(ChannelHandlerContext context) {
+    Attributes.Builder attributes =
+        Attributes.newBuilder()
+            .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, context.channel().remoteAddress())
+            .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, context.channel().localAddress());
+    SslHandler tls = context.pipeline().get(SslHandler.class);
+    if (tls != null) {
+      attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
+    }
+    return attributes.build();
+  }
+
+  /** Returns the headers of a request that its call gets. */
+  static Metadata headers(FullHttpRequest request) {
+    Metadata headers = new Metadata();
+    for (String name : HEADERS) {
+      for (String value : request.headers().getAll(name)) {
+        headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+      }
+    }
+    return headers;
+  }
+
   /** A request and its response. */
   private final class Exchange<Q, R> implements JsonCall.Response {
     private final ChannelHandlerContext context;
@@ -254,45 +291,22 @@ public final class JsonConnection extends ChannelDuplexHandler {
       this.method = method;
       this.keepsAlive = keepsAlive;
       this.only = new JsonBody(context.alloc());
-      this.call = new JsonCall<>(method, context.executor(), attributes(), "", this);
-    }
-
-    private Attributes attributes() {
-      Attributes.Builder attributes =
-          Attributes.newBuilder()
-              .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, context.channel().remoteAddress())
-              .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, context.channel().localAddress());
-      SslHandler tls = context.pipeline().get(SslHandler.class);
-      if (tls != null) {
-        attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
-      }
-      return attributes.build();
+      this.call = new JsonCall<>(method, context.executor(), attributes(context), "", this);
     }
 
     void start(FullHttpRequest request) {
-      Metadata headers = new Metadata();
-      for (String name : HEADERS) {
-        for (String value : request.headers().getAll(name)) {
-          headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
-        }
-      }
       try {
-        Message prototype = (Message) Objects.requireNonNull(prototype());
         List<Message> messages =
             EtcdJson.parse(
                 request.content().toString(StandardCharsets.UTF_8),
-                prototype,
+                call.prototype(),
                 !method.getType().clientSendsOneMessage());
         ServerMethodDefinition<?, ?> handler = server.handler(method.getFullMethodName());
-        call.start(handler, headers, messages);
+        call.start(handler, headers(request));
+        call.receive(messages, true);
       } catch (EtcdException error) {
         end(error.status(), () -> {});
       }
-    }
-
-    private @Nullable Q prototype() {
-      return ((MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller())
-          .getMessagePrototype();
     }
 
     @Override
@@ -313,7 +327,7 @@ public final class JsonConnection extends ChannelDuplexHandler {
     @Override
     public void send(String json) {
       begin();
-      var _ = context.writeAndFlush(new DefaultHttpContent(bytes("{\"result\":" + json + "}\n")));
+      var _ = context.writeAndFlush(new DefaultHttpContent(bytes(EtcdJson.result(json) + "\n")));
     }
 
     private void begin() {

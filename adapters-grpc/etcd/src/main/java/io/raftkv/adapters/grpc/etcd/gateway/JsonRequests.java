@@ -113,12 +113,12 @@ final class JsonRequests extends HttpObjectAggregator {
   }
 
   @Override
-  public void channelInactive(ChannelHandlerContext context) throws Exception {
+  public void handlerRemoved(ChannelHandlerContext context) throws Exception {
     stopTimer();
     unanswered.clear();
     unansweredBytes = 0;
     arrivingBytes = 0;
     share.release();
-    super.channelInactive(context);
+    super.handlerRemoved(context);
   }
 }

@@ -10,12 +10,14 @@ import io.raftkv.protocol.etcd.LockGrpc;
 import io.raftkv.protocol.etcd.MaintenanceGrpc;
 import io.raftkv.protocol.etcd.WatchGrpc;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The paths of etcd's JSON gateway, and their gRPC methods. */
 final class JsonRoutes {
   private static final Map<String, MethodDescriptor<?, ?>> ROUTES = routes();
+  private static final List<String> PREFIXES = List.of("/v3/", "/v3beta/");
 
   private JsonRoutes() {}
 
@@ -80,6 +82,11 @@ final class JsonRoutes {
 
   /** Returns the method for a path; null if there is none. */
   static @Nullable MethodDescriptor<?, ?> method(String path) {
-    return path.startsWith("/v3/") ? ROUTES.get(path.substring("/v3/".length())) : null;
+    for (String prefix : PREFIXES) {
+      if (path.startsWith(prefix)) {
+        return ROUTES.get(path.substring(prefix.length()));
+      }
+    }
+    return null;
   }
 }

@@ -5,14 +5,17 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.raftkv.adapters.grpc.etcd.call.EtcdVersion;
+import io.raftkv.adapters.grpc.etcd.health.HealthChecks;
+import io.raftkv.adapters.grpc.etcd.health.HealthChecks.Check;
 import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.raftkv.application.admission.UseCases;
-import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.budget.ByteBudget;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,8 @@ public final class JsonServer {
 
   static final String JSON = "application/json";
   private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
+  private static final String LIVE = "/livez";
+  private static final String READY = "/readyz";
 
   static final Page NOT_FOUND =
       new Page(404, JSON, EtcdJson.error(Status.NOT_FOUND.withDescription("Not Found")));
@@ -31,6 +36,7 @@ public final class JsonServer {
   private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
   private final UseCases useCases;
   private final EtcdOptions options;
+  private final Supplier<String> metrics;
 
   /** The response to a GET request. */
   record Page(int status, String type, String content) {}
@@ -39,9 +45,14 @@ public final class JsonServer {
    * Creates the server.
    *
    * @param services none for a port that serves only metrics and probes
+   * @param metrics returns the series that follow those of {@link EtcdMetrics}
    */
   public JsonServer(
-      List<ServerServiceDefinition> services, UseCases useCases, EtcdOptions options) {
+      List<ServerServiceDefinition> services,
+      UseCases useCases,
+      EtcdOptions options,
+      Supplier<String> metrics) {
+    this.metrics = metrics;
     this.useCases = useCases;
     this.options = options;
     for (ServerServiceDefinition service : services) {
@@ -77,31 +88,65 @@ public final class JsonServer {
   }
 
   /** Returns what a GET request of the path shows; null if there is nothing. */
-  @Nullable Page page(String path) {
-    NodeStatus status = useCases.node().status();
-    String notReady = status.notReady() == null ? null : status.notReady().message();
-    String fatalCondition =
-        status.fatalCondition() == null ? null : status.fatalCondition().message();
+  @Nullable Page page(String path, Map<String, List<String>> query) {
+    if (path.startsWith(LIVE)) {
+      return probe(new HealthChecks(useCases).liveness(), path.substring(LIVE.length()), query);
+    }
+    if (path.startsWith(READY)) {
+      return probe(new HealthChecks(useCases).readiness(), path.substring(READY.length()), query);
+    }
     return switch (path) {
       case "/version" -> hasApi() ? new Page(200, JSON, VERSION) : null;
-      case "/health" -> new Page(notReady == null ? 200 : 503, JSON, health(notReady));
-      case "/readyz" -> probe(notReady);
-      case "/livez" -> probe(fatalCondition);
+      case "/health" -> health(query);
       case "/metrics" ->
-          options.hasMetrics() ? new Page(200, TEXT, EtcdMetrics.of(useCases)) : null;
+          options.hasMetrics()
+              ? new Page(200, TEXT, EtcdMetrics.of(useCases) + metrics.get())
+              : null;
       default -> null;
     };
   }
 
-  private static Page probe(@Nullable String problem) {
-    return problem == null ? new Page(200, TEXT, "ok\n") : new Page(503, TEXT, problem + "\n");
+  /**
+   * Returns the page of a probe; null for an unknown check.
+   *
+   * @param rest the end of the path: empty for all checks, or a slash and the name of one
+   */
+  private static @Nullable Page probe(
+      List<Check> all, String rest, Map<String, List<String>> query) {
+    List<String> excluded = query.getOrDefault("exclude", List.of());
+    List<Check> checks =
+        all.stream()
+            .filter(
+                check ->
+                    rest.isEmpty()
+                        ? !excluded.contains(check.name())
+                        : rest.equals("/" + check.name()))
+            .toList();
+    if (checks.isEmpty() && !rest.isEmpty()) {
+      return null;
+    }
+    String lines = checks.stream().map(JsonServer::line).collect(Collectors.joining());
+    return checks.stream().allMatch(check -> check.failure() == null)
+        ? new Page(200, TEXT, (query.containsKey("verbose") ? lines : "") + "ok\n")
+        : new Page(503, TEXT, lines + "\n");
   }
 
-  private static String health(@Nullable String reason) {
+  private static String line(Check check) {
+    return check.failure() == null
+        ? "[+]" + check.name() + " ok\n"
+        : "[-]" + check.name() + " failed: " + check.failure() + "\n";
+  }
+
+  private Page health(Map<String, List<String>> query) {
+    String reason =
+        new HealthChecks(useCases)
+            .unhealthyReason(
+                query.getOrDefault("serializable", List.of()).contains("true"),
+                query.getOrDefault("exclude", List.of()));
     JsonObject health = new JsonObject();
     health.addProperty("health", reason == null ? "true" : "false");
     health.addProperty("reason", reason == null ? "" : reason);
-    return health.toString();
+    return new Page(reason == null ? 200 : 503, JSON, health.toString());
   }
 
   /** Returns the HTTP status for an error of gRPC, as other gateways choose it. */

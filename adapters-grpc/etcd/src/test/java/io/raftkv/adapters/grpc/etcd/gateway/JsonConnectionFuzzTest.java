@@ -43,7 +43,8 @@ final class JsonConnectionFuzzTest implements FuzzTarget<List<String>> {
               .map(JsonConnectionFuzzTest::accepting)
               .toList(),
           served.useCases,
-          served.options);
+          served.options,
+          () -> "");
 
   JsonConnectionFuzzTest() throws IOException {}
 

@@ -57,7 +57,8 @@ final class JsonRequestsTest {
             .build();
     channel.freezeTime();
     JsonConnection.addTo(
-        channel.pipeline(), new JsonServer(List.of(puts), served.useCases, served.options));
+        channel.pipeline(),
+        new JsonServer(List.of(puts), served.useCases, served.options, () -> ""));
   }
 
   @AfterEach
