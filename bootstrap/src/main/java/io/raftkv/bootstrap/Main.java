@@ -14,6 +14,7 @@ import java.io.Console;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -86,6 +87,8 @@ public final class Main {
             error, data, error instanceof TlsException ? BAD_CONFIGURATION : CANNOT_RUN);
       }
     }
+    // Without HTTP, a node has only daemon threads while it takes no part in Raft.
+    new Semaphore(0).acquireUninterruptibly();
   }
 
   /**

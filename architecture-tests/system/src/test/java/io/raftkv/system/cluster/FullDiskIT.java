@@ -7,13 +7,19 @@ import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.ClusterProcesses;
 import io.raftkv.system.harness.Clusters;
+import io.raftkv.system.harness.NodeClient;
 import io.raftkv.system.harness.NodeResponse;
+import io.raftkv.system.harness.ServerProcess;
 import io.raftkv.system.network.Loopback;
+import io.raftkv.testkit.LoopbackPort;
 import io.raftkv.testkit.SmallDisk;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a leader with a full disk. */
 final class FullDiskIT {
@@ -21,6 +27,32 @@ final class FullDiskIT {
   private static final int FILL_MIB = 110;
 
   @RegisterExtension final Clusters clusters = new Clusters();
+
+  @Test
+  void aNodeWithoutHttpOutlivesItsFullDisk(@TempDir Path disk) throws Exception {
+    String probes = "http://127.0.0.1:" + LoopbackPort.next();
+    NodeClient node = new NodeClient(NodeClient.connections(), URI.create(probes));
+    try (SmallDisk _ = SmallDisk.mount(disk, DISK_MIB);
+        ServerProcess server =
+            ServerProcess.launch(
+                disk.resolve("data"),
+                "--server.enable-http=false",
+                "--server.enable-grpc=false",
+                "--etcd.listen-urls=http://127.0.0.1:0",
+                "--etcd.metrics-urls=" + probes,
+                "--raft.enabled",
+                "--raft.bootstrap",
+                "--raft.raft-addr=127.0.0.1:" + LoopbackPort.next())) {
+      Await.until(ClusterProcesses.AGREEMENT, "ready", () -> node.get("/readyz").status() == 200);
+      Path fill = Files.write(disk.resolve("fill"), new byte[FILL_MIB << 20]);
+      Await.until(ClusterProcesses.AGREEMENT, "full", () -> node.get("/readyz").status() == 503);
+      server.runFor(Duration.ofSeconds(3)); // the threads of Ratis end meanwhile
+      assertTrue(node.get("/health").body().contains("NOSPACE"));
+      Files.delete(fill);
+      Await.until(ClusterProcesses.AGREEMENT, "back", () -> node.get("/health").status() == 200);
+      assertEquals(0, server.terminate());
+    }
+  }
 
   @Test
   void leavesTheClusterUntilThereIsRoomAgain() throws Exception {
