@@ -5,12 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.only;
+import static org.mockito.Mockito.verify;
 
 import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
@@ -19,6 +24,22 @@ final class PeerCallsTest {
   private static PeerUnreachableException error(CompletableFuture<PeerMessage> response) {
     Throwable cause = assertThrows(CompletionException.class, response::join).getCause();
     return assertInstanceOf(PeerUnreachableException.class, cause);
+  }
+
+  @Test
+  void onlyTheFirstGroupReportsAFailedProbe() throws IOException {
+    String address = "127.0.0.1:" + LoopbackPort.next();
+    PeerObserver observer = mock();
+    try (PeerPair nodes = new PeerPair()) {
+      PeerChannels connections = nodes.connections(null);
+      connections.observe(name -> name.equals("n2") ? observer : PeerObserver.NONE);
+      for (String group : List.of("", "shard-1")) {
+        assertFalse(
+            error(new PeerCalls(connections, group).probe("n2", address, new PeerMessage.Ack()))
+                .wasSent());
+      }
+    }
+    verify(observer, only()).failed();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.raftkv.system.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.Clusters;
 import io.raftkv.system.harness.Fields;
@@ -10,6 +11,7 @@ import io.raftkv.system.harness.NodeClient;
 import io.raftkv.system.harness.NodeResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests that clients of etcd find their own writes at the node to which they sent them. A follower
- * acknowledges writes before it has applied them.
+ * acknowledges writes before it has applied them. Each node also shows its work in the metrics.
  */
 final class EtcdNodesIT {
   private static final int ROUNDS = 60;
@@ -58,6 +60,40 @@ final class EtcdNodesIT {
       Fields found = call(i, "kv/range", read).json().objects("kvs").getFirst();
       assertEquals(base64("v" + i), found.text("value"));
     }
+  }
+
+  @Test
+  void eachNodeFeedsTheSeriesOfEtcdsDashboard() throws IOException {
+    for (int i = 0; i < NODES.size(); i++) {
+      put(i, "v");
+      List<String> series =
+          new ArrayList<>(
+              List.of(
+                  "etcd_disk_wal_fsync_duration_seconds_count",
+                      "etcd_disk_backend_commit_duration_seconds_count",
+                  "etcd_network_client_grpc_received_bytes_total",
+                      "etcd_network_client_grpc_sent_bytes_total",
+                  "grpc_server_started_total{grpc_method=\"Put\"",
+                      "process_resident_memory_bytes"));
+      String other =
+          call(i + 1, "maintenance/status", "{}").json().object("header").text("member_id");
+      String id = Long.toHexString(Long.parseUnsignedLong(other));
+      series.add("etcd_network_peer_sent_bytes_total{To=\"" + id);
+      series.add("etcd_network_peer_received_bytes_total{From=\"" + id);
+      series.add("etcd_network_peer_round_trip_time_seconds_count{To=\"" + id);
+      NodeClient node = NODES.get(i);
+      for (String name : series) {
+        Await.until(
+            Duration.ofSeconds(20), name, () -> isPositive(name, node.get("/metrics").body()));
+      }
+    }
+  }
+
+  private static boolean isPositive(String series, String metrics) {
+    return metrics
+        .lines()
+        .filter(line -> line.startsWith(series))
+        .anyMatch(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))) > 0);
   }
 
   @Test

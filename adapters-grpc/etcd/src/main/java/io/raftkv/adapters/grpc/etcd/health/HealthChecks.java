@@ -16,6 +16,8 @@ public final class HealthChecks {
   private static final Set<String> UNREADABLE =
       Set.of("recovering", "joining", "draining", "removed", "diverged", "outdated");
 
+  private static final Set<String> FULL = Set.of("store_full", "disk_full");
+
   private final UseCases useCases;
   private final @Nullable String fatal;
   private final @Nullable String notReady;
@@ -77,9 +79,9 @@ public final class HealthChecks {
   /** Returns whether the node refuses writes because its store or its disk is full. */
   public boolean isFull() {
     NodeCondition condition = useCases.node().condition();
-    return code.equals("disk_full")
+    return FULL.contains(code)
         || (condition != null
-            && condition.alarms().stream().anyMatch(alarm -> alarm.code().equals("store_full")));
+            && condition.alarms().stream().anyMatch(alarm -> FULL.contains(alarm.code())));
   }
 
   private boolean isCorrupt() {
