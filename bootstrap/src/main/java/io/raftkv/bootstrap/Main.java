@@ -19,6 +19,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.logging.log4j.LogManager;
 
@@ -129,6 +130,8 @@ public final class Main {
             error, data, error instanceof TlsException ? BAD_CONFIGURATION : CANNOT_RUN);
       }
     }
+    // Without HTTP, a node has only daemon threads while it takes no part in Raft.
+    new Semaphore(0).acquireUninterruptibly();
   }
 
   /**

@@ -43,6 +43,7 @@ import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
+import io.raftkv.bootstrap.metrics.EtcdMeters;
 import io.raftkv.bootstrap.metrics.LeaseMeters;
 import io.raftkv.bootstrap.metrics.RaftMeters;
 import io.raftkv.bootstrap.metrics.ValueMeters;
@@ -95,6 +96,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final HeapBudget heap;
   private final MeterRegistry registry;
   private final WalMeters log;
+  private final EtcdMeters etcdMeters;
   private final ConnectionMonitor connections;
   private final NodeCertificates tls;
   private final Environment environment;
@@ -114,6 +116,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
       HeapBudget heap,
       MeterRegistry registry,
       WalMeters log,
+      EtcdMeters etcdMeters,
       ConnectionMonitor connections,
       NodeCertificates tls,
       Environment environment,
@@ -126,6 +129,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.heap = heap;
     this.registry = registry;
     this.log = log;
+    this.etcdMeters = etcdMeters;
     this.connections = connections;
     this.tls = tls;
     this.environment = environment;
@@ -158,7 +162,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             environment,
             watching,
             meters);
-    group.observe(guard);
+    group.observe(etcdMeters.entries(guard));
     meters.count(group.watches()::watches);
     ValueMeters.bind(registry, nodeValues.environment());
     LeaseMeters.bind(registry, group.stateMachine(), group.leaseExpirer());
@@ -221,7 +225,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             environment,
             watching,
             new WatchMeters(registry));
-    group.observe(guard);
+    group.observe(etcdMeters.entries(guard));
     return group;
   }
 
@@ -405,6 +409,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                       .orElse(null)),
               condition::latest);
       connections.add("peer", known.peers());
+      known.observe(etcdMeters::peer);
       network = known;
     }
     return known;

@@ -7,6 +7,7 @@ import io.raftkv.adapters.raft.link.PeerThreads;
 import io.raftkv.adapters.raft.link.ResponseSink;
 import io.raftkv.adapters.raft.message.MessageKinds;
 import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcServer;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
@@ -21,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,7 @@ public final class PeerEndpoint implements AutoCloseable {
   private final RaftRpcHandler raft;
   private final LegacyGrpcServer legacyPlain;
   private final LegacyGrpcServer legacyOverTls;
+  private volatile Function<String, PeerObserver> observers = _ -> PeerObserver.NONE;
   private final Map<String, PeerListener> ports = new HashMap<>(); // guarded by this
 
   /**
@@ -60,6 +63,11 @@ public final class PeerEndpoint implements AutoCloseable {
     raft = new RaftRpcHandler(groups);
     legacyPlain = new LegacyGrpcServer(groups, null);
     legacyOverTls = new LegacyGrpcServer(groups, security);
+  }
+
+  /** Sets what returns the observer for each node's name. */
+  public void observe(Function<String, PeerObserver> byName) {
+    observers = byName;
   }
 
   /** Returns the connections of other nodes, and their limit. */
@@ -117,6 +125,11 @@ public final class PeerEndpoint implements AutoCloseable {
     }
     try {
       PeerMessage message = PeerMessage.of(MessageKinds.message(request.payload()));
+      if (message instanceof PeerMessage.Report status) {
+        sink.observe(observers.apply(status.report().nodeId()));
+      } else if (request.kind() == MessageKinds.SNAPSHOT) {
+        sink.observe(observers.apply(PeerObserver.UNNAMED)); // its connection carries no report
+      }
       if (request.kind() == MessageKinds.MESSAGE) {
         handle(handler, message, sink);
       } else if (request.kind() == MessageKinds.SNAPSHOT
