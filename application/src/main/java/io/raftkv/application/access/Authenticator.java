@@ -27,6 +27,7 @@ final class Authenticator {
   private final Supplier<AuthState> authState;
   private final Tokens tokens;
   private final InstantSource clock;
+  private final TokenRenewals renewals = new TokenRenewals();
 
   Authenticator(Supplier<AuthState> authState, Tokens tokens, InstantSource clock) {
     this.authState = authState;
@@ -65,8 +66,13 @@ final class Authenticator {
     }
     Actor actor = identified.actor();
     return switch (now.resolve(actor, clock.millis())) {
-      case Resolution.Known(Principal principal) ->
-          new Result.Known(principal, revision, identified.expiresMillis());
+      case Resolution.Known(Principal principal) -> {
+        // A revoked token is not renewed, so it expires before the revocation is forgotten.
+        if (identified.toRenew() != null) {
+          renewals.renew(identified.toRenew(), clock.millis());
+        }
+        yield new Result.Known(principal, revision, identified.expiresMillis());
+      }
       case Resolution.Rejected(Denial why) ->
           isFinal(why, actor, now)
               ? new Result.Refused(DenialMessages.of(why))
@@ -91,9 +97,9 @@ final class Authenticator {
   }
 
   /** The user that credentials belong to, and the time at which they expire by themselves. */
-  private record Identified(Actor actor, long expiresMillis) {
+  private record Identified(Actor actor, long expiresMillis, Tokens.@Nullable Claims toRenew) {
     Identified(Actor actor) {
-      this(actor, Long.MAX_VALUE);
+      this(actor, Long.MAX_VALUE, null);
     }
   }
 
@@ -101,9 +107,9 @@ final class Authenticator {
    * Returns whether the token is valid at this time. A token from a clock that was far ahead is
    * invalid, because it would be valid for too long.
    */
-  private boolean isValidNow(Tokens.Claims claims) {
+  private boolean isValidNow(Tokens.Claims claims, boolean isRenewedByUse) {
     long now = clock.millis();
-    return claims.expiresMillis() > now
+    return (isRenewedByUse ? renewals.expiresMillis(claims) : claims.expiresMillis()) > now
         && claims.issuedMillis() <= now + RevokedToken.KEPT_BEYOND_MILLIS;
   }
 
@@ -118,15 +124,18 @@ final class Authenticator {
         }
         yield new Identified(
             new Actor(key.userId(), new Credential.Key(key.id())),
-            key.expiresMillis() == ApiKey.NEVER ? Long.MAX_VALUE : key.expiresMillis());
+            key.expiresMillis() == ApiKey.NEVER ? Long.MAX_VALUE : key.expiresMillis(),
+            null);
       }
-      case Credentials.Bearer(String text) -> {
+      case Credentials.Bearer(String text, boolean isRenewedByUse) -> {
         Tokens.Claims claims = text.length() > TOKEN_CHARS_MAX ? null : tokens.verify(text);
-        yield claims == null || !isValidNow(claims)
-            ? null
-            : new Identified(
-                new Actor(claims.userId(), new Credential.Token(claims.id(), claims.epoch())),
-                claims.expiresMillis());
+        if (claims == null || !isValidNow(claims, isRenewedByUse)) {
+          yield null;
+        }
+        Actor actor = new Actor(claims.userId(), new Credential.Token(claims.id(), claims.epoch()));
+        yield isRenewedByUse
+            ? new Identified(actor, Long.MAX_VALUE, claims)
+            : new Identified(actor, claims.expiresMillis(), null);
       }
       case Credentials.Certificate(String name) -> {
         User user = now.user(name);

@@ -40,7 +40,19 @@ public sealed interface Credentials {
     }
   }
 
-  record Bearer(String text) implements Credentials {
+  /**
+   * A token from a login.
+   *
+   * @param isRenewedByUse whether the token's lifetime counts from its last such use at this node,
+   *     and ends no call that is under way. That is for clients of etcd, which cannot ask for a new
+   *     token with the old one
+   */
+  record Bearer(String text, boolean isRenewedByUse) implements Credentials {
+    /** Creates credentials that end when the token expires. */
+    public Bearer(String text) {
+      this(text, false);
+    }
+
     @Override
     public String toString() {
       return "Bearer";

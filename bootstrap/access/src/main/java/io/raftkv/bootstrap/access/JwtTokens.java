@@ -64,6 +64,7 @@ public final class JwtTokens implements Tokens {
               JWT.require(algorithm(secret))
                   .withIssuer(ISSUER)
                   .withClaimPresence("exp")
+                  .acceptExpiresAt(Integer.MAX_VALUE) // the caller knows of renewals, and decides
                   .withClaimPresence("iat")
                   .ignoreIssuedAt() // the issuing node's clock may be ahead
                   .withClaimPresence("jti");
@@ -175,6 +176,7 @@ public final class JwtTokens implements Tokens {
             || epoch == null
             || issued == null
             || expires == null
+            || expires <= issued
         ? null
         : new Claims(id, userId, name, role, epoch, issued, Math.min(expires, issued + lifeMillis));
   }

@@ -180,4 +180,27 @@ final class TokenLifeTest {
     assertNull(authState.apply(new AccessChange.SetPassword(USER, "other", 3, START)));
     assertRefused("the token was revoked", reply(access));
   }
+
+  private AuthReply useAt(long time) {
+    millis.set(time);
+    return access.authenticate(
+        new Credentials.Bearer(token, true), Origin.of("192.0.2.1", false, "request"));
+  }
+
+  @Test
+  void useRenewsATokenOnlyForCallersWhoAskForThat() {
+    for (int uses = 1; uses <= 3; uses++) {
+      assertInstanceOf(AuthReply.Admitted.class, useAt(START + uses * (HOUR - 1)));
+    }
+    assertRefused("the token is not valid, or has expired", reply(access));
+    assertRefused("the token is not valid, or has expired", useAt(millis.get() + HOUR));
+  }
+
+  @Test
+  void useDoesNotRenewARevokedToken() {
+    assertNull(
+        authState.apply(new AccessChange.Revoke(new RevokedToken(TOKEN, USER, START + 2 * HOUR))));
+    assertRefused("the token was revoked", useAt(START + HOUR - 1));
+    assertRefused("the token is not valid, or has expired", useAt(START + HOUR));
+  }
 }
