@@ -1,5 +1,6 @@
 package io.raftkv.application.syntax;
 
+import io.raftkv.domain.access.User;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
-import java.util.regex.Pattern;
 import javax.naming.InvalidNameException;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
@@ -21,11 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the name of a client from its certificate. */
 public final class CertificateName {
-  /**
-   * The names that are valid. Other characters can make a name look like another one to people, or
-   * end the name early for other programs.
-   */
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@-]{1,64}");
 
   /** The names of certificates in use, since gRPC asks for one with each call. */
   private static final Map<X509Certificate, Optional<String>> KNOWN =
@@ -69,9 +64,7 @@ public final class CertificateName {
     } catch (NamingException e) {
       throw new IllegalStateException("attributes in memory are there", e);
     }
-    return names.size() == 1
-            && names.getFirst() instanceof String name
-            && NAME.matcher(name).matches()
+    return names.size() == 1 && names.getFirst() instanceof String name && User.isName(name)
         ? name
         : null;
   }

@@ -135,4 +135,10 @@ public sealed interface AccessChange {
   private static int approximateBytes(ApiKey key) {
     return 128 + ApiKey.NAME_BYTES_MAX + key.scope().bytes();
   }
+
+  /** Returns whether the change adds a user or role with a name that version 0.2.0 cannot read. */
+  default boolean addsExtendedName() {
+    return (this instanceof AddUser(User user) && user.hasExtendedName())
+        || (this instanceof AddRole(NamedRole role) && role.hasExtendedName());
+  }
 }

@@ -40,6 +40,8 @@ public record User(
   /** The largest number of named roles. */
   public static final int ROLES_MAX = 100;
 
+  private static final String EXTENDED_CHARS = ":/+=";
+
   /** Sorts the roles. Rejects invalid fields, and an admin with a limited scope. */
   public User {
     roles = roles.stream().distinct().sorted().toList();
@@ -95,7 +97,15 @@ public record User(
     return scope.equals(Scope.NONE);
   }
 
-  /** Returns whether the text is a valid name: 1 to 64 ASCII letters, digits, or any of . _ @ - */
+  /** Returns whether a valid name has a character that version 0.2.0 refuses. */
+  static boolean isExtendedName(String name) {
+    return name.chars().anyMatch(c -> EXTENDED_CHARS.indexOf(c) >= 0);
+  }
+
+  /**
+   * Returns whether the text is a valid name: 1 to 64 ASCII letters, digits, or any of . _ @ - : /
+   * + =
+   */
   public static boolean isName(String text) {
     if (text.isEmpty() || text.length() > NAME_CHARS_MAX) {
       return false;
@@ -109,7 +119,8 @@ public record User(
               || c == '.'
               || c == '_'
               || c == '@'
-              || c == '-';
+              || c == '-'
+              || EXTENDED_CHARS.indexOf(c) >= 0;
       if (!fits) {
         return false;
       }
