@@ -71,6 +71,7 @@ final class BatchFormat {
       case Command.ShardOp(ShardCommand step) -> ShardCodec.needsFifthFormat(step);
       case Command.Authenticated authenticated -> needsFifth(authenticated.command());
       case Command.GrantLease grant -> grant.owner() != null;
+      case Command.ChangeAccess(AccessChange change) -> change.addsExtendedName();
       default -> false;
     };
   }

@@ -185,7 +185,9 @@ public final class SnapshotWriter {
     if (image.shards().contains(new ShardEntry.RequiresFences())) {
       return SnapshotFormat.VERSION_WITH_FENCES;
     }
-    if (hasOwners(image) || image.shards().contains(new ShardEntry.KeepsExpired())) {
+    if (hasOwners(image)
+        || image.authEntries().stream().anyMatch(AuthEntry::hasExtendedName)
+        || image.shards().contains(new ShardEntry.KeepsExpired())) {
       return SnapshotFormat.VERSION_WITH_OWNERS;
     }
     if (!image.shards().isEmpty()) {
