@@ -43,6 +43,7 @@ final class WatchLoop {
   private final List<Subscription> deliveredInTurn = new ArrayList<>();
   private volatile int count;
   private long dispatched; // up to here, each change of a synced watch is delivered or due
+  private long dispatchedAtTick;
 
   /**
    * Creates a loop without watches.
@@ -89,6 +90,8 @@ final class WatchLoop {
     count = all.size(); // set first: a later publication wakes the loop
     if (first) {
       dispatched = stateMachine.view().revision(); // no watch needs earlier changes
+      dispatchedAtTick = dispatched;
+      stateMachine.history().compacted().keepAfter(dispatched);
     } else {
       dispatch();
     }
@@ -129,7 +132,7 @@ final class WatchLoop {
     long published = stateMachine.view().revision();
     ChangeHistory history = stateMachine.history(); // read after the view
     while (dispatched < published) {
-      Changes changes = history.at(dispatched + 1);
+      Changes changes = changesAt(history, dispatched + 1);
       long next = history.afterBump(dispatched + 1);
       if (changes == null && next > dispatched + 1) {
         dispatched =
@@ -149,6 +152,12 @@ final class WatchLoop {
         collect(changes);
       }
     }
+  }
+
+  /** Returns the changes of a revision for an open watch, even if they were compacted just now. */
+  private static @Nullable Changes changesAt(ChangeHistory history, long revision) {
+    Changes changes = history.at(revision);
+    return changes == null ? history.compacted().at(revision) : changes;
   }
 
   private void collect(Changes changes) {
@@ -267,7 +276,7 @@ final class WatchLoop {
       if (watch.nextRevision() > dispatched) {
         continue;
       }
-      Changes changes = history.at(watch.nextRevision());
+      Changes changes = changesAt(history, watch.nextRevision());
       if (changes == null) {
         endCompacted(watch);
         return;
@@ -313,6 +322,10 @@ final class WatchLoop {
       return;
     }
     dispatch();
+    if (!all.isEmpty()) { // so a watch that is behind has a whole tick to get past a compaction
+      stateMachine.history().compacted().keepAfter(dispatchedAtTick);
+      dispatchedAtTick = dispatched;
+    }
     long now = nanoTime.getAsLong();
     for (Subscription watch : List.copyOf(all)) {
       step(watch, one -> tick(one, now));
@@ -328,7 +341,9 @@ final class WatchLoop {
       if (watch.isQuiet(now) && watch.isReady() && isUpToDate(watch)) {
         var _ = deliver(watch, new WatchSignal.Progress(dispatched));
       }
-    } else if (watch.initial() == null && watch.nextRevision() <= stateMachine.history().floor()) {
+    } else if (watch.initial() == null
+        && watch.nextRevision() <= stateMachine.history().floor()
+        && changesAt(stateMachine.history(), watch.nextRevision()) == null) {
       endCompacted(watch); // even if the watcher never becomes ready again
     }
   }
@@ -401,6 +416,9 @@ final class WatchLoop {
     }
     watch.state(Subscription.State.ENDED);
     all.remove(watch);
+    if (all.isEmpty()) {
+      stateMachine.history().compacted().keepAfter(Long.MAX_VALUE);
+    }
     count = all.size();
     return true;
   }

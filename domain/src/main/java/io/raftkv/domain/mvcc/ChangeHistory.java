@@ -32,6 +32,7 @@ public final class ChangeHistory {
   private final AtomicLong bytes = new AtomicLong(); // other threads only read it
   private final AtomicLong evicted = new AtomicLong();
   private volatile long evictedAtMillis;
+  private final CompactedChanges compacted = new CompactedChanges();
 
   /**
    * The bytes of values that have left the store without a change, by the revision that has them.
@@ -105,6 +106,7 @@ public final class ChangeHistory {
   @DomainOnly
   public void dropUpTo(long revision) {
     while (floor < Math.min(revision, newest - 1)) {
+      compacted.offer(at(floor + 1), limitBytes());
       dropOldest();
     }
   }
@@ -114,8 +116,14 @@ public final class ChangeHistory {
   public void dropIfReplacing(long revision) {
     Changes oldest = revision == floor + 1 ? at(revision) : null;
     if (oldest != null && oldest.changes().stream().anyMatch(change -> change.before() != null)) {
+      compacted.offer(oldest, limitBytes());
       dropOldest();
     }
+  }
+
+  /** Returns the compacted changes that are kept for open watches. */
+  public CompactedChanges compacted() {
+    return compacted;
   }
 
   /** Returns the newest revision whose changes, like all earlier ones, have been dropped. */
