@@ -1,5 +1,6 @@
 package io.raftkv.application.group;
 
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
@@ -240,5 +241,12 @@ public final class Group {
 
   public WatchHub watches() {
     return watches;
+  }
+
+  /**
+   * Returns whether the group refuses writes because the disk has no room for its log or values.
+   */
+  public boolean isDiskFull() {
+    return store.isDiskFull() || replication.log().unavailableReason() == Refusal.DISK_FULL;
   }
 }

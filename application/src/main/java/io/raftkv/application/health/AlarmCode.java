@@ -11,6 +11,8 @@ public enum AlarmCode {
   STORE_ALMOST_FULL("the store is almost full", "the store has enough room again"),
   /** The disk with the node's data has little room. */
   DISK_ALMOST_FULL("the disk is almost full", "the disk has enough room again"),
+  /** Writes are refused for lack of room on the disk. */
+  DISK_FULL("the disk is full", null),
   /** The cluster takes no writes. */
   NO_LEADER("the cluster has no leader", "the cluster has a leader again"),
   /** Another member is away. */

@@ -114,6 +114,13 @@ public final class AlarmRules {
             : null);
   }
 
+  /** Evaluates whether the node refuses writes because its disk is full. */
+  public void diskFull(boolean isFull) {
+    alarms.set(
+        AlarmCode.DISK_FULL,
+        isFull ? "the disk is full; make room, and the node accepts writes again" : null);
+  }
+
   private boolean exceeds(AlarmCode code, long share, long limit) {
     return share >= (alarms.has(code) ? limit - SLACK : limit);
   }

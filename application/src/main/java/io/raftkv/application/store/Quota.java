@@ -116,6 +116,10 @@ final class Quota {
     return values.isDiskLow();
   }
 
+  boolean isDiskFull() {
+    return values.isDiskLow() || values.unavailableReason() == Refusal.DISK_FULL;
+  }
+
   /** Returns why the disk cannot take the command's values; null if it can. */
   @Nullable Refusal diskRefusal(Command command) {
     if (values.isDiskLow() && MemoryEstimate.mostAdded(command) > 0) {

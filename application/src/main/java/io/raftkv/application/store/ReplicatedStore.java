@@ -221,6 +221,11 @@ public final class ReplicatedStore implements KeyValueStore {
     return new ReplicatedStore(base, sender.authContext(), sender.trace(), nextEpoch);
   }
 
+  /** Returns whether the disk has no room for more values. */
+  public boolean isDiskFull() {
+    return quota.isDiskFull();
+  }
+
   /** Returns the memory that the keys may still take, in bytes. */
   public long roomBytes() {
     return quota.heapRoom() <= 0 || quota.isDiskLow() ? 0 : Math.max(0, quota.room());
