@@ -94,6 +94,7 @@ final class AlarmMonitor {
       rules.store(statistics, ShardedStatistics.refusedForRoom(groups));
     }
     rules.disk(freeBytes, disk == null ? -1 : disk.sizeBytes());
+    rules.diskFull(groups.first().isDiskFull());
     rules.connections(connections.warning());
     tls.ifPresent(own -> rules.certificate(own.expiresAt(), clock.instant()));
     rules.masterKey(encryption.problem());
