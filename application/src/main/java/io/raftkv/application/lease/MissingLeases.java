@@ -61,11 +61,10 @@ public record MissingLeases(Set<Long> ids, RandomGenerator random) {
   }
 
   private OrderedTransaction replacedIn(OrderedTransaction transaction) {
-    return new OrderedTransaction(
+    return transaction.with(
         transaction.conditions(),
         transaction.then().stream().map(this::operation).toList(),
-        transaction.otherwise().stream().map(this::operation).toList(),
-        transaction.readBytes());
+        transaction.otherwise().stream().map(this::operation).toList());
   }
 
   private Transaction.Operation operation(Transaction.Operation operation) {

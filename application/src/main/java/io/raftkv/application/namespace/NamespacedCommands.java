@@ -58,7 +58,7 @@ final class NamespacedCommands {
   }
 
   OrderedTransaction transaction(OrderedTransaction transaction) {
-    return new OrderedTransaction(
+    return transaction.with(
         transaction.conditions().stream()
             .map(
                 one ->
@@ -66,8 +66,7 @@ final class NamespacedCommands {
                         namespace.toStore(one.range()), one.relation(), one.operand()))
             .toList(),
         transaction.then().stream().map(this::operation).toList(),
-        transaction.otherwise().stream().map(this::operation).toList(),
-        transaction.readBytes());
+        transaction.otherwise().stream().map(this::operation).toList());
   }
 
   private OrderedTransaction.Operation operation(OrderedTransaction.Operation operation) {

@@ -32,7 +32,8 @@ final class NamespacedWatches implements Watches {
             query.delivered(),
             query.initial(),
             query.progressInterval(),
-            query.resume()),
+            query.resume(),
+            query.mayStartStale()),
         new Watcher() {
           @Override
           public boolean isReady() {

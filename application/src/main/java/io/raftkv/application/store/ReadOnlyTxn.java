@@ -32,7 +32,7 @@ final class ReadOnlyTxn {
       ReplicatedStore store, StateMachine stateMachine, OrderedTransaction transaction) {
     TxnTree conditions = OrderedTxnValidator.tree(transaction);
     return store
-        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .whenReadable(transaction.isStale() ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE)
         .thenCompose(
             reached ->
                 reached.refusal() == null

@@ -19,6 +19,7 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -298,10 +299,11 @@ public final class OrderedResults {
 
     Reading(Operation.Read read) {
       this.read = read;
+      NavigableMap<Key, Changed> own =
+          read.range().isEmpty() ? new TreeMap<>() : read.range().within(changed);
       this.written =
-          (read.reverse() ? changed.descendingMap() : changed)
+          (read.reverse() ? own.descendingMap() : own)
               .entrySet().stream()
-                  .filter(entry -> read.range().contains(entry.getKey()))
                   .flatMap(entry -> existing(entry.getKey(), entry.getValue().now()))
                   .iterator();
     }

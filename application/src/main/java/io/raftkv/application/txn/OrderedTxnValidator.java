@@ -16,9 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks an ordered transaction, and makes the tree to propose for it, which has no reads. */
 public final class OrderedTxnValidator {
+  private final long listMax;
   private int operations;
 
-  private OrderedTxnValidator() {}
+  private OrderedTxnValidator(int listMax) {
+    this.listMax = listMax;
+  }
 
   /** The keys that a list can write and delete, whatever its conditions choose. */
   private record Reach(Set<Key> written, List<KeyRange> deleted) {
@@ -52,7 +55,7 @@ public final class OrderedTxnValidator {
 
   /** Returns why the transaction is not valid, or null if it is. */
   public static @Nullable InvalidReason validate(OrderedTransaction transaction) {
-    OrderedTxnValidator validator = new OrderedTxnValidator();
+    OrderedTxnValidator validator = new OrderedTxnValidator(transaction.listMax());
     InvalidReason size = validator.size(transaction, 1);
     return size == null && reach(transaction) == null ? InvalidReason.DUPLICATE_KEY : size;
   }
@@ -61,14 +64,15 @@ public final class OrderedTxnValidator {
     if (depth > TxnTree.DEPTH_MAX) {
       return InvalidReason.TOO_DEEP;
     }
-    if (transaction.conditions().size() > OrderedTransaction.LIST_MAX) {
+    if (transaction.conditions().size() > listMax) {
       return InvalidReason.TOO_MANY_OPERATIONS;
     }
     for (boolean succeeded : List.of(true, false)) {
       List<Operation> list = transaction.chosen(succeeded);
       operations += list.size();
-      if (list.size() > OrderedTransaction.LIST_MAX
-          || operations > OrderedTransaction.OPERATIONS_MAX) {
+      if (list.size() > listMax
+          || operations
+              > listMax * OrderedTransaction.OPERATIONS_MAX / OrderedTransaction.LIST_MAX) {
         return InvalidReason.TOO_MANY_OPERATIONS;
       }
       for (Operation operation : list) {

@@ -7,10 +7,12 @@ import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,6 +38,9 @@ public final class WatchHub implements PermittedWatches {
    * published.
    */
   private static final Duration TICK = Duration.ofMillis(500);
+
+  /** The time for which a watch that may start stale waits for a quorum. */
+  private static final Duration QUORUM_WAIT = Duration.ofSeconds(1);
 
   private final StateMachine stateMachine;
   private final WatchLoop loop;
@@ -141,12 +146,8 @@ public final class WatchHub implements PermittedWatches {
     } else if (loop.count() >= WATCHES_MAX) {
       begin(subscription, Refusal.OVERLOADED);
     } else {
-      // A watch from a given revision needs no barrier. Any other watch must report everything
-      // later than this call, and nothing earlier.
-      ReadConsistency consistency =
-          query.startRevision() > 0 ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE;
       var _ =
-          gate.whenReadable(consistency)
+          whenStartable(query)
               .whenComplete(
                   (reached, error) -> {
                     // Clients may write before the thread of the watches has time for this one.
@@ -155,6 +156,28 @@ public final class WatchHub implements PermittedWatches {
                   });
     }
     return new Handle(subscription);
+  }
+
+  /**
+   * Waits for the state at which a watch begins. A watch from a given revision needs no barrier.
+   * Any other watch must report everything later than this call, and nothing earlier.
+   */
+  private CompletableFuture<ReadBarrier.Reached> whenStartable(WatchQuery query) {
+    if (query.startRevision() > 0) {
+      return gate.whenReadable(ReadConsistency.STALE);
+    }
+    CompletableFuture<ReadBarrier.Reached> current =
+        gate.whenReadable(ReadConsistency.LINEARIZABLE);
+    if (!query.mayStartStale()) {
+      return current;
+    }
+    CompletableFuture<Boolean> confirmed =
+        current.handle((reached, error) -> error == null && reached.refusal() == null);
+    if (!confirmed.isDone()) {
+      schedule(QUORUM_WAIT, () -> confirmed.complete(false));
+    }
+    return confirmed.thenCompose(
+        isConfirmed -> isConfirmed ? current : gate.whenReadable(ReadConsistency.STALE));
   }
 
   private void begin(Subscription subscription, @Nullable Refusal refusal) {

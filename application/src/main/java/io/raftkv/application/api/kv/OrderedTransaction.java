@@ -22,13 +22,22 @@ import java.util.stream.Stream;
  * @param readBytes the greatest size of all keys and values to return, in bytes; a single value may
  *     be larger. Ranges with a limit end early to stay below it. A transaction that would read more
  *     is refused before it writes. A transaction within another one has no limit of its own
+ * @param listMax the greatest number of conditions, and of operations in one list; at least {@link
+ *     #LIST_MAX}. Only that of the outermost transaction counts
+ * @param isStale whether a transaction without writes is a {@linkplain ReadConsistency#STALE stale}
+ *     read. Only for stores without shards
  */
 public record OrderedTransaction(
-    List<Condition> conditions, List<Operation> then, List<Operation> otherwise, long readBytes) {
-  /** The greatest number of conditions, and of operations in one list. */
+    List<Condition> conditions,
+    List<Operation> then,
+    List<Operation> otherwise,
+    long readBytes,
+    int listMax,
+    boolean isStale) {
+  /** The usual limit of conditions, and of operations in one list. */
   public static final int LIST_MAX = 128;
 
-  /** The greatest number of operations in all lists together. */
+  /** The usual limit of operations in all lists together. It grows with {@code listMax}. */
   public static final int OPERATIONS_MAX = 1_024;
 
   /**
@@ -46,7 +55,14 @@ public record OrderedTransaction(
     this(conditions, then, otherwise, USUAL_READ_BYTES);
   }
 
+  /** Creates a linearizable transaction with the usual limits of operations. */
+  public OrderedTransaction(
+      List<Condition> conditions, List<Operation> then, List<Operation> otherwise, long readBytes) {
+    this(conditions, then, otherwise, readBytes, LIST_MAX, false);
+  }
+
   public OrderedTransaction {
+    listMax = Math.max(LIST_MAX, listMax); // older nodes send none
     conditions = List.copyOf(conditions);
     then = List.copyOf(then);
     otherwise = List.copyOf(otherwise);
@@ -116,7 +132,15 @@ public record OrderedTransaction(
 
   /** Returns the same transaction with a limit for its reads that is at most this one. */
   public OrderedTransaction readingAtMost(long bytes) {
-    return new OrderedTransaction(conditions, then, otherwise, Math.min(readBytes, bytes));
+    return new OrderedTransaction(
+        conditions, then, otherwise, Math.min(readBytes, bytes), listMax, isStale);
+  }
+
+  /** Returns a transaction with other lists, and the same limits and consistency. */
+  public OrderedTransaction with(
+      List<Condition> newConditions, List<Operation> newThen, List<Operation> newOtherwise) {
+    return new OrderedTransaction(
+        newConditions, newThen, newOtherwise, readBytes, listMax, isStale);
   }
 
   private Stream<Operation> operations() {

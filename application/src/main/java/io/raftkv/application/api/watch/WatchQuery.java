@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param progressInterval the time without a change after which the watch reports its progress
  * @param resume the position after which the watch continues; null if it has none. Not allowed with
  *     a start revision or the current keys
+ * @param mayStartStale whether a watch without a start revision begins at this node's state if no
+ *     quorum confirms that state soon. Only for stores without shards
  */
 public record WatchQuery(
     KeyRange range,
@@ -27,7 +29,8 @@ public record WatchQuery(
     int delivered,
     boolean initial,
     Duration progressInterval,
-    @Nullable ResumeToken resume) {
+    @Nullable ResumeToken resume,
+    boolean mayStartStale) {
   /** The progress interval of watchers who do not choose one. */
   public static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
@@ -41,6 +44,18 @@ public record WatchQuery(
       throw new IllegalArgumentException(
           "a watch starts at a revision or with the keys as they are");
     }
+  }
+
+  /** Creates a query that needs a quorum to begin at the present. */
+  public WatchQuery(
+      KeyRange range,
+      Set<KeyChange.Kind> kinds,
+      long startRevision,
+      int delivered,
+      boolean initial,
+      Duration progressInterval,
+      @Nullable ResumeToken resume) {
+    this(range, kinds, startRevision, delivered, initial, progressInterval, resume, false);
   }
 
   /** Creates a query without a resume token. */

@@ -68,11 +68,10 @@ public final class ClusterTime {
   }
 
   private static OrderedTransaction shifted(OrderedTransaction transaction, ClockCorrection by) {
-    return new OrderedTransaction(
+    return transaction.with(
         transaction.conditions(),
         transaction.then().stream().map(operation -> shifted(operation, by)).toList(),
-        transaction.otherwise().stream().map(operation -> shifted(operation, by)).toList(),
-        transaction.readBytes());
+        transaction.otherwise().stream().map(operation -> shifted(operation, by)).toList());
   }
 
   private static OrderedTransaction.Operation shifted(

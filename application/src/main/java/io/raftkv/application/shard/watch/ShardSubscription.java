@@ -101,7 +101,9 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
         position + 1,
         delivered,
         isListing,
-        watch.isDivided() && interval.compareTo(FRESH) > 0 ? FRESH : interval);
+        watch.isDivided() && interval.compareTo(FRESH) > 0 ? FRESH : interval,
+        null,
+        asked.mayStartStale());
   }
 
   @Override
