@@ -11,11 +11,18 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.raftkv.adapters.grpc.etcd.call.EtcdMethodRules;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
+import io.raftkv.application.api.admin.Alarm;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.protocol.etcd.AlarmMember;
+import io.raftkv.protocol.etcd.AlarmRequest;
 import io.raftkv.protocol.etcd.AuthGrpc;
 import io.raftkv.protocol.etcd.CampaignRequest;
 import io.raftkv.protocol.etcd.CampaignResponse;
 import io.raftkv.protocol.etcd.ClusterGrpc;
+import io.raftkv.protocol.etcd.DeleteRangeRequest;
 import io.raftkv.protocol.etcd.ElectionGrpc;
+import io.raftkv.protocol.etcd.HashKVRequest;
 import io.raftkv.protocol.etcd.KVGrpc;
 import io.raftkv.protocol.etcd.LeaderKey;
 import io.raftkv.protocol.etcd.LeaderRequest;
@@ -25,6 +32,7 @@ import io.raftkv.protocol.etcd.LeaseTimeToLiveRequest;
 import io.raftkv.protocol.etcd.LeaseTimeToLiveResponse;
 import io.raftkv.protocol.etcd.LockGrpc;
 import io.raftkv.protocol.etcd.LockRequest;
+import io.raftkv.protocol.etcd.LockResponse;
 import io.raftkv.protocol.etcd.MaintenanceGrpc;
 import io.raftkv.protocol.etcd.ProclaimRequest;
 import io.raftkv.protocol.etcd.PutRequest;
@@ -39,6 +47,7 @@ import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,7 +81,7 @@ final class ServicesTest {
       for (MethodDescriptor<?, ?> method : service.getMethods()) {
         String name = method.getFullMethodName();
         assertTrue(
-            EtcdMethodRules.TABLE.isOpen(name) || EtcdMethodRules.TABLE.action(name) != null, name);
+            EtcdMethodRules.isOpen(name) || EtcdMethodRules.TABLE.action(name) != null, name);
       }
     }
   }
@@ -186,5 +195,52 @@ final class ServicesTest {
     assertArrayEquals(
         MessageDigest.getInstance("SHA-256").digest(file),
         Arrays.copyOfRange(all.toByteArray(), file.length, all.size()));
+  }
+
+  @Test
+  void aHoldersSecondLockWritesNothing() {
+    LockGrpc.LockBlockingStub locks = LockGrpc.newBlockingStub(served.channel);
+    LockRequest request =
+        LockRequest.newBuilder()
+            .setName(ByteString.copyFromUtf8("job"))
+            .setLease(grant(60))
+            .build();
+    LockResponse first = locks.lock(request);
+    assertEquals(first, locks.lock(request));
+    var _ =
+        KVGrpc.newBlockingStub(served.channel)
+            .deleteRange(DeleteRangeRequest.newBuilder().setKey(first.getKey()).build());
+    assertEquals(4, locks.lock(request).getHeader().getRevision());
+  }
+
+  @Test
+  void theHashOfARevisionStaysAfterLaterWrites() {
+    var maintenance = MaintenanceGrpc.newBlockingStub(served.channel);
+    for (int revision = 1; revision <= 2; revision++) {
+      HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
+      int before = maintenance.hashKV(request).getHash();
+      var _ =
+          KVGrpc.newBlockingStub(served.channel)
+              .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
+      assertEquals(before, maintenance.hashKV(request).getHash());
+    }
+  }
+
+  @Test
+  void aFullDiskOrStoreIsOneAlarm() {
+    var maintenance = MaintenanceGrpc.newBlockingStub(served.channel);
+    Alarm disk = new Alarm("disk_full", "", 0);
+    for (List<Alarm> alarms :
+        List.of(List.of(disk), List.of(disk, new Alarm("store_full", "", 0)))) {
+      NodeCondition full = new NodeCondition(0, 0, 0, 0, 0, 0, 0, "", alarms, List.of());
+      served.cluster.members =
+          List.of(
+              new Cluster.Member(
+                  "n2", "", true, "follower", null, null, 0, 0, 0, null, full, Map.of()));
+      AlarmMember raised = maintenance.alarm(AlarmRequest.getDefaultInstance()).getAlarms(0);
+      assertEquals(
+          List.of("memberID:" + Long.toUnsignedString(raised.getMemberID()) + " alarm:NOSPACE"),
+          maintenance.status(StatusRequest.getDefaultInstance()).getErrorsList());
+    }
   }
 }

@@ -21,6 +21,7 @@ import io.raftkv.protocol.etcd.AlarmResponse;
 import io.raftkv.protocol.etcd.AlarmType;
 import io.raftkv.protocol.etcd.DefragmentRequest;
 import io.raftkv.protocol.etcd.DefragmentResponse;
+import io.raftkv.protocol.etcd.DowngradeInfo;
 import io.raftkv.protocol.etcd.DowngradeRequest;
 import io.raftkv.protocol.etcd.DowngradeResponse;
 import io.raftkv.protocol.etcd.HashKVRequest;
@@ -74,6 +75,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
             .setHeader(responseHeaders.now())
             .setVersion(EtcdVersion.API)
             .setStorageVersion(EtcdVersion.API)
+            .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
             .setDbSize(bytes)
             .setDbSizeInUse(bytes)
             .setDbSizeQuota(memory.quotaBytes())
@@ -85,6 +87,10 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
       status.addErrors("etcdserver: no leader");
     } else {
       status.setLeader(ResponseHeaders.id(leader));
+    }
+    for (AlarmMember alarm : alarms(AlarmType.NONE).getAlarmsList()) {
+      status.addErrors(
+          "memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:" + alarm.getAlarm());
     }
     NodeCondition condition = filter.of(useCases.node().condition());
     if (condition != null) {
@@ -135,12 +141,15 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
     for (var alarm : condition.alarms()) {
       AlarmType type =
           switch (alarm.code()) {
-            case "store_full" -> AlarmType.NOSPACE;
+            case "store_full", "disk_full" -> AlarmType.NOSPACE;
             case "state_differs" -> AlarmType.CORRUPT;
             default -> AlarmType.NONE; // etcd has no such alarm
           };
-      if (type != AlarmType.NONE && (requested == AlarmType.NONE || requested == type)) {
-        response.addAlarms(AlarmMember.newBuilder().setMemberID(member).setAlarm(type));
+      AlarmMember raised = AlarmMember.newBuilder().setMemberID(member).setAlarm(type).build();
+      if (type != AlarmType.NONE
+          && (requested == AlarmType.NONE || requested == type)
+          && !response.getAlarmsList().contains(raised)) {
+        response.addAlarms(raised);
       }
     }
   }

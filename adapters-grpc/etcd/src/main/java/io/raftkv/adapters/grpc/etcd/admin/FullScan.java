@@ -6,6 +6,7 @@ import io.raftkv.adapters.grpc.etcd.call.CallContext;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
 import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
+import io.raftkv.adapters.grpc.etcd.call.ReadYourWrites;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.adapters.grpc.etcd.lease.EtcdLeaseService;
 import io.raftkv.application.admission.Admission;
@@ -15,6 +16,7 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.Command;
@@ -78,7 +80,7 @@ public final class FullScan {
   /** Reads all keys, and responds with their hash on a thread that may wait for their values. */
   <R> CompletableFuture<R> hash(
       Admission.Granted caller, long revision, BiFunction<PageReply.Page, Integer, R> response) {
-    return read(caller, revision)
+    return (revision == 1 ? readEmpty(caller) : read(caller, revision))
         .thenCompose(
             page -> {
               Runnable unpin = pin(page);
@@ -86,6 +88,22 @@ public final class FullScan {
                   .thenApplyAsync(all -> response.apply(all, hash(all)), scans)
                   .whenComplete((_, _) -> unpin.run());
             });
+  }
+
+  /** Reads the store before its first write. A scan cannot name that revision. */
+  private static CompletableFuture<PageReply.Page> readEmpty(Admission.Granted caller) {
+    return caller
+        .store()
+        .getAt(ReadYourWrites.anyKey(KeyRange.ALL), 0, ReadConsistency.LINEARIZABLE)
+        .thenApply(
+            reply ->
+                switch (reply) {
+                  case ReadReply.NotFound(long now) ->
+                      new PageReply.Page(List.of(), false, 0, 0, now);
+                  case ReadReply.Found _ ->
+                      throw new IllegalStateException("an empty store has no key");
+                  case ReadFailure failure -> throw new EtcdException(EtcdErrors.of(failure));
+                });
   }
 
   /** Keeps the values, since writes and a compaction may overtake a long read. */

@@ -15,6 +15,7 @@ import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.api.auth.Sessions;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
@@ -57,6 +58,7 @@ import io.raftkv.protocol.etcd.AuthenticateRequest;
 import io.raftkv.protocol.etcd.AuthenticateResponse;
 import io.raftkv.protocol.etcd.Permission;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -81,21 +83,20 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
     this.roles = useCases.roles();
   }
 
-  /** Responds to admins only once authentication is enabled, as etcd does. */
+  /** Responds to everybody, since clients find out here whether they must log in. */
   @Override
   public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> client) {
-    EtcdResponder.of(
+    EtcdResponder.send(
         client,
-        _ ->
-            roles
-                .status()
-                .thenApply(
-                    status ->
-                        AuthStatusResponse.newBuilder()
-                            .setHeader(responseHeaders.now())
-                            .setEnabled(status.enabled())
-                            .setAuthRevision(1 + status.revision()) // etcd begins with 1
-                            .build()));
+        roles
+            .status()
+            .thenApply(
+                status ->
+                    AuthStatusResponse.newBuilder()
+                        .setHeader(responseHeaders.now())
+                        .setEnabled(status.enabled())
+                        .setAuthRevision(1 + status.revision()) // etcd begins with 1
+                        .build()));
   }
 
   @Override
@@ -214,16 +215,22 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
   public void userChangePassword(
       AuthUserChangePasswordRequest request,
       StreamObserver<AuthUserChangePasswordResponse> client) {
-    String password = request.getPassword().isEmpty() ? null : request.getPassword();
+    // An empty password locks the user out, but only until the next change.
+    String password =
+        request.getPassword().isEmpty() ? UUID.randomUUID().toString() : request.getPassword();
     respond(
         client,
         caller ->
             withUser(
                 caller,
                 request.getName(),
-                user ->
-                    accounts.setPassword(
-                        caller, user.id(), user.passwordHash().isEmpty() ? null : password)),
+                user -> {
+                  if (!request.getHashedPassword().isEmpty()) {
+                    throw EtcdErrors.unsupported("send the password, and not its hash");
+                  }
+                  return accounts.setPassword(
+                      caller, user.id(), user.passwordHash().isEmpty() ? null : password);
+                }),
         _ -> AuthUserChangePasswordResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
@@ -249,7 +256,11 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
             withUser(
                 caller,
                 request.getName(),
-                user -> roles.revokeRole(caller, user.id(), request.getRole())),
+                user ->
+                    User.isName(request.getRole())
+                        ? roles.revokeRole(caller, user.id(), request.getRole())
+                        : CompletableFuture.completedFuture(
+                            new AccountReply.Refused<>(AccessRefusal.ROLE_NOT_GIVEN))),
         _ -> AuthUserRevokeRoleResponse.newBuilder().setHeader(responseHeaders.now()).build());
   }
 
@@ -328,7 +339,14 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
         caller -> {
           KeyRange range = AuthMessages.range(request.getKey(), request.getRangeEnd());
           if (range == null) {
-            throw new EtcdException(EtcdAuthErrors.NOT_PERMITTED); // no permission has such a range
+            return roles
+                .role(caller, request.getRole())
+                .thenApply(
+                    role -> {
+                      var _ = EtcdAuthErrors.done(role);
+                      // No permission has such a range.
+                      throw new EtcdException(EtcdAuthErrors.NOT_PERMITTED);
+                    });
           }
           return roles.revokePermission(caller, request.getRole(), range);
         },

@@ -119,7 +119,7 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
     MethodDescriptor<Q, R> method = call.getMethodDescriptor();
     String name = method.getFullMethodName();
     CallOrigin origin = CallOrigin.of(call, headers, MetricsInterceptor.TRACE.get());
-    boolean open = EtcdMethodRules.TABLE.isOpen(name);
+    boolean open = EtcdMethodRules.isOpen(name);
     Action action =
         open
             ? Action.OWN_ACCOUNT
@@ -176,7 +176,11 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
   /** Returns the credentials in a header, which may begin with {@code Bearer} or not. */
   private static Credentials credentials(String text) {
     String start = Credentials.BEARER_START;
-    return Credentials.authorization(
-        text.regionMatches(true, 0, start, 0, start.length()) ? text : start + text);
+    Credentials sent =
+        Credentials.authorization(
+            text.regionMatches(true, 0, start, 0, start.length()) ? text : start + text);
+    return sent instanceof Credentials.Bearer token
+        ? new Credentials.Bearer(token.text(), true)
+        : sent;
   }
 }

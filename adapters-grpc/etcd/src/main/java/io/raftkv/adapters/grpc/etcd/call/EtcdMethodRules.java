@@ -97,7 +97,6 @@ public final class EtcdMethodRules {
     table.require(
         Action.MANAGE_ACCESS,
         AuthGrpc.getAuthEnableMethod(),
-        AuthGrpc.getAuthStatusMethod(),
         AuthGrpc.getAuthDisableMethod(),
         AuthGrpc.getUserAddMethod(),
         AuthGrpc.getUserListMethod(),
@@ -112,6 +111,12 @@ public final class EtcdMethodRules {
         AuthGrpc.getRoleRevokePermissionMethod());
     // Users may read their own account and their roles.
     table.require(Action.OWN_ACCOUNT, AuthGrpc.getUserGetMethod(), AuthGrpc.getRoleGetMethod());
+  }
+
+  /** Returns whether the method is for callers without credentials. */
+  public static boolean isOpen(String fullMethod) {
+    return TABLE.isOpen(fullMethod)
+        || AuthGrpc.getAuthStatusMethod().getFullMethodName().equals(fullMethod);
   }
 
   /** Returns whether the method copies or hashes the keys that the caller sees. */

@@ -2,8 +2,8 @@ package io.raftkv.adapters.grpc.etcd.call;
 
 /** The version of etcd whose API is served. Clients choose by it what they use. */
 public final class EtcdVersion {
-  public static final String API = "3.6.0";
-  public static final String CLUSTER = "3.6";
+  public static final String API = "3.7.0";
+  public static final String CLUSTER = "3.7";
 
   private EtcdVersion() {}
 }

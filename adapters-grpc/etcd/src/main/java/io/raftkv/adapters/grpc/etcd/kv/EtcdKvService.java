@@ -53,8 +53,21 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
 
   private final ResponseHeaders responseHeaders;
   private final RangeReads reads;
+  private final int txnOperationsMax;
 
+  /** Creates the service with etcd's default limit of operations. */
   public EtcdKvService(ResponseHeaders responseHeaders, RangeReads reads) {
+    this(responseHeaders, reads, OrderedTransaction.LIST_MAX);
+  }
+
+  /**
+   * Creates the service.
+   *
+   * @param txnOperationsMax the most comparisons of a transaction, and the most operations in each
+   *     branch; at least 1
+   */
+  public EtcdKvService(ResponseHeaders responseHeaders, RangeReads reads, int txnOperationsMax) {
+    this.txnOperationsMax = txnOperationsMax;
     this.responseHeaders = responseHeaders;
     this.reads = reads;
   }
@@ -89,7 +102,6 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
                       .setHeader(response.getHeader())
                       .build());
     }
-    TxnRequests.check(request);
     Key key = EtcdMessages.key(request.getKey());
     return caller
         .store()
@@ -174,8 +186,11 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
   private CompletableFuture<TxnResponse> run(
       Admission.Granted caller, TxnRequest request, Reservation memory) {
     checkSize(request.getSerializedSize());
-    return new TxnCall(
-            responseHeaders, reads, caller, request, inCallerShard(caller, TxnRequests.of(request)))
+    // The routing of transactions would not notice that a shard's replica is behind.
+    boolean isStale =
+        TxnRequests.isSerializable(request) && caller.callerShards().map().live().isEmpty();
+    OrderedTransaction transaction = TxnRequests.of(request, txnOperationsMax, isStale);
+    return new TxnCall(responseHeaders, reads, caller, request, inCallerShard(caller, transaction))
         .run(memory);
   }
 
@@ -196,8 +211,7 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
                         KeyRange.of(ReadYourWrites.anyKey(own)),
                         Comparison.Relation.GREATER,
                         new Comparison.Operand.Version(-1))));
-    return new OrderedTransaction(
-        conditions, transaction.then(), transaction.otherwise(), transaction.readBytes());
+    return transaction.with(conditions, transaction.then(), transaction.otherwise());
   }
 
   @Override

@@ -20,19 +20,23 @@ import java.util.List;
  */
 public record RangePlan(RangeRequest request, KeyRange range) {
   public static RangePlan of(RangeRequest request) {
+    KeyRange range = EtcdMessages.range(request.getKey(), request.getRangeEnd());
     if (request.getSortOrder() == SortOrder.UNRECOGNIZED
         || request.getSortTarget() == SortTarget.UNRECOGNIZED) {
       throw new EtcdException(EtcdErrors.INVALID_SORT);
     }
-    if (request.getRevision() < 0) {
-      throw new EtcdException(EtcdErrors.COMPACTED);
-    }
-    return new RangePlan(request, EtcdMessages.range(request.getKey(), request.getRangeEnd()));
+    return new RangePlan(
+        request.getRevision() < 0 ? request.toBuilder().clearRevision().build() : request, range);
   }
 
   /** Returns whether all keys must be read although the response has a limit. */
   boolean needsAll() {
     return request.getSortTarget() != SortTarget.KEY || isFiltered();
+  }
+
+  /** Returns whether the response has another order than that of ascending keys. */
+  boolean isSorted() {
+    return request.getSortTarget() != SortTarget.KEY || reverse();
   }
 
   private boolean isFiltered() {

@@ -216,8 +216,15 @@ public final class RangeReads {
     return unused + budget.pageBytes() / 2;
   }
 
+  /** Makes a result, on a thread that may wait for the disk if keys are sorted by their values. */
+  <T> CompletableFuture<T> sorted(boolean sortsByValue, Supplier<T> result) {
+    return sortsByValue
+        ? CompletableFuture.supplyAsync(result, scans)
+        : CompletableFuture.completedFuture(result.get());
+  }
+
   /** Passes keys that are sorted by their values to a thread that may wait for the disk. */
-  <T> CompletableFuture<T> forSorting(CompletableFuture<T> keys, boolean sortsByValue) {
+  private <T> CompletableFuture<T> forSorting(CompletableFuture<T> keys, boolean sortsByValue) {
     return sortsByValue ? keys.thenApplyAsync(Function.identity(), scans) : keys;
   }
 
@@ -278,7 +285,8 @@ public final class RangeReads {
     if (plan.needsAll()) { // as in etcd; clients then ask for the whole response
       throw new EtcdException(
           Status.UNIMPLEMENTED.withDescription(
-              "etcdserver: a range in parts can only be sorted by its keys, and not be filtered"));
+              "RangeStream does not support "
+                  + (plan.isSorted() ? "custom sort orders" : "revision filters")));
     }
     if (plan.request().getRevision() == EMPTY
         || plan.range().isEmpty()

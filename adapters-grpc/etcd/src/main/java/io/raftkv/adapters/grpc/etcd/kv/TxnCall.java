@@ -1,6 +1,7 @@
 package io.raftkv.adapters.grpc.etcd.kv;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
 import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
@@ -14,14 +15,16 @@ import io.raftkv.protocol.etcd.DeleteRangeRequest;
 import io.raftkv.protocol.etcd.RangeRequest;
 import io.raftkv.protocol.etcd.RangeRequest.SortTarget;
 import io.raftkv.protocol.etcd.RequestOp;
+import io.raftkv.protocol.etcd.ResponseHeader;
 import io.raftkv.protocol.etcd.TxnRequest;
 import io.raftkv.protocol.etcd.TxnResponse;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The execution of one Txn request of etcd, from its reads of past revisions to its response. */
 record TxnCall(
@@ -31,18 +34,19 @@ record TxnCall(
     TxnRequest request,
     OrderedTransaction transaction) {
 
+  /** The most attempts of a transaction whose {@link BranchGuard} other writes overtake. */
+  private static final int ATTEMPTS_MAX = 16;
+
   /** The results of the ranges at past revisions, and their size in the response. */
   private static final class Past {
     private final Map<RangeRequest, RangeResult> results = new HashMap<>();
+    private final Set<RangeRequest> failing = new HashSet<>(); // compacted, or in the future
     private long bytes;
     private long keys;
   }
 
   CompletableFuture<TxnResponse> run(Reservation memory) {
-    List<RangeRequest> past = ranges(request).filter(TxnRequests::isPast).toList();
-    // The reads of the past come first: if one of them fails, nothing of the transaction may be
-    // done.
-    Supplier<CompletableFuture<TxnResponses>> run = () -> readPast(past).thenCompose(this::apply);
+    Supplier<CompletableFuture<TxnResponses>> run = () -> attempt(1);
     return (transaction.onlyReads()
             ? memory.read(
                 () -> run.get().thenApply(this::checked), TxnResponses::bytes, TxnResponses::stored)
@@ -56,13 +60,36 @@ record TxnCall(
     return responses;
   }
 
-  private static Stream<RangeRequest> ranges(TxnRequest request) {
-    return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
-        .flatMap(
-            part ->
-                part.hasRequestRange()
-                    ? Stream.of(part.getRequestRange())
-                    : part.hasRequestTxn() ? ranges(part.getRequestTxn()) : Stream.empty());
+  /** Reads the past first, since nothing may be written if such a read fails. */
+  private CompletableFuture<TxnResponses> attempt(int number) {
+    if (number > ATTEMPTS_MAX) {
+      throw new EtcdException(EtcdErrors.TIMED_OUT);
+    }
+    return readPast(TxnRequests.ranges(request).filter(TxnRequests::isPast).toList())
+        .thenCompose(
+            past ->
+                past.failing.isEmpty()
+                    ? apply(transaction, past).thenCompose(done -> responses(done, past))
+                    : apply(BranchGuard.probe(transaction), past)
+                        .thenCompose(probed -> applyGuarded(probed, past, number)));
+  }
+
+  private CompletableFuture<TxnResponses> applyGuarded(
+      OrderedTxnReply.Done probed, Past past, int number) {
+    BranchGuard guard = new BranchGuard(request, transaction, probed.chosen(), past.failing);
+    RangeRequest reached = guard.reached();
+    if (reached != null) {
+      // The read fails again, unless the store has reached its revision meanwhile.
+      return read(reached).thenCompose(_ -> attempt(number + 1));
+    }
+    return apply(guard.guarded(), past)
+        .thenCompose(
+            done -> {
+              OrderedTxnReply.Chosen chosen = guard.unwrap(done.chosen());
+              return chosen == null
+                  ? attempt(number + 1)
+                  : responses(new OrderedTxnReply.Done(done.revision(), chosen), past);
+            });
   }
 
   /** Returns the most keys that the response can have. */
@@ -101,43 +128,49 @@ record TxnCall(
     Past past = new Past();
     CompletableFuture<Past> read = CompletableFuture.completedFuture(past);
     for (RangeRequest range : ranges) {
-      read =
-          read.thenCompose(_ -> reads.result(caller, RangePlan.of(range), null))
-              .thenApply(
-                  result -> {
-                    past.results.put(range, result);
-                    past.bytes += result.bytes();
-                    past.keys += result.entries().size();
-                    reads.checkSize(past.bytes, past.keys);
-                    return past;
-                  });
+      read = read.thenCompose(_ -> readInto(past, range));
     }
     return read;
   }
 
-  private CompletableFuture<TxnResponses> apply(Past past) {
+  private CompletableFuture<RangeResult> read(RangeRequest range) {
+    return reads.result(caller, RangePlan.of(range), null);
+  }
+
+  private CompletableFuture<Past> readInto(Past past, RangeRequest range) {
+    return read(range)
+        .handle(
+            (result, error) -> {
+              if (error == null) {
+                past.results.put(range, result);
+                past.bytes += result.bytes();
+                past.keys += result.entries().size();
+                reads.checkSize(past.bytes, past.keys);
+              } else {
+                Status why = EtcdResponder.statusOf(error);
+                if (why.getCode() != Status.Code.OUT_OF_RANGE) {
+                  throw new EtcdException(why);
+                }
+                past.failing.add(range);
+              }
+              return past;
+            });
+  }
+
+  private CompletableFuture<OrderedTxnReply.Done> apply(OrderedTransaction sent, Past past) {
     long most = reads.budget().largestBytes();
-    boolean readsMany = keysAtMost(request) > 1;
-    if (readsMany) {
+    if (keysAtMost(request) > 1) {
       most = Math.min(most, reads.loadableBytes());
     }
     // The store counts keys and values, which take a third more as JSON.
     long room = Math.max(0, most - past.bytes) / 4 * 3;
-    return reads
-        .forSorting(
-            caller.store().txn(transaction.readingAtMost(room), null),
-            readsMany
-                && ranges(request).anyMatch(range -> range.getSortTarget() == SortTarget.VALUE))
+    return caller
+        .store()
+        .txn(sent.readingAtMost(room), null)
         .thenApply(
             reply ->
                 switch (reply) {
-                  case OrderedTxnReply.Done done ->
-                      new TxnResponses(
-                          request,
-                          done,
-                          responseHeaders.of(caller, transaction).at(done.revision()),
-                          past.results,
-                          reads.budget());
+                  case OrderedTxnReply.Done done -> done;
                   case OrderedTxnReply.Invalid(var reason) ->
                       throw new EtcdException(
                           reason == OrderedTxnReply.InvalidReason.DUPLICATE_KEY
@@ -147,5 +180,15 @@ record TxnCall(
                       throw new EtcdException(EtcdErrors.of(why));
                   case OrderedTxnReply.Unread _ -> throw new EtcdException(EtcdErrors.TIMED_OUT);
                 });
+  }
+
+  private CompletableFuture<TxnResponses> responses(OrderedTxnReply.Done done, Past past) {
+    ResponseHeader header = responseHeaders.of(caller, transaction).at(done.revision());
+    boolean sortsByValue =
+        keysAtMost(request) > 1
+            && TxnRequests.ranges(request)
+                .anyMatch(range -> range.getSortTarget() == SortTarget.VALUE);
+    return reads.sorted(
+        sortsByValue, () -> new TxnResponses(request, done, header, past.results, reads.budget()));
   }
 }

@@ -24,6 +24,8 @@ import io.raftkv.protocol.etcd.RequestOp;
 import io.raftkv.protocol.etcd.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /**
  * Converts etcd's Txn requests into ordered transactions. Each operation of a request becomes one
@@ -37,12 +39,12 @@ final class TxnRequests {
   private TxnRequests() {}
 
   /** Returns the transaction for a request, without a limit for its reads; throws if not valid. */
-  static OrderedTransaction of(TxnRequest request) {
+  static OrderedTransaction of(TxnRequest request, int listMax, boolean isStale) {
     int most =
         Math.max(
             request.getCompareCount(),
             Math.max(request.getSuccessCount(), request.getFailureCount()));
-    if (most > OrderedTransaction.LIST_MAX) {
+    if (most > listMax) {
       throw new EtcdException(EtcdErrors.TOO_MANY_OPERATIONS);
     }
     List<Condition> conditions = new ArrayList<>();
@@ -51,12 +53,21 @@ final class TxnRequests {
     }
     return new OrderedTransaction(
         conditions,
-        operations(request.getSuccessList()),
-        operations(request.getFailureList()),
-        Long.MAX_VALUE);
+        operations(request.getSuccessList(), listMax),
+        operations(request.getFailureList(), listMax),
+        Long.MAX_VALUE,
+        listMax,
+        isStale);
   }
 
-  private static List<Operation> operations(List<RequestOp> requests) {
+  /** Returns whether the request has operations, and all are serializable ranges. */
+  static boolean isSerializable(TxnRequest request) {
+    return request.getSuccessCount() + request.getFailureCount() > 0
+        && Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+            .allMatch(part -> part.getRequestRange().getSerializable());
+  }
+
+  private static List<Operation> operations(List<RequestOp> requests, int listMax) {
     List<Operation> operations = new ArrayList<>(requests.size());
     for (RequestOp request : requests) {
       operations.add(
@@ -64,16 +75,30 @@ final class TxnRequests {
             case REQUEST_RANGE -> read(request.getRequestRange());
             case REQUEST_PUT -> put(request.getRequestPut());
             case REQUEST_DELETE_RANGE -> delete(request.getRequestDeleteRange());
-            case REQUEST_TXN -> new Operation.Nested(of(request.getRequestTxn()));
+            case REQUEST_TXN -> new Operation.Nested(of(request.getRequestTxn(), listMax, false));
             case REQUEST_NOT_SET -> throw new EtcdException(EtcdErrors.KEY_NOT_FOUND);
           });
     }
     return operations;
   }
 
+  /** Returns the ranges in all branches of the request. */
+  static Stream<RangeRequest> ranges(TxnRequest request) {
+    return Stream.concat(ranges(request.getSuccessList()), ranges(request.getFailureList()));
+  }
+
+  static Stream<RangeRequest> ranges(List<RequestOp> branch) {
+    return branch.stream()
+        .flatMap(
+            part ->
+                part.hasRequestRange()
+                    ? Stream.of(part.getRequestRange())
+                    : part.hasRequestTxn() ? ranges(part.getRequestTxn()) : Stream.empty());
+  }
+
   /** Returns whether the range is read at a past revision, which needs no transaction. */
   static boolean isPast(RangeRequest request) {
-    return request.getRevision() != 0;
+    return request.getRevision() > 0;
   }
 
   private static Operation read(RangeRequest request) {
@@ -99,20 +124,27 @@ final class TxnRequests {
         request.getIgnoreValue() ? null : EtcdMessages.value(request.getValue()),
         request.getIgnoreLease()
             ? null
-            : new TxnTree.Lifetime(Command.NO_DEADLINE, request.getLease()));
+            : new TxnTree.Lifetime(Command.NO_DEADLINE, lease(request)));
   }
 
-  /** Rejects contradictory requests, and leases that cannot exist. */
-  static void check(PutRequest request) {
+  /** Rejects contradictory requests. */
+  private static void check(PutRequest request) {
     if (request.getIgnoreValue() && !request.getValue().isEmpty()) {
       throw new EtcdException(EtcdErrors.VALUE_PROVIDED);
     }
     if (request.getIgnoreLease() && request.getLease() != 0) {
       throw new EtcdException(EtcdErrors.LEASE_PROVIDED);
     }
-    if (request.getLease() < 0) {
-      throw new EtcdException(EtcdErrors.LEASE_NOT_FOUND);
-    }
+  }
+
+  /**
+   * Returns the lease of a put. No lease has a negative id, and a command cannot name one. A random
+   * id takes its place, so that the put fails only if its branch runs.
+   */
+  private static long lease(PutRequest request) {
+    return request.getLease() < 0
+        ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE)
+        : request.getLease();
   }
 
   static Command.Put command(Key key, PutRequest request) {
@@ -121,7 +153,7 @@ final class TxnRequests {
         EtcdMessages.value(request.getValue()),
         Command.NO_DEADLINE,
         Precondition.NONE,
-        request.getLease());
+        lease(request));
   }
 
   private static Operation delete(DeleteRangeRequest request) {

@@ -38,6 +38,7 @@ final class TxnResponses {
   private long bytes;
   private long keys;
   private final long revision;
+  private final boolean changes; // by all operations
   private boolean changed; // by the operations so far
 
   /**
@@ -54,6 +55,7 @@ final class TxnResponses {
     this.past = past;
     this.budget = budget;
     this.revision = done.revision();
+    this.changes = changes(done.chosen());
     this.whole = of(request, done.chosen(), header);
   }
 
@@ -78,10 +80,9 @@ final class TxnResponses {
   private Supplier<TxnResponse> of(TxnRequest request, Chosen chosen, ResponseHeader header) {
     Iterator<Result> results = chosen.results().iterator();
     boolean succeeded = chosen.succeeded();
-    boolean changes = changes(chosen);
     List<Consumer<ResponseOp.Builder>> parts = new ArrayList<>();
     for (RequestOp part : succeeded ? request.getSuccessList() : request.getFailureList()) {
-      parts.add(part(part, results.next(), changes));
+      parts.add(part(part, results.next()));
     }
     return () -> {
       TxnResponse.Builder response =
@@ -108,11 +109,11 @@ final class TxnResponses {
                 });
   }
 
-  private Consumer<ResponseOp.Builder> part(RequestOp request, Result result, boolean changes) {
+  private Consumer<ResponseOp.Builder> part(RequestOp request, Result result) {
     return switch (request.getRequestCase()) {
-      case REQUEST_RANGE -> range(request.getRequestRange(), result, changes);
-      case REQUEST_PUT -> put(request.getRequestPut(), result, changes);
-      case REQUEST_DELETE_RANGE -> deleted(request.getRequestDeleteRange(), result, changes);
+      case REQUEST_RANGE -> range(request.getRequestRange(), result);
+      case REQUEST_PUT -> put(request.getRequestPut(), result);
+      case REQUEST_DELETE_RANGE -> deleted(request.getRequestDeleteRange(), result);
       case REQUEST_TXN -> {
         Supplier<TxnResponse> inner =
             of(request.getRequestTxn(), nested(result), ResponseHeader.getDefaultInstance());
@@ -123,31 +124,29 @@ final class TxnResponses {
   }
 
   /** Returns the header of a part, which has only the revision that the part has seen. */
-  private ResponseHeader header(boolean changes) {
+  private ResponseHeader header() {
     long seen = changes && !changed ? revision - 1 : revision;
     return ResponseHeader.newBuilder().setRevision(ResponseHeaders.toEtcd(seen)).build();
   }
 
-  private Consumer<ResponseOp.Builder> range(RangeRequest request, Result result, boolean changes) {
+  private Consumer<ResponseOp.Builder> range(RangeRequest request, Result result) {
     RangeResult earlier = past.get(request);
     RangeResult range =
-        earlier == null
-            ? current(request, (Result.Read) result, changes)
-            : earlier.withHeader(header(changes));
+        earlier == null ? current(request, (Result.Read) result) : earlier.withHeader(header());
     bytes += range.bytes();
     stored.addAll(range.stored());
     keys += range.entries().size();
     return response -> response.setResponseRange(range.response());
   }
 
-  private RangeResult current(RangeRequest request, Result.Read found, boolean changes) {
+  private RangeResult current(RangeRequest request, Result.Read found) {
     return RangePlan.of(request)
-        .result(header(changes), found.entries(), found.hasMore(), found.total(), budget);
+        .result(header(), found.entries(), found.hasMore(), found.total(), budget);
   }
 
-  private Consumer<ResponseOp.Builder> put(PutRequest request, Result result, boolean changes) {
+  private Consumer<ResponseOp.Builder> put(PutRequest request, Result result) {
     changed = true;
-    PutResponse.Builder put = PutResponse.newBuilder().setHeader(header(changes));
+    PutResponse.Builder put = PutResponse.newBuilder().setHeader(header());
     List<KeyEntry> before = request.getPrevKv() ? before(result) : List.of();
     return response -> {
       before.forEach(entry -> put.setPrevKv(EtcdMessages.keyValue(entry, true)));
@@ -155,14 +154,13 @@ final class TxnResponses {
     };
   }
 
-  private Consumer<ResponseOp.Builder> deleted(
-      DeleteRangeRequest request, Result result, boolean changes) {
+  private Consumer<ResponseOp.Builder> deleted(DeleteRangeRequest request, Result result) {
     List<KeyEntry> before = request.getPrevKv() ? before(result) : List.of();
     Result own = request.getPrevKv() ? nested(result).results().getLast() : result;
     long deleted = ((Result.Deleted) own).keys();
     changed |= deleted > 0;
     DeleteRangeResponse.Builder deletion =
-        DeleteRangeResponse.newBuilder().setDeleted(deleted).setHeader(header(changes));
+        DeleteRangeResponse.newBuilder().setDeleted(deleted).setHeader(header());
     return response -> {
       before.forEach(entry -> deletion.addPrevKvs(EtcdMessages.keyValue(entry, true)));
       response.setResponseDeleteRange(deletion);

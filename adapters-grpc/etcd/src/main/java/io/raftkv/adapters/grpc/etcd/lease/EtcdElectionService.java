@@ -40,6 +40,7 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
       Status.UNKNOWN.withDescription("\"leader\" field must be provided");
 
   private final ResponseHeaders responseHeaders;
+  private final LockRequests requests = new LockRequests();
   private final RangeReads reads;
 
   public EtcdElectionService(ResponseHeaders responseHeaders, RangeReads reads) {
@@ -54,17 +55,12 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
         responseHeaders.atLock(
             request.getName(),
             caller ->
-                EtcdLockService.acquired(
-                        caller
-                            .locks()
-                            .acquire(
-                                new Locks.Request(
-                                    EtcdMessages.key(request.getName()),
-                                    request.getLease(),
-                                    EtcdLockService.WITHOUT_LEASE,
-                                    EtcdMessages.value(request.getValue()),
-                                    Locks.UNLIMITED,
-                                    false)))
+                requests
+                    .acquire(
+                        caller,
+                        request.getName(),
+                        request.getLease(),
+                        EtcdMessages.value(request.getValue()))
                     .thenApply(
                         leader ->
                             CampaignResponse.newBuilder()

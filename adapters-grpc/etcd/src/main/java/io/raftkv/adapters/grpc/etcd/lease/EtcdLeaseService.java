@@ -247,7 +247,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
         responseHeaders.inCallerShard(
             ReadConsistency.STALE,
             caller ->
-                (request.getKeys()
+                (request.getKeys() && request.getID() != Leases.ANY_ID
                         ? whole(caller, request.getID())
                         : CompletableFuture.completedFuture(caller.store().leases()))
                     .thenCompose(

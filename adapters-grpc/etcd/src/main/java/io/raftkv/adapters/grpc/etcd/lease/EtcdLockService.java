@@ -1,6 +1,5 @@
 package io.raftkv.adapters.grpc.etcd.lease;
 
-import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
@@ -10,7 +9,6 @@ import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.lock.LockReply;
-import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
@@ -22,19 +20,16 @@ import io.raftkv.protocol.etcd.LockRequest;
 import io.raftkv.protocol.etcd.LockResponse;
 import io.raftkv.protocol.etcd.UnlockRequest;
 import io.raftkv.protocol.etcd.UnlockResponse;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 
 /** etcd's Lock service, on RaftKV's locks. */
 public final class EtcdLockService extends LockGrpc.LockImplBase {
-  /** The time to live of a lock whose client has no lease. Nobody renews it. */
-  static final Duration WITHOUT_LEASE = Duration.ofSeconds(60);
 
   private static final Status DIVIDED =
       Status.FAILED_PRECONDITION.withDescription(
           "etcdserver: a border between shards cuts this lock's queue; choose another name");
 
   private final ResponseHeaders responseHeaders;
+  private final LockRequests requests = new LockRequests();
 
   public EtcdLockService(ResponseHeaders responseHeaders) {
     this.responseHeaders = responseHeaders;
@@ -47,28 +42,13 @@ public final class EtcdLockService extends LockGrpc.LockImplBase {
         responseHeaders.atLock(
             request.getName(),
             caller ->
-                acquired(
-                        caller
-                            .locks()
-                            .acquire(
-                                new Locks.Request(
-                                    EtcdMessages.key(request.getName()),
-                                    request.getLease(),
-                                    WITHOUT_LEASE,
-                                    Value.EMPTY,
-                                    Locks.UNLIMITED,
-                                    false)))
+                requests
+                    .acquire(caller, request.getName(), request.getLease(), Value.EMPTY)
                     .thenApply(
                         contender ->
                             LockResponse.newBuilder()
                                 .setKey(EtcdMessages.bytes(contender.key()))
                                 .build())));
-  }
-
-  /** Waits until the contender is first. It leaves the queue if the client goes before that. */
-  static CompletableFuture<Locks.Contender> acquired(Locks.Pending<Locks.Acquired> pending) {
-    return EtcdResponder.untilCancelled(Context.current(), pending)
-        .thenApply(reply -> done(reply, EtcdErrors.LEASE_NOT_FOUND).contender());
   }
 
   /**
@@ -100,6 +80,7 @@ public final class EtcdLockService extends LockGrpc.LockImplBase {
         client,
         caller -> {
           Key key = EtcdMessages.key(request.getKey());
+          requests.forget(caller, key);
           return caller
               .store()
               .delete(key, Precondition.NONE, null)

@@ -17,17 +17,37 @@ import java.util.function.LongSupplier;
 
 /** etcd's Watch service, on RaftKV's watches. Each stream can have any number of watches. */
 public final class EtcdWatchService extends WatchGrpc.WatchImplBase {
+  /** The default interval of progress notifications. */
+  public static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
   /** The time without a leader after which the streams that require a leader end. */
   private static final Duration NO_LEADER_TIMEOUT = Duration.ofSeconds(5);
 
   private final ResponseHeaders responseHeaders;
   private final ChangeEvents events = new ChangeEvents();
   private final Cluster cluster;
+  private final Duration progressInterval;
   private final LongSupplier nanoTime;
   private final Set<EtcdWatchStream> streams = ConcurrentHashMap.newKeySet();
   private volatile long leaderSeenNanos;
 
+  /** Creates the service with the default interval of progress notifications. */
   public EtcdWatchService(ResponseHeaders responseHeaders, Cluster cluster, LongSupplier nanoTime) {
+    this(responseHeaders, cluster, nanoTime, PROGRESS_INTERVAL);
+  }
+
+  /**
+   * Creates the service.
+   *
+   * @param progressInterval the time without events after which a watch with {@code
+   *     progress_notify} gets a notification. Watches are checked twice a second
+   */
+  public EtcdWatchService(
+      ResponseHeaders responseHeaders,
+      Cluster cluster,
+      LongSupplier nanoTime,
+      Duration progressInterval) {
+    this.progressInterval = progressInterval;
     this.responseHeaders = responseHeaders;
     this.cluster = cluster;
     this.nanoTime = nanoTime;
@@ -40,7 +60,8 @@ public final class EtcdWatchService extends WatchGrpc.WatchImplBase {
         (ServerCallStreamObserver<WatchResponse>) observer;
     WatchBuffer buffer = CallMemory.RESERVATION.get().forWatches(client::isReady);
     EtcdWatchStream stream =
-        new EtcdWatchStream(client, buffer, CallContext.CURRENT.get(), responseHeaders, events);
+        new EtcdWatchStream(
+            client, buffer, CallContext.CURRENT.get(), responseHeaders, events, progressInterval);
     streams.add(stream);
     client.setOnReadyHandler(stream::ready);
     client.setOnCancelHandler(() -> end(stream));

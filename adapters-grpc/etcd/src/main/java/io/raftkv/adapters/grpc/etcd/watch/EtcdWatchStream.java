@@ -13,6 +13,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.protocol.etcd.WatchCreateRequest;
 import io.raftkv.protocol.etcd.WatchRequest;
 import io.raftkv.protocol.etcd.WatchResponse;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,6 +51,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   private final CallContext callContext;
   private final ResponseHeaders responseHeaders;
   private final ChangeEvents events;
+  private final Duration progressInterval;
   private final AtomicInteger collectedBytes = new AtomicInteger();
   private volatile boolean maySendAhead; // written under the lock of this
 
@@ -80,7 +82,9 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
       WatchBuffer buffer,
       CallContext callContext,
       ResponseHeaders responseHeaders,
-      ChangeEvents events) {
+      ChangeEvents events,
+      Duration progressInterval) {
+    this.progressInterval = progressInterval;
     this.client = client;
     this.buffer = buffer;
     this.callContext = callContext;
@@ -166,12 +170,14 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   }
 
   private void open(WatchCreateRequest request, Admission.Granted caller, Reply reply) {
-    KeyRange range = KeyWatch.range(request);
-    if (range == null || request.getStartRevision() < 0) {
+    if (request.getStartRevision() < 0) {
       refuse(
-          reply,
-          responseHeaders.of(caller),
-          range == null ? "mvcc: watcher range is empty" : "mvcc: the start revision is negative");
+          reply, responseHeaders.of(caller), String.valueOf(EtcdErrors.COMPACTED.getDescription()));
+      return;
+    }
+    KeyRange range = KeyWatch.range(request);
+    if (range == null) {
+      refuse(reply, responseHeaders.of(caller), "mvcc: watcher range is empty");
       return;
     }
     KeyWatch watch = new KeyWatch(this, reply, request, caller, range, responseHeaders, events);
@@ -195,7 +201,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
       reply.watch = watch;
       progress.add(watch);
     }
-    watch.open(buffer);
+    watch.open(buffer, progressInterval);
   }
 
   /** Returns the text by which clients recognize an error in a response. */

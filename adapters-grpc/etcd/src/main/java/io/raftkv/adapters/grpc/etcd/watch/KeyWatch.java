@@ -46,8 +46,6 @@ import org.jspecify.annotations.Nullable;
  * sends them in one response: the history of a watch that begins in the past, or concurrent writes.
  */
 final class KeyWatch implements Watcher {
-  /** The interval of reports to watches that ask for them. */
-  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
   private static final Duration NEVER = Duration.ofDays(10_000);
 
@@ -150,7 +148,7 @@ final class KeyWatch implements Watcher {
   }
 
   /** Opens the watch. Its first response says that it was created. */
-  void open(WatchBuffer buffer) {
+  void open(WatchBuffer buffer, Duration progressInterval) {
     WatchQuery query =
         new WatchQuery(
             range,
@@ -158,7 +156,9 @@ final class KeyWatch implements Watcher {
             inPast ? Math.max(1, ResponseHeaders.fromEtcd(request.getStartRevision())) : 0,
             0,
             false,
-            request.getProgressNotify() ? PROGRESS_INTERVAL : NEVER);
+            request.getProgressNotify() ? progressInterval : NEVER,
+            null,
+            caller.callerShards().map().live().isEmpty());
     var _ =
         whenApplied()
             .thenCompose(_ -> inPast ? checkStart(query) : CompletableFuture.completedFuture(true))

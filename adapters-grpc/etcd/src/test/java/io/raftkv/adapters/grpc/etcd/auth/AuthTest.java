@@ -1,7 +1,9 @@
 package io.raftkv.adapters.grpc.etcd.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
@@ -18,6 +20,7 @@ import io.raftkv.protocol.etcd.AuthRoleGetRequest;
 import io.raftkv.protocol.etcd.AuthRoleGrantPermissionRequest;
 import io.raftkv.protocol.etcd.AuthStatusRequest;
 import io.raftkv.protocol.etcd.AuthUserAddRequest;
+import io.raftkv.protocol.etcd.AuthUserChangePasswordRequest;
 import io.raftkv.protocol.etcd.AuthUserDeleteRequest;
 import io.raftkv.protocol.etcd.AuthUserGrantRoleRequest;
 import io.raftkv.protocol.etcd.AuthUserListRequest;
@@ -209,5 +212,26 @@ final class AuthTest {
     assertEquals(
         "INVALID_ARGUMENT etcdserver: authentication failed, invalid user ID or password",
         error(() -> login("nobody")));
+  }
+
+  @Test
+  void everybodyMayAskWhetherToLogIn() {
+    assertTrue(
+        AuthGrpc.newBlockingStub(served.channel)
+            .authStatus(AuthStatusRequest.getDefaultInstance())
+            .getEnabled());
+  }
+
+  @Test
+  void anEmptyPasswordLocksAUserOutUntilTheNextChange() {
+    AuthGrpc.AuthBlockingStub admin =
+        as(AuthGrpc.newBlockingStub(served.channel), login("admin", AccessUseCases.ADMIN_PASSWORD));
+    String name = "system:node:a";
+    var _ = admin.userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword("pw").build());
+    var change = AuthUserChangePasswordRequest.newBuilder().setName(name);
+    var _ = admin.userChangePassword(change.build());
+    assertTrue(error(() -> login(name, "")).contains("authentication failed"));
+    var _ = admin.userChangePassword(change.setPassword(PASSWORD).build());
+    assertFalse(login(name).isEmpty());
   }
 }

@@ -2,15 +2,20 @@ package io.raftkv.adapters.grpc.etcd.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.domain.command.Outcome;
@@ -40,6 +45,7 @@ import io.raftkv.protocol.etcd.TxnResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -372,5 +378,86 @@ final class KvTest {
                         .addSuccess(put(PutRequest.newBuilder().setKey(bytes("b"))))
                         .addSuccess(put(PutRequest.newBuilder().setKey(bytes("b"))))
                         .build())));
+  }
+
+  private static RequestOp readAt(long revision) {
+    return RequestOp.newBuilder()
+        .setRequestRange(
+            RangeRequest.newBuilder()
+                .setKey(bytes("a"))
+                .setRevision(revision)
+                .setSerializable(true))
+        .build();
+  }
+
+  @Test
+  void onlySerializableTransactionsNeedNoQuorum() {
+    put("a", "");
+    served.barrier =
+        () -> CompletableFuture.completedFuture(new ReadBarrier.Reached(Refusal.NO_LEADER));
+    TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(readAt(-1));
+    assertEquals("a", keys(kv.txn(txn.build()).getResponses(0).getResponseRange()));
+    txn.addFailureBuilder().getRequestRangeBuilder().setKey(bytes("a"));
+    assertEquals("UNAVAILABLE etcdserver: no leader", error(() -> kv.txn(txn.build())));
+  }
+
+  /**
+   * Returns a transaction that creates the key a. If the key exists, it writes b and reads the
+   * future.
+   */
+  private static TxnRequest createOrReadFuture() {
+    return TxnRequest.newBuilder()
+        .addCompare(Compare.newBuilder().setKey(bytes("a")))
+        .addSuccess(put(PutRequest.newBuilder().setKey(bytes("a"))))
+        .addFailure(put(PutRequest.newBuilder().setKey(bytes("b"))))
+        .addFailure(readAt(99))
+        .build();
+  }
+
+  @Test
+  void aReadFailsATransactionOnlyIfItsBranchRuns() {
+    assertTrue(kv.txn(createOrReadFuture()).getSucceeded());
+    assertTrue(error(() -> kv.txn(createOrReadFuture())).endsWith("future revision"));
+    assertEquals(3, put("c", ""));
+  }
+
+  private OrderedTxnReply.Chosen run(OrderedTransaction transaction) {
+    return assertInstanceOf(
+            OrderedTxnReply.Done.class, served.live.store().txn(transaction, null).join())
+        .chosen();
+  }
+
+  @Test
+  void aTransactionWritesNothingIfItsBranchChangesAfterTheProbe() {
+    TxnRequest request = createOrReadFuture();
+    OrderedTransaction transaction = TxnRequests.of(request, 128, false);
+    BranchGuard guard =
+        new BranchGuard(
+            request,
+            transaction,
+            run(BranchGuard.probe(transaction)),
+            Set.of(readAt(99).getRequestRange()));
+    put("a", "");
+    assertNull(guard.unwrap(run(guard.guarded())));
+    assertEquals(3, put("c", ""));
+  }
+
+  @Test
+  void aNestedReadHasTheRevisionBeforeLaterWrites() {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    txn.addSuccessBuilder().getRequestTxnBuilder().addSuccess(readAt(0));
+    txn.addSuccess(put(PutRequest.newBuilder().setKey(bytes("a"))));
+    TxnResponse nested = kv.txn(txn.build()).getResponses(0).getResponseTxn();
+    assertEquals(1, nested.getResponses(0).getResponseRange().getHeader().getRevision());
+  }
+
+  @Test
+  void theLimitOfOperationsCanBeRaised() {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    for (int i = 0; i < 2_000; i++) {
+      txn.addSuccess(put(PutRequest.newBuilder().setKey(bytes("k" + i)).setPrevKv(true)));
+    }
+    assertEquals(2_000, run(TxnRequests.of(txn.build(), 2_000, false)).results().size());
+    assertThrows(EtcdException.class, () -> TxnRequests.of(txn.build(), 1_999, false));
   }
 }

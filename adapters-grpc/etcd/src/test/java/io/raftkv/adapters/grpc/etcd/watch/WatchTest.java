@@ -267,4 +267,14 @@ final class WatchTest {
     put("a");
     assertEquals("PUT a", events(next()));
   }
+
+  @Test
+  void aWatchBeginsWhileNoQuorumAnswers() throws InterruptedException {
+    put("a");
+    served.barrier = CompletableFuture::new;
+    create(WatchCreateRequest.newBuilder().setKey(bytes("a")));
+    assertEquals(2, next().getHeader().getRevision());
+    delete("a");
+    assertEquals("DELETE a", events(next()));
+  }
 }
