@@ -6,7 +6,7 @@ import io.raftkv.domain.access.User;
 final class NameRule {
   /** The rule, to follow "is". */
   static final String RULE =
-      "1 to " + User.NAME_CHARS_MAX + " letters, digits, or any of . _ @ - : / + =";
+      "1 to " + User.NAME_CHARS_MAX + " letters, digits, or any of . _ @ - : + =";
 
   private NameRule() {}
 }

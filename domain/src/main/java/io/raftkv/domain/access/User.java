@@ -40,7 +40,7 @@ public record User(
   /** The largest number of named roles. */
   public static final int ROLES_MAX = 100;
 
-  private static final String EXTENDED_CHARS = ":/+=";
+  private static final String EXTENDED_CHARS = ":+=";
 
   /** Sorts the roles. Rejects invalid fields, and an admin with a limited scope. */
   public User {
