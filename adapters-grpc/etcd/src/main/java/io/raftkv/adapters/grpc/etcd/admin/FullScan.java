@@ -6,15 +6,17 @@ import io.raftkv.adapters.grpc.etcd.call.CallContext;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
 import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
+import io.raftkv.adapters.grpc.etcd.call.ReadYourWrites;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.adapters.grpc.etcd.lease.EtcdLeaseService;
 import io.raftkv.application.admission.Admission;
-import io.raftkv.application.api.admin.StoredValues;
+import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.Command;
@@ -39,13 +41,13 @@ import java.util.zip.CRC32C;
  */
 public final class FullScan {
   private final ResponseHeaders responseHeaders;
-  private final StoredValues stored;
+  private final UseCases useCases;
   private final Executor scans;
   private final Scheduler scheduler;
 
   public FullScan(
-      ResponseHeaders responseHeaders, StoredValues stored, Executor scans, Scheduler scheduler) {
-    this.stored = stored;
+      ResponseHeaders responseHeaders, UseCases useCases, Executor scans, Scheduler scheduler) {
+    this.useCases = useCases;
     this.responseHeaders = responseHeaders;
     this.scans = scans;
     this.scheduler = scheduler;
@@ -78,7 +80,7 @@ public final class FullScan {
   /** Reads all keys, and responds with their hash on a thread that may wait for their values. */
   <R> CompletableFuture<R> hash(
       Admission.Granted caller, long revision, BiFunction<PageReply.Page, Integer, R> response) {
-    return read(caller, revision)
+    return (revision == 1 ? readEmpty(caller) : read(caller, revision))
         .thenCompose(
             page -> {
               Runnable unpin = pin(page);
@@ -88,9 +90,25 @@ public final class FullScan {
             });
   }
 
+  /** Reads the store before its first write. A scan cannot name that revision. */
+  private static CompletableFuture<PageReply.Page> readEmpty(Admission.Granted caller) {
+    return caller
+        .store()
+        .getAt(ReadYourWrites.anyKey(KeyRange.ALL), 0, ReadConsistency.LINEARIZABLE)
+        .thenApply(
+            reply ->
+                switch (reply) {
+                  case ReadReply.NotFound(long now) ->
+                      new PageReply.Page(List.of(), false, 0, 0, now);
+                  case ReadReply.Found _ ->
+                      throw new IllegalStateException("an empty store has no key");
+                  case ReadFailure failure -> throw new EtcdException(EtcdErrors.of(failure));
+                });
+  }
+
   /** Keeps the values, since writes and a compaction may overtake a long read. */
   private Runnable pin(PageReply.Page page) {
-    return stored.pin(ResponseValues.of(page.entries()));
+    return useCases.storedValues().pin(ResponseValues.of(page.entries()));
   }
 
   /** Returns a hash that is equal on all nodes at the same revision. */
@@ -149,14 +167,13 @@ public final class FullScan {
         .thenCompose(
             page ->
                 EtcdLeaseService.all(caller.store().leases())
-                    .thenAcceptAsync(
-                        after ->
+                    .thenAcceptBothAsync(SnapshotAuth.read(useCases, caller.caller()), (after, auth) ->
                             stream.start(
                                 SnapshotFile.of(
                                     page,
                                     leasesOf(
                                         page.entries(), before, after, caller.reachesAllKeys()),
-                                    responseHeaders.term()),
+                                    auth, responseHeaders.term()),
                                 responseHeaders.of(caller, KeyRange.ALL).at(page.storeRevision())),
                         scans));
   }

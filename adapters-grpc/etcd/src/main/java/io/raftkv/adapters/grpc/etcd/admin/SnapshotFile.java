@@ -24,7 +24,7 @@ import java.util.Map;
 final class SnapshotFile {
   /** The buckets that etcd expects even if they are empty. */
   private static final List<String> EMPTY =
-      List.of("alarm", "auth", "authRoles", "authUsers", "cluster", "members", "members_removed");
+      List.of("alarm", "cluster", "members", "members_removed");
 
   private SnapshotFile() {}
 
@@ -34,8 +34,8 @@ final class SnapshotFile {
    * @param page all keys at one revision
    * @param term the term of Raft
    */
-  static BoltWriter of(PageReply.Page page, List<Leases.Held> leases, long term) {
-    Map<String, List<? extends BoltWriter.Element>> buckets = new HashMap<>();
+  static BoltWriter of(PageReply.Page page, List<Leases.Held> leases, SnapshotAuth auth, long term) {
+    Map<String, List<? extends BoltWriter.Element>> buckets = new HashMap<>(auth.buckets());
     EMPTY.forEach(name -> buckets.put(name, List.of()));
     buckets.put("key", new Versions(page.entries()));
     List<BoltWriter.Element> granted = new ArrayList<>();

@@ -39,7 +39,7 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
   private final AdmissionControl admissionControl;
   private final BoundedWait leader;
   private final NodeStatusProvider node;
-  private volatile boolean hasCaughtUp;
+  private final boolean certificateLogins; private volatile boolean hasCaughtUp;
 
   /**
    * Creates the interceptor of one server.
@@ -48,7 +48,7 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
    *     good, which a short election should not do
    */
   public EtcdAuthInterceptor(
-      AdmissionControl admissionControl, BoundedWait leader, NodeStatusProvider node) {
+      AdmissionControl admissionControl, BoundedWait leader, NodeStatusProvider node, boolean certificateLogins) { this.certificateLogins = certificateLogins;
     this.node = node;
     this.admissionControl = admissionControl;
     this.leader = leader;
@@ -119,7 +119,7 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
     MethodDescriptor<Q, R> method = call.getMethodDescriptor();
     String name = method.getFullMethodName();
     CallOrigin origin = CallOrigin.of(call, headers, MetricsInterceptor.TRACE.get());
-    boolean open = EtcdMethodRules.TABLE.isOpen(name);
+    boolean open = EtcdMethodRules.isOpen(name);
     Action action =
         open
             ? Action.OWN_ACCOUNT
@@ -161,7 +161,7 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
   }
 
   /** Returns the first kind of credentials that the call has. A header's last value counts. */
-  private static Credentials credentials(ServerCall<?, ?> call, Metadata headers) {
+  private Credentials credentials(ServerCall<?, ?> call, Metadata headers) {
     String apiKey = headers.get(CallAdmission.API_KEY);
     if (apiKey != null) {
       return new Credentials.ApiKey(apiKey);
@@ -170,13 +170,17 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
     if (token == null) {
       token = headers.get(CallAdmission.AUTHORIZATION);
     }
-    return token == null ? CallAdmission.certificate(call) : credentials(token);
+    if (token != null) { return credentials(token); } return certificateLogins ? CallAdmission.certificate(call) : Credentials.NONE;
   }
 
   /** Returns the credentials in a header, which may begin with {@code Bearer} or not. */
   private static Credentials credentials(String text) {
     String start = Credentials.BEARER_START;
-    return Credentials.authorization(
-        text.regionMatches(true, 0, start, 0, start.length()) ? text : start + text);
+    Credentials sent =
+        Credentials.authorization(
+            text.regionMatches(true, 0, start, 0, start.length()) ? text : start + text);
+    return sent instanceof Credentials.Bearer token
+        ? new Credentials.Bearer(token.text(), true)
+        : sent;
   }
 }

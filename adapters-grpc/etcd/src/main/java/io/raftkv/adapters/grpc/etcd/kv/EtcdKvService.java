@@ -1,5 +1,6 @@
 package io.raftkv.adapters.grpc.etcd.kv;
 
+import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.adapters.grpc.etcd.call.CallContext;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
@@ -53,9 +54,11 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
   private final ResponseHeaders responseHeaders;
   private final RangeReads reads;
   private final int maxRequestBytes;
+  private final int txnOperationsMax;
 
-  public EtcdKvService(ResponseHeaders responseHeaders, RangeReads reads, int maxRequestBytes) {
-    this.maxRequestBytes = maxRequestBytes;
+  public EtcdKvService(ResponseHeaders responseHeaders, RangeReads reads, EtcdOptions options) {
+    this.maxRequestBytes = options.maxRequestBytes();
+    this.txnOperationsMax = options.behavior().maxTxnOperations();
     this.responseHeaders = responseHeaders;
     this.reads = reads;
   }
@@ -90,7 +93,6 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
                       .setHeader(response.getHeader())
                       .build());
     }
-    TxnRequests.check(request);
     Key key = EtcdMessages.key(request.getKey());
     return caller
         .store()
@@ -175,8 +177,11 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
   private CompletableFuture<TxnResponse> run(
       Admission.Granted caller, TxnRequest request, Reservation memory) {
     checkSize(request.getSerializedSize());
-    return new TxnCall(
-            responseHeaders, reads, caller, request, inCallerShard(caller, TxnRequests.of(request)))
+    // The routing of transactions would not notice that a shard's replica is behind.
+    boolean isStale =
+        TxnRequests.isSerializable(request) && caller.callerShards().map().live().isEmpty();
+    OrderedTransaction transaction = TxnRequests.of(request, txnOperationsMax, isStale);
+    return new TxnCall(responseHeaders, reads, caller, request, inCallerShard(caller, transaction))
         .run(memory);
   }
 
@@ -197,8 +202,7 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
                         KeyRange.of(ReadYourWrites.anyKey(own)),
                         Comparison.Relation.GREATER,
                         new Comparison.Operand.Version(-1))));
-    return new OrderedTransaction(
-        conditions, transaction.then(), transaction.otherwise(), transaction.readBytes());
+    return transaction.with(conditions, transaction.then(), transaction.otherwise());
   }
 
   @Override
