@@ -155,7 +155,10 @@ final class EtcdWatchClient implements Client {
           id,
           new Watched(
               range,
-              workload.judge.watch("etcd's watch " + id, SimulatedUser.ADMIN, range, start)));
+              workload
+                  .judge
+                  .watch("etcd's watch " + id, SimulatedUser.ADMIN, range, start)
+                  .allowStaleStart()));
       send(
           WatchRequest.newBuilder()
               .setCreateRequest(

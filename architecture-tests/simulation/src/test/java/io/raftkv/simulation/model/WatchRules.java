@@ -28,7 +28,7 @@ public final class WatchRules {
   private final KeyRange range;
   private final long startRevision;
   private final int requestedState;
-  private final int requestedPosition;
+  private int requestedPosition;
   private final Map<Key, Integer> nextChange = new HashMap<>();
   private final Map<Long, Long> revisionByGroup = new HashMap<>();
   private int openedPosition = -1;
@@ -58,6 +58,12 @@ public final class WatchRules {
     this.startRevision = startRevision;
     this.requestedState = timeline.now();
     this.requestedPosition = timeline.changes();
+  }
+
+  /** Lets the watch begin before its request, as those of etcd's API do without a quorum. */
+  public WatchRules allowStaleStart() {
+    requestedPosition = 0;
+    return this;
   }
 
   /** Notes that the watch is open. Only the first call counts. */
