@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.domain.command.Command;
 import java.util.List;
-import org.HdrHistogram.Recorder;
 import org.junit.jupiter.api.Test;
 
 /** Open watches that a compaction overtakes. */
