@@ -5,7 +5,6 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.raftkv.adapters.grpc.etcd.EtcdEndpoint;
 import io.raftkv.adapters.grpc.server.GrpcObserver;
 import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.application.port.GrowthObserver;
@@ -31,7 +30,7 @@ public final class EtcdMeters {
   private static final Duration[] ROUND_TRIPS = doubling(Duration.ofNanos(100_000), 16);
 
   private final PrometheusMeterRegistry registry = MetricsRegistry.registry();
-  private final Map<String, PeerObserver> peers = new ConcurrentHashMap<>();
+  private final Map<Long, PeerObserver> peers = new ConcurrentHashMap<>();
   private final Timer sync =
       timer("etcd_disk_wal_fsync_duration", "how long syncs of the log took", DISK_TIMES);
   private final Timer apply =
@@ -127,10 +126,10 @@ public final class EtcdMeters {
     };
   }
 
-  /** Returns the observer of the node with this name. */
-  public PeerObserver peer(String nodeId) {
-    boolean fits = peers.size() < PEERS_MAX || peers.containsKey(nodeId);
-    return peers.computeIfAbsent(fits ? nodeId : PeerObserver.UNNAMED, PeerMeters::new);
+  /** Returns the observer of the member with this number, which is 0 for an unknown one. */
+  public PeerObserver peer(long number) {
+    boolean fits = peers.size() < PEERS_MAX || peers.containsKey(number);
+    return peers.computeIfAbsent(fits ? number : 0, PeerMeters::new);
   }
 
   private final class PeerMeters implements PeerObserver {
@@ -139,8 +138,8 @@ public final class EtcdMeters {
     private final Counter failures;
     private final Timer roundTrip;
 
-    PeerMeters(String nodeId) {
-      String id = nodeId.equals(UNNAMED) ? "0" : Long.toHexString(EtcdEndpoint.memberId(nodeId));
+    PeerMeters(long number) {
+      String id = Long.toHexString(number);
       sent = counter("etcd_network_peer_sent_bytes", "bytes to the member", "To", id);
       received = counter("etcd_network_peer_received_bytes", "bytes from the member", "From", id);
       failures =

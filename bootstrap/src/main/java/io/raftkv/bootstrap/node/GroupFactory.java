@@ -7,6 +7,7 @@ import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.network.PeerShardTransport;
 import io.raftkv.adapters.raft.options.BatchLimits;
 import io.raftkv.adapters.raft.options.NetworkOptions;
+import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.adapters.raft.options.PeerTls;
 import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.options.StartMode;
@@ -355,6 +356,11 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             new RaftMeters(registry, log),
             environment.clock());
     RaftMeters.bind(registry, group);
+    network()
+        .observe(
+            name ->
+                etcdMeters.peer(
+                    name.equals(PeerObserver.UNNAMED) ? 0 : group.cluster().numberOf(name)));
     return group;
   }
 
@@ -405,7 +411,6 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                       .orElse(null)),
               condition::latest);
       connections.add("peer", known.peers());
-      known.observe(etcdMeters::peer);
       network = known;
     }
     return known;

@@ -81,7 +81,7 @@ final class EtcdMetersTest {
   @Test
   void tooManyNodesShareOneSeries() {
     for (int i = 0; i < 300; i++) {
-      meters.peer("n" + i).failed();
+      meters.peer(i + 1L).failed();
     }
     assertShown("etcd_network_peer_sent_failures_total{To=\"0\"} 44.0");
   }

@@ -191,11 +191,6 @@ public final class EtcdEndpoint {
         .protocolNegotiator(negotiator);
   }
 
-  /** Returns the id by which clients of etcd know the node with this name. */
-  public static long memberId(String nodeId) {
-    return ResponseHeaders.id(nodeId);
-  }
-
   /** Returns what a node tells the others about this API, for their lists of members. */
   public static Map<String, String> advertisement(
       String name, String address, List<String> clientUrls, List<String> peerUrls) {

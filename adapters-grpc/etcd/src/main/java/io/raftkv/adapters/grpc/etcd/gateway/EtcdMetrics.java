@@ -33,7 +33,7 @@ final class EtcdMetrics {
     metrics.add("debugging_mvcc_keys_total", "gauge", store.keyCount());
     metrics.add(
         "debugging_mvcc_current_revision", "gauge", ResponseHeaders.toEtcd(store.revision()));
-    String id = String.format(Locale.ROOT, "%x", ResponseHeaders.id(leadership.nodeId()));
+    String id = String.format(Locale.ROOT, "%x", useCases.cluster().numberOf(leadership.nodeId()));
     metrics.add("server_id", "server_id", id);
     metrics.add("server_version", "server_version", EtcdVersion.API);
     metrics.add("cluster_version", "cluster_version", EtcdVersion.CLUSTER);

@@ -50,7 +50,8 @@ public final class HealthChecks {
         new Check("data_corruption", isCorrupt() ? "alarm activated: CORRUPT" : null),
         new Check("serializable_read", unreadableReason()),
         new Check("linearizable_read", notReady),
-        new Check("non_learner", isLearner() ? "the member is a learner" : null));
+        new Check(
+            "non_learner", useCases.cluster().isLearner() ? "the member is a learner" : null));
   }
 
   /**
@@ -86,11 +87,5 @@ public final class HealthChecks {
 
   private boolean isCorrupt() {
     return code.equals("diverged");
-  }
-
-  private boolean isLearner() {
-    String own = useCases.cluster().leadership().nodeId();
-    return useCases.cluster().lastReported().stream()
-        .anyMatch(member -> member.id().equals(own) && !member.voter());
   }
 }
