@@ -208,7 +208,12 @@ interface EndpointModule {
             connections.grpc(),
             Math.toIntExact(configuration.value(EtcdSettings.MAX_REQUEST_BYTES)),
             configuration.value(Settings.METRICS_ENABLED)
-                && !configuration.value(Settings.METRICS_AUTH), new EtcdOptions.Behavior(Math.toIntExact(configuration.value(EtcdSettings.MAX_TXN_OPS)), Math.toIntExact(configuration.value(EtcdSettings.MAX_LEARNERS)), configuration.value(EtcdSettings.PROGRESS_INTERVAL), configuration.value(EtcdSettings.CERTIFICATE_LOGINS))));
+                && !configuration.value(Settings.METRICS_AUTH),
+            new EtcdOptions.Behavior(
+                Math.toIntExact(configuration.value(EtcdSettings.MAX_TXN_OPS)),
+                Math.toIntExact(configuration.value(EtcdSettings.MAX_LEARNERS)),
+                configuration.value(EtcdSettings.PROGRESS_INTERVAL),
+                configuration.value(EtcdSettings.CERTIFICATE_LOGINS))));
   }
 
   /** Returns a port for each address. An address that is given with both schemes serves both. */

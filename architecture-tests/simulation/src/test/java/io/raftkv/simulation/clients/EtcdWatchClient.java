@@ -33,6 +33,7 @@ import io.raftkv.simulation.model.SimulatedUser;
 import io.raftkv.simulation.model.Timeline;
 import io.raftkv.simulation.model.WatchRules;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +112,8 @@ final class EtcdWatchClient implements Client {
       return new EtcdWatchService(
           new ResponseHeaders(server.members(), node, server.process()),
           server.members(),
-          server.process()::nanoTime);
+          server.process()::nanoTime,
+          Duration.ofSeconds(5));
     }
 
     private Context context() {

@@ -91,18 +91,32 @@ public final class EtcdEndpoint {
     ResponseHeaders responseHeaders =
         new ResponseHeaders(useCases.cluster(), useCases.node(), scheduler);
     EtcdWatchService watches =
-        new EtcdWatchService(responseHeaders, useCases.cluster(), System::nanoTime, options.behavior().progressInterval());
-    
+        new EtcdWatchService(
+            responseHeaders,
+            useCases.cluster(),
+            System::nanoTime,
+            options.behavior().progressInterval());
+
     BoundedWait leader =
         new BoundedWait(
             () -> useCases.cluster().leadership().leaderId() != null, LEADER_WAIT, scheduler);
     GrpcHealth health =
         new GrpcHealth(
             useCases,
-            new EtcdAuthInterceptor(useCases.admissionControl(), leader, useCases.node(), options.behavior().certificateLogins()));
+            new EtcdAuthInterceptor(
+                useCases.admissionControl(),
+                leader,
+                useCases.node(),
+                options.behavior().certificateLogins()));
     List<BindableService> services = new ArrayList<>(List.of(watches, health.service()));
-services.addAll(services(options, useCases, responseHeaders, scans));
-GrpcServer.Api api = new GrpcServer.Api("raftkv-etcd", EtcdMethodRules.TABLE, why -> EtcdErrors.of(why).asRuntimeException(), services, List.of(health));
+    services.addAll(services(options, useCases, responseHeaders, scans));
+    GrpcServer.Api api =
+        new GrpcServer.Api(
+            "raftkv-etcd",
+            EtcdMethodRules.TABLE,
+            why -> EtcdErrors.of(why).asRuntimeException(),
+            services,
+            List.of(health));
     GrpcServer server =
         new GrpcServer(
             api, ports(options, useCases, metrics), options.maxConnections(), useCases, observer);
@@ -110,13 +124,29 @@ GrpcServer.Api api = new GrpcServer.Api("raftkv-etcd", EtcdMethodRules.TABLE, wh
     return new EtcdEndpoint(server, watches, leader, health);
   }
 
-  private static List<BindableService> services(EtcdOptions options, UseCases useCases, ResponseHeaders responseHeaders, Executor scans) {
-RangeReads reads = new RangeReads(responseHeaders, scans, useCases.responseBudget(), useCases.admissionControl()::hasShards, useCases.node()::statistics);
-FullScan fullScan = new FullScan(responseHeaders, useCases, scans, useCases.admissionControl().scheduler());
-return List.of(new EtcdKvService(responseHeaders, reads, options), new EtcdLeaseService(responseHeaders), new EtcdClusterService(responseHeaders, useCases.cluster(), options.behavior().maxLearners()),
-new EtcdMaintenanceService(responseHeaders, useCases, fullScan), new EtcdLockService(responseHeaders), new EtcdElectionService(responseHeaders, reads), new EtcdAuthService(responseHeaders, useCases)); }
+  private static List<BindableService> services(
+      EtcdOptions options, UseCases useCases, ResponseHeaders responseHeaders, Executor scans) {
+    RangeReads reads =
+        new RangeReads(
+            responseHeaders,
+            scans,
+            useCases.responseBudget(),
+            useCases.admissionControl()::hasShards,
+            useCases.node()::statistics);
+    FullScan fullScan =
+        new FullScan(responseHeaders, useCases, scans, useCases.admissionControl().scheduler());
+    return List.of(
+        new EtcdKvService(responseHeaders, reads, options),
+        new EtcdLeaseService(responseHeaders),
+        new EtcdClusterService(
+            responseHeaders, useCases.cluster(), options.behavior().maxLearners()),
+        new EtcdMaintenanceService(responseHeaders, useCases, fullScan),
+        new EtcdLockService(responseHeaders),
+        new EtcdElectionService(responseHeaders, reads),
+        new EtcdAuthService(responseHeaders, useCases));
+  }
 
-private static List<GrpcServer.Port> ports(
+  private static List<GrpcServer.Port> ports(
       EtcdOptions options, UseCases useCases, Supplier<String> metrics) {
     CompletableFuture<?> ready =
         StartWait.begin(

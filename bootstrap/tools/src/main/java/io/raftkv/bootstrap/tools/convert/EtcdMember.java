@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
+import io.raftkv.application.api.admin.Cluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,7 +14,7 @@ import java.util.Map;
 /**
  * A member of etcd's cluster, as the database lists it.
  *
- * @param name empty if the member has never started
+ * @param name the node id; empty if the member has never started
  * @param address the host and port of its first peer URL
  */
 record EtcdMember(long id, String name, String address, boolean isLearner) {
@@ -34,9 +35,10 @@ record EtcdMember(long id, String name, String address, boolean isLearner) {
         fields.put(json.getParsingContext().pathAsPointer().toString(), json.getText());
       }
     }
+    String name = fields.getOrDefault("/name", "");
     return new EtcdMember(
         Long.parseUnsignedLong(fields.getOrDefault("/id", "0")),
-        fields.getOrDefault("/name", ""),
+        name.isEmpty() ? name : Cluster.nodeIdOf(name),
         fields.getOrDefault("/peerURLs/0", "").replaceFirst("^\\w+://", ""),
         Boolean.parseBoolean(fields.get("/isLearner")));
   }

@@ -76,6 +76,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
             .setVersion(EtcdVersion.API)
             .setStorageVersion(EtcdVersion.API)
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
+            .setIsLearner(useCases.cluster().isLearner())
             .setDbSize(bytes)
             .setDbSizeInUse(bytes)
             .setDbSizeQuota(memory.quotaBytes())
@@ -86,7 +87,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
     if (leader == null) {
       status.addErrors("etcdserver: no leader");
     } else {
-      status.setLeader(ResponseHeaders.id(leader));
+      status.setLeader(useCases.cluster().numberOf(leader));
     }
     for (AlarmMember alarm : alarms(AlarmType.NONE).getAlarmsList()) {
       status.addErrors(
@@ -122,7 +123,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
     AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(responseHeaders.now());
     List<Cluster.Member> members = useCases.cluster().lastReported();
     for (Cluster.Member member : members) {
-      add(response, requested, ResponseHeaders.id(member.id()), member.condition());
+      add(response, requested, useCases.cluster().numberOf(member.id()), member.condition());
     }
     if (members.isEmpty()) { // the node runs alone
       add(response, requested, responseHeaders.memberId(), useCases.node().condition());

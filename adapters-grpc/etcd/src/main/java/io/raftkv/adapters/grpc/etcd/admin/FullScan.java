@@ -167,13 +167,16 @@ public final class FullScan {
         .thenCompose(
             page ->
                 EtcdLeaseService.all(caller.store().leases())
-                    .thenAcceptBothAsync(SnapshotAuth.read(useCases, caller.caller()), (after, auth) ->
+                    .thenAcceptBothAsync(
+                        SnapshotAuth.read(useCases, caller.caller()),
+                        (after, auth) ->
                             stream.start(
                                 SnapshotFile.of(
                                     page,
                                     leasesOf(
                                         page.entries(), before, after, caller.reachesAllKeys()),
-                                    auth, responseHeaders.term()),
+                                    auth,
+                                    responseHeaders.term()),
                                 responseHeaders.of(caller, KeyRange.ALL).at(page.storeRevision())),
                         scans));
   }

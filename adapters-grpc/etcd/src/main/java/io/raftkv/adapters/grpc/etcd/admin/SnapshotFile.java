@@ -34,7 +34,8 @@ final class SnapshotFile {
    * @param page all keys at one revision
    * @param term the term of Raft
    */
-  static BoltWriter of(PageReply.Page page, List<Leases.Held> leases, SnapshotAuth auth, long term) {
+  static BoltWriter of(
+      PageReply.Page page, List<Leases.Held> leases, SnapshotAuth auth, long term) {
     Map<String, List<? extends BoltWriter.Element>> buckets = new HashMap<>(auth.buckets());
     EMPTY.forEach(name -> buckets.put(name, List.of()));
     buckets.put("key", new Versions(page.entries()));

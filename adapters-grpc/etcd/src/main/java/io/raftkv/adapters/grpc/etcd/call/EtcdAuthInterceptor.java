@@ -39,7 +39,8 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
   private final AdmissionControl admissionControl;
   private final BoundedWait leader;
   private final NodeStatusProvider node;
-  private final boolean certificateLogins; private volatile boolean hasCaughtUp;
+  private final boolean certificateLogins;
+  private volatile boolean hasCaughtUp;
 
   /**
    * Creates the interceptor of one server.
@@ -48,7 +49,11 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
    *     good, which a short election should not do
    */
   public EtcdAuthInterceptor(
-      AdmissionControl admissionControl, BoundedWait leader, NodeStatusProvider node, boolean certificateLogins) { this.certificateLogins = certificateLogins;
+      AdmissionControl admissionControl,
+      BoundedWait leader,
+      NodeStatusProvider node,
+      boolean certificateLogins) {
+    this.certificateLogins = certificateLogins;
     this.node = node;
     this.admissionControl = admissionControl;
     this.leader = leader;
@@ -170,7 +175,10 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
     if (token == null) {
       token = headers.get(CallAdmission.AUTHORIZATION);
     }
-    if (token != null) { return credentials(token); } return certificateLogins ? CallAdmission.certificate(call) : Credentials.NONE;
+    if (token != null) {
+      return credentials(token);
+    }
+    return certificateLogins ? CallAdmission.certificate(call) : Credentials.NONE;
   }
 
   /** Returns the credentials in a header, which may begin with {@code Bearer} or not. */

@@ -13,7 +13,6 @@ import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.KeyAccess;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.protocol.etcd.ResponseHeader;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -37,7 +36,8 @@ public final class ResponseHeaders {
       new ConcurrentHashMap<>(); // only the first group has any
   private final boolean isOfOneGroup;
   private final ReadYourWrites readYourWrites;
-  private final long memberId;
+  private volatile long memberId; // changes when a registered member is admitted
+
   private final AtomicLong term = new AtomicLong(1); // never 0, and never goes back
   private volatile long termReadNanos;
   private volatile long clusterId;
@@ -55,7 +55,7 @@ public final class ResponseHeaders {
     this.cluster = cluster;
     this.isOfOneGroup = isOfOneGroup;
     this.readYourWrites = new ReadYourWrites(applied, scheduler);
-    this.memberId = id(cluster.leadership().nodeId());
+    this.memberId = cluster.numberOf(cluster.leadership().nodeId());
   }
 
   /** Returns the headers of the group that has the range. */
@@ -168,11 +168,6 @@ public final class ResponseHeaders {
             .build();
   }
 
-  /** Returns the number that stands for a member; never 0. */
-  public static long id(String nodeId) {
-    return number(UUID.nameUUIDFromBytes(nodeId.getBytes(StandardCharsets.UTF_8)));
-  }
-
   private static long number(UUID id) {
     return id.getMostSignificantBits() | 1; // never 0
   }
@@ -198,7 +193,8 @@ public final class ResponseHeaders {
     ResponseHeader known = last;
     if (known.getRevision() == toEtcd(revision)
         && known.getRaftTerm() == term()
-        && known.getClusterId() == clusterId()) {
+        && known.getClusterId() == clusterId()
+        && known.getMemberId() == memberId) {
       return known;
     }
     ResponseHeader made = builder().setRevision(toEtcd(revision)).build();
@@ -226,9 +222,9 @@ public final class ResponseHeaders {
 
   private ResponseHeader.Builder builder() {
     return ResponseHeader.newBuilder()
+        .setRaftTerm(term())
         .setClusterId(clusterId())
-        .setMemberId(memberId)
-        .setRaftTerm(term());
+        .setMemberId(memberId);
   }
 
   private long clusterId() {
@@ -253,6 +249,7 @@ public final class ResponseHeaders {
     if (now - termReadNanos >= TERM_NANOS) {
       termReadNanos = now;
       Leadership leadership = cluster.leadership();
+      memberId = cluster.numberOf(leadership.nodeId());
       return term.accumulateAndGet(leadership.term(), Math::max);
     }
     return term.get();

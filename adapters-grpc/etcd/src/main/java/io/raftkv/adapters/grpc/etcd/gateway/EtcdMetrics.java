@@ -25,6 +25,7 @@ final class EtcdMetrics {
     metrics.add("server_has_leader", "gauge", leadership.leaderId() == null ? 0 : 1);
     metrics.add("server_is_leader", "gauge", leadership.isLeader() ? 1 : 0);
     metrics.add("server_leader_changes_seen_total", "counter", leadership.leaderChanges());
+    metrics.add("server_is_learner", "gauge", useCases.cluster().isLearner() ? 1 : 0);
     metrics.add("server_proposals_committed_total", "gauge", leadership.commitIndex());
     metrics.add("server_proposals_applied_total", "gauge", leadership.appliedIndex());
     metrics.add("server_quota_backend_bytes", "gauge", quotaBytes(store, isFull));

@@ -1,6 +1,5 @@
 package io.raftkv.adapters.grpc.etcd.kv;
 
-import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.adapters.grpc.etcd.call.CallContext;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
@@ -9,6 +8,7 @@ import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
 import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
 import io.raftkv.adapters.grpc.etcd.call.ReadYourWrites;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.raftkv.adapters.grpc.server.CallMemory;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.CallerShards;

@@ -1,8 +1,8 @@
 package io.raftkv.adapters.grpc.etcd.options;
 
-import java.time.Duration;
-import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.admission.ServerTls;
+import io.raftkv.application.api.kv.OrderedTransaction;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,26 +21,45 @@ public record EtcdOptions(
     List<Port> monitoringPorts,
     int maxConnections,
     int maxRequestBytes,
-    boolean hasMetrics, Behavior behavior) {
+    boolean hasMetrics,
+    Behavior behavior) {
   /** The longest request by default, in bytes. */
   public static final int REQUEST_BYTES_MAX = 3 << 19;
 
   private static final int EXCESS_BYTES = 1 << 19;
 
   /** Creates settings with the default behavior. */
-public EtcdOptions(List<Port> clientPorts, List<Port> monitoringPorts, int maxConnections, int maxRequestBytes, boolean hasMetrics) {
-this(clientPorts, monitoringPorts, maxConnections, maxRequestBytes, hasMetrics, new Behavior(OrderedTransaction.LIST_MAX, 1, Duration.ofSeconds(5), true)); }
+  public EtcdOptions(
+      List<Port> clientPorts,
+      List<Port> monitoringPorts,
+      int maxConnections,
+      int maxRequestBytes,
+      boolean hasMetrics) {
+    this(
+        clientPorts,
+        monitoringPorts,
+        maxConnections,
+        maxRequestBytes,
+        hasMetrics,
+        new Behavior(OrderedTransaction.LIST_MAX, 1, Duration.ofSeconds(5), true));
+  }
 
-/**
- * The settings of the services.
- *
- * @param maxTxnOperations the most comparisons of a transaction, and the most operations in each branch
- * @param progressInterval the time without events after which a watch that asks for it gets a notification
- * @param certificateLogins whether the name in a client's certificate logs that user in
- */
-public record Behavior(int maxTxnOperations, int maxLearners, Duration progressInterval, boolean certificateLogins) {}
+  /**
+   * The settings of the services.
+   *
+   * @param maxTxnOperations the most comparisons of a transaction, and the most operations in each
+   *     branch
+   * @param progressInterval the time without events after which a watch that asks for it gets a
+   *     notification
+   * @param certificateLogins whether the name in a client's certificate logs that user in
+   */
+  public record Behavior(
+      int maxTxnOperations,
+      int maxLearners,
+      Duration progressInterval,
+      boolean certificateLogins) {}
 
-/**
+  /**
    * One port.
    *
    * @param host the name or address to bind; empty for all of the machine's addresses

@@ -17,7 +17,6 @@ import java.util.function.LongSupplier;
 
 /** etcd's Watch service, on RaftKV's watches. Each stream can have any number of watches. */
 public final class EtcdWatchService extends WatchGrpc.WatchImplBase {
-  
 
   /** The time without a leader after which the streams that require a leader end. */
   private static final Duration NO_LEADER_TIMEOUT = Duration.ofSeconds(5);
@@ -29,8 +28,6 @@ public final class EtcdWatchService extends WatchGrpc.WatchImplBase {
   private final LongSupplier nanoTime;
   private final Set<EtcdWatchStream> streams = ConcurrentHashMap.newKeySet();
   private volatile long leaderSeenNanos;
-
-  
 
   /**
    * Creates the service.

@@ -26,9 +26,11 @@ import io.raftkv.protocol.etcd.AuthUserGrantRoleRequest;
 import io.raftkv.protocol.etcd.AuthUserListRequest;
 import io.raftkv.protocol.etcd.AuthenticateRequest;
 import io.raftkv.protocol.etcd.KVGrpc;
+import io.raftkv.protocol.etcd.MaintenanceGrpc;
 import io.raftkv.protocol.etcd.Permission;
 import io.raftkv.protocol.etcd.PutRequest;
 import io.raftkv.protocol.etcd.RangeRequest;
+import io.raftkv.protocol.etcd.SnapshotRequest;
 import io.raftkv.testkit.access.AccessUseCases;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
@@ -233,5 +235,20 @@ final class AuthTest {
     assertTrue(error(() -> login(name, "")).contains("authentication failed"));
     var _ = admin.userChangePassword(change.setPassword(PASSWORD).build());
     assertFalse(login(name).isEmpty());
+  }
+
+  @Test
+  void anAdminsSnapshotHasTheUsers() {
+    ByteString file = ByteString.EMPTY;
+    var parts =
+        as(
+                MaintenanceGrpc.newBlockingStub(served.channel),
+                login("admin", AccessUseCases.ADMIN_PASSWORD))
+            .snapshot(SnapshotRequest.getDefaultInstance());
+    while (parts.hasNext()) {
+      file = file.concat(parts.next().getBlob());
+    }
+    assertTrue(file.toStringUtf8().contains("admin"));
+    assertTrue(file.toStringUtf8().contains("authEnabled\1"));
   }
 }

@@ -5,6 +5,7 @@ import io.raftkv.adapters.grpc.etcd.call.ScriptedClient;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
 import io.raftkv.protocol.etcd.WatchRequest;
 import io.raftkv.protocol.etcd.WatchResponse;
+import java.time.Duration;
 
 /** A scripted client of a watch stream. */
 final class ScriptedWatchClient extends ScriptedClient<WatchRequest, WatchResponse> {
@@ -12,7 +13,11 @@ final class ScriptedWatchClient extends ScriptedClient<WatchRequest, WatchRespon
     ResponseHeaders responseHeaders =
         new ResponseHeaders(
             served.cluster, served.useCases.node(), served.useCases.admissionControl().scheduler());
-    open(served, new EtcdWatchService(responseHeaders, served.cluster, System::nanoTime)::watch);
+    open(
+        served,
+        new EtcdWatchService(
+                responseHeaders, served.cluster, System::nanoTime, Duration.ofSeconds(5))
+            ::watch);
   }
 
   void send(WatchRequest.Builder request) {
