@@ -51,6 +51,7 @@
 #  max_learners: 1
 #  progress_interval: 5s
 #  certificate_logins: true
+#  renew_tokens: true
 #  name: ""
 
 #raft:

@@ -157,7 +157,8 @@ final class WallsTest {
         "io.raftkv.client..",
         "io.raftkv.benchmarks..");
     onlyTheseUse("io.micrometer..", "io.raftkv.bootstrap..", "io.raftkv.client.micrometer..");
-    onlyTheseUse("org.bouncycastle..", access, "io.raftkv.testkit.tls..");
+    onlyTheseUse(
+        "org.bouncycastle..", access, "io.raftkv.bootstrap.tls..", "io.raftkv.testkit.tls..");
   }
 
   private static void onlyTheseUse(String technology, String... owners) {

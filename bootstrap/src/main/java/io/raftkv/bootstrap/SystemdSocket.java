@@ -56,7 +56,7 @@ final class SystemdSocket {
     }
   }
 
-  @SuppressWarnings("restricted")
+  @SuppressWarnings("restricted") // the scripts and the launcher enable native access
   private static Object call(String function, FunctionDescriptor type, Object... arguments) {
     Linker linker = Linker.nativeLinker();
     try {

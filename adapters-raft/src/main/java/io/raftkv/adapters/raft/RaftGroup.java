@@ -225,7 +225,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             gossip,
             threads,
             (nodeId, address) -> changes.changeOnLeader(ChangeKind.JOIN, nodeId, address));
-    registered = new RegisteredNodes(current, peers, gossip, membership, threads);
+    registered = new RegisteredNodes(current, gossip, membership, threads);
     cluster =
         new RaftClusterAdmin(
             network,

@@ -133,7 +133,7 @@ final class Authenticator {
           yield null;
         }
         Actor actor = new Actor(claims.userId(), new Credential.Token(claims.id(), claims.epoch()));
-        yield isRenewedByUse
+        yield isRenewedByUse && claims.isRenewable()
             ? new Identified(actor, Long.MAX_VALUE, claims)
             : new Identified(actor, claims.expiresMillis(), null);
       }

@@ -63,20 +63,22 @@ public final class SessionService implements Sessions {
 
   @Override
   public CompletableFuture<AccountReply<Session>> login(
-      Origin origin, String name, String password) {
+      Origin origin, String name, String password, boolean isRenewable) {
     return authStore
         .whenAuthEnabledKnown()
         .thenCompose(
             enabled ->
                 enabled
-                    ? authStore.whenCaughtUp().thenCompose(r -> login(r, origin, name, password))
+                    ? authStore
+                        .whenCaughtUp()
+                        .thenCompose(r -> login(r, origin, name, password, isRenewable))
                     : CompletableFuture.completedFuture(new AccountReply.NotNeeded<>()));
   }
 
   private CompletableFuture<AccountReply<Session>> login(
-      @Nullable Refusal refusal, Origin origin, String name, String password) {
+      @Nullable Refusal refusal, Origin origin, String name, String password, boolean isRenewable) {
     return refusal == null
-        ? checkLogin(origin, name, password)
+        ? checkLogin(origin, name, password, isRenewable)
         : CompletableFuture.completedFuture(new AccountReply.Unavailable<>(refusal));
   }
 
@@ -85,7 +87,7 @@ public final class SessionService implements Sessions {
    * reply.
    */
   private CompletableFuture<AccountReply<Session>> checkLogin(
-      Origin origin, String name, String password) {
+      Origin origin, String name, String password, boolean isRenewable) {
     Duration wait = limiter.admit(name, origin);
     if (wait.isPositive()) {
       return CompletableFuture.completedFuture(throttled(name, origin, wait));
@@ -95,7 +97,7 @@ public final class SessionService implements Sessions {
     return HashingOverload.asThrottled(
         passwords
             .matches(password, hash)
-            .thenApply(matches -> loggedIn(origin, name, hash, matches)));
+            .thenApply(matches -> loggedIn(origin, name, hash, matches, isRenewable)));
   }
 
   private <T> AccountReply<T> throttled(String name, Origin origin, Duration wait) {
@@ -111,7 +113,7 @@ public final class SessionService implements Sessions {
    * checked.
    */
   private AccountReply<Session> loggedIn(
-      Origin origin, String name, String checkedHash, boolean matches) {
+      Origin origin, String name, String checkedHash, boolean matches, boolean isRenewable) {
     User user = authStore.now().user(name);
     if (!matches
         || user == null
@@ -128,7 +130,7 @@ public final class SessionService implements Sessions {
     limiter.succeeded(name, origin);
     observer.attempt(Method.PASSWORD, Outcome.SUCCESS);
     authStore.audit().record(name, "password", origin, LOGIN, "", Verdict.ALLOWED, "");
-    return new AccountReply.Done<>(session(user, user.epoch()));
+    return new AccountReply.Done<>(session(user, user.epoch(), isRenewable));
   }
 
   /** Returns why the login failed, for the audit log only. */
@@ -145,13 +147,20 @@ public final class SessionService implements Sessions {
   }
 
   /** Issues a token that becomes invalid together with the other tokens of this epoch. */
-  private Session session(User user, long epoch) {
+  private Session session(User user, long epoch, boolean isRenewable) {
     long issued = clock.millis() / 1000 * 1000;
     long expires = issued + Math.max(1, tokenLife.toSeconds()) * 1000;
     String token =
         tokens.issue(
             new Tokens.Claims(
-                environment.newId(), user.id(), user.name(), user.role(), epoch, issued, expires));
+                environment.newId(),
+                user.id(),
+                user.name(),
+                user.role(),
+                epoch,
+                issued,
+                expires,
+                isRenewable));
     return new Session(token, expires, user);
   }
 
@@ -173,7 +182,7 @@ public final class SessionService implements Sessions {
           User user = authStore.now().user(caller.principal().userId());
           return user == null
               ? new AccountReply.Denied<>(Denial.NO_USER)
-              : new AccountReply.Done<>(session(user, token.epoch()));
+              : new AccountReply.Done<>(session(user, token.epoch(), false));
         });
   }
 

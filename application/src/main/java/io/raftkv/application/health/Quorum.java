@@ -44,8 +44,8 @@ public record Quorum(List<String> responding, List<String> silent) {
             + needed()
             + " of "
             + (responding.size() + silent.size())
-            + " members are needed, and only "
-            + others
+            + " members are needed"
+            + (responding.isEmpty() ? "" : ", and only " + others)
             + "; start the others, or repair the network to them";
   }
 

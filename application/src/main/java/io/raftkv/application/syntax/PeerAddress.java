@@ -18,6 +18,14 @@ public final class PeerAddress {
     return colon > 0 && isHost(text.substring(0, colon)) && isPort(text.substring(colon + 1));
   }
 
+  /**
+   * Returns the address with loopback in place of a host that means all interfaces, as etcd calls
+   * it.
+   */
+  public static String callable(String address) {
+    return address.replaceFirst("^(0\\.0\\.0\\.0|\\[::]|):", "127.0.0.1:");
+  }
+
   private static boolean isPort(String text) {
     if (!text.matches(PORT)) {
       return false;

@@ -6,6 +6,7 @@ import io.raftkv.application.port.log.LogStart;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.ListenUrl;
+import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.StoreBudget;
@@ -65,6 +66,12 @@ final class StartupLog {
         budget.isOnDisk() ? "disk" : "heap",
         budget.quotaBytes() >> 20,
         String.join(", ", insecure()));
+    if (configuration.value(MemberSettings.AWAIT_ADMISSION)
+        && group.replication().cluster().id() == null) {
+      LOG.info(
+          "this node has no data, and waits until it is added to a cluster; if it is listed as a"
+              + " started member there, remove it first");
+    }
     if (budget.mode() == StoreBudget.Mode.HEAP_BY_FOLDER) {
       LOG.info(
           "all values stay in the heap, as in this folder's earlier runs; set"

@@ -213,7 +213,8 @@ interface EndpointModule {
                 Math.toIntExact(configuration.value(EtcdSettings.MAX_TXN_OPS)),
                 Math.toIntExact(configuration.value(EtcdSettings.MAX_LEARNERS)),
                 configuration.value(EtcdSettings.PROGRESS_INTERVAL),
-                configuration.value(EtcdSettings.CERTIFICATE_LOGINS))));
+                configuration.value(EtcdSettings.CERTIFICATE_LOGINS),
+                configuration.value(EtcdSettings.RENEW_TOKENS))));
   }
 
   /** Returns a port for each address. An address that is given with both schemes serves both. */

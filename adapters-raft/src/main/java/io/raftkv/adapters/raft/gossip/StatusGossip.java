@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.apache.logging.log4j.LogManager;
@@ -134,6 +136,33 @@ public final class StatusGossip {
         nodeId, acknowledgedIndex(nodeId), peers.callWhenReady(address, statusRequest(), timeout));
   }
 
+  /**
+   * Returns the report of whichever node answers at the address, or null, and does not keep it.
+   * Blocks.
+   */
+  public @Nullable PeerStatus reportAt(String address) {
+    try {
+      return peers.call(address, statusRequest(), PeerCalls.SHORT_TIMEOUT).join()
+              instanceof PeerMessage.ReportReply(PeerStatus report, _)
+          ? report
+          : null;
+    } catch (CompletionException silent) {
+      return null;
+    }
+  }
+
+  /**
+   * Returns whether this member, with the data by which it is known, answers at the address.
+   * Blocks.
+   */
+  public boolean isAt(String nodeId, String address) {
+    PeerStatus report = reportAt(address);
+    return report != null
+        && report.nodeId().equals(nodeId)
+        && Objects.equals(report.clusterId(), identity.clusterId())
+        && !hasLostData(report);
+  }
+
   private PeerMessage statusRequest() {
     return new PeerMessage.Report(ownReport());
   }
@@ -207,7 +236,9 @@ public final class StatusGossip {
 
   private void process(PeerStatus report) {
     UUID mine = identity.clusterId();
-    if (mine == null || !mine.equals(report.clusterId())) {
+    if (mine == null
+        || !mine.equals(report.clusterId())
+        || report.nodeId().equals(identity.nodeId())) {
       return;
     }
     reports.add(report);

@@ -86,6 +86,9 @@ public final class AddressUpdater {
     if (atKnown != null && atKnown.nodeId().equals(name)) {
       return; // one node with two addresses, and the known one works
     }
+    if (!gossip.isAt(name, address)) {
+      return; // its setting is outdated, and it has only paused
+    }
     try {
       if (change.make(name, address) instanceof ChangeReply.Refused(String code, String reason)
           && !code.equals(MembershipChanger.CHANGE_IN_PROGRESS)

@@ -176,7 +176,11 @@ public final class MembershipChanger {
       return admit(replica, members, nodeId, address, learner);
     }
     if (!known.equals(address)) {
+      boolean isRegistered =
+          members.registration(one -> one.nodeId().equals(nodeId) && one.hasAddress(address))
+              != null;
       return hasMoved(nodeId, known, address)
+              || (isRegistered && nodeId.equals(identity.nodeId()) && gossip.isAt(nodeId, address))
           ? updateAddress(replica, members, nodeId, address)
           : new ChangeReply.Refused(
               "node_id_taken",
@@ -185,9 +189,17 @@ public final class MembershipChanger {
                   + known
                   + "; give the new node another raft.node_id, or remove that one first");
     }
-    return hasLostItsData(nodeId, address)
-        ? replace(replica, members, nodeId, address)
-        : new ChangeReply.Done(nodeId);
+    if (hasLostItsData(nodeId, address)) {
+      return replace(replica, members, nodeId, address);
+    }
+    return learner == members.isLearner(nodeId)
+        ? new ChangeReply.Done(nodeId)
+        : new ChangeReply.Refused(
+            "other_role",
+            nodeId
+                + (learner
+                    ? " is a voter already; remove it first"
+                    : " is a learner already; promote it to give it a vote"));
   }
 
   /**

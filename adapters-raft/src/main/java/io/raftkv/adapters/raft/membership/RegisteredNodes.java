@@ -3,15 +3,14 @@ package io.raftkv.adapters.raft.membership;
 import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.RaftThreads;
-import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
-import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.replica.Members;
+import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Registration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.logging.log4j.LogManager;
@@ -26,7 +25,7 @@ public final class RegisteredNodes {
   private static final Logger LOG = LogManager.getLogger(RegisteredNodes.class);
 
   private final CurrentReplica current;
-  private final PeerCalls peers;
+
   private final StatusGossip gossip;
   private final MembershipChanger membership;
   private final RaftThreads threads;
@@ -37,24 +36,21 @@ public final class RegisteredNodes {
 
   public RegisteredNodes(
       CurrentReplica current,
-      PeerCalls peers,
       StatusGossip gossip,
       MembershipChanger membership,
       RaftThreads threads) {
     this.current = current;
-    this.peers = peers;
+
     this.gossip = gossip;
     this.membership = membership;
     this.threads = threads;
   }
 
-  /** Looks once, if this node leads. Called regularly. Does not block. */
+  /** Looks once. Called regularly. Does not block. */
   public void tick() {
     ReplicaInfo info = current.info();
-    if (info == null
-        || !info.leads()
-        || info.members().registrations().isEmpty()
-        || isLooking.getAndSet(true)) {
+    if (info == null || info.members().registrations().isEmpty() || isLooking.getAndSet(true)) {
+
       return;
     }
     Members members = info.members();
@@ -62,38 +58,43 @@ public final class RegisteredNodes {
     threads.work(
         () -> {
           try {
-            members.registrations().forEach(one -> look(one, members.address(one.nodeId())));
+            members
+                .registrations()
+                .forEach(one -> look(one, members.address(one.nodeId()), info.leads()));
           } finally {
             isLooking.set(false);
           }
         });
   }
 
-  private void look(Registration registration, @Nullable String inUse) {
-    if (inUse != null
-        && (registration.hasAddress(inUse) || registration.nodeId().equals(nodeAt(inUse)))) {
+  private void look(Registration registration, @Nullable String inUse, boolean leads) {
+    String address = registration.address();
+    String nodeId = registration.nodeId();
+    if (inUse == null) {
+      PeerStatus found = leads ? gossip.reportAt(address) : null;
+      if (found != null) {
+        admit(registration, found.nodeId());
+      }
       return;
     }
-    String address = registration.address();
-    String found = nodeAt(address);
-    if (found != null
-        && (registration.isPending() || found.equals(registration.nodeId()))
-        && membership.make(ChangeKind.ADMIT, found, address)
-            instanceof ChangeReply.Refused(_, String reason)
-        && !reason.equals(refusals.put(registration, reason))) {
-      LOG.warn("{} at {} was not admitted: {}", found, address, reason);
+    boolean hasMoved =
+        !registration.hasAddress(inUse)
+            && !gossip.isAt(nodeId, inUse)
+            && gossip.isAt(nodeId, address);
+    Replica replica = current.get();
+    if (replica != null) { // if a majority has moved, the election itself needs the new addresses
+      replica.redirect(nodeId, inUse, hasMoved ? address : inUse);
+    }
+    if (hasMoved && leads) {
+      admit(registration, nodeId);
     }
   }
 
-  /** Returns the name of the node that answers at the address, or null. */
-  private @Nullable String nodeAt(String address) {
-    return peers
-                .call(address, new PeerMessage.Report(gossip.ownReport()), PeerCalls.SHORT_TIMEOUT)
-                .handle((response, _) -> Optional.ofNullable(response))
-                .join()
-                .orElse(null)
-            instanceof PeerMessage.ReportReply(var report, _)
-        ? report.nodeId()
-        : null;
+  private void admit(Registration registration, String nodeId) {
+    if (membership.make(ChangeKind.ADMIT, nodeId, registration.address())
+            instanceof ChangeReply.Refused(_, String reason)
+        && !reason.equals(refusals.put(registration, reason))) {
+      LOG.warn("{} at {} was not admitted: {}", nodeId, registration.address(), reason);
+    }
   }
 }

@@ -48,6 +48,10 @@ final class RaftTransport implements ServerFactory, RaftServerRpc, FollowerAppen
   /** The addresses of the members, as their newest configuration names them. */
   private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
 
+  private final Map<RaftPeerId, Redirect> redirects = new ConcurrentHashMap<>();
+
+  private record Redirect(String from, String to) {}
+
   /**
    * Creates the transport of one replica.
    *
@@ -88,7 +92,14 @@ final class RaftTransport implements ServerFactory, RaftServerRpc, FollowerAppen
     if (address == null) {
       throw new IOException("the address of " + member + " is not known");
     }
-    return network.connections().to(address);
+    Redirect redirect = redirects.get(member);
+    return network
+        .connections()
+        .to(redirect != null && redirect.from().equals(address) ? redirect.to() : address);
+  }
+
+  void redirect(RaftPeerId member, String from, String to) {
+    redirects.compute(member, (_, _) -> from.equals(to) ? null : new Redirect(from, to));
   }
 
   private PeerChannel channelOf(RaftRpcRequestProto request) throws IOException {

@@ -318,6 +318,14 @@ public final class Replica implements Closeable {
     }
   }
 
+  /**
+   * Sends Raft's messages for the member to another address, as long as the log names the first
+   * one.
+   */
+  public void redirect(String nodeId, String from, String to) {
+    ((RaftTransport) server.getServerRpc()).redirect(RaftPeerId.valueOf(nodeId), from, to);
+  }
+
   /** Returns the leader that this replica knows, or null. Does not wait for the disk. */
   public @Nullable String leaderId() {
     RaftServer.Division open = division;

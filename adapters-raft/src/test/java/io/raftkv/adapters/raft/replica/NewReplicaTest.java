@@ -465,7 +465,7 @@ final class NewReplicaTest {
     }
   }
 
-  /** With an appender left over, the node could never join again under this leader. */
+  /** A leftover appender would keep the node from joining again under this leader. */
   @Test
   void aLeaderThatIsElectedDuringARemovalForgetsTheRemovedNode() throws Exception {
     try (Replica replica = create(Duration.ofHours(1))) {
@@ -513,6 +513,23 @@ final class NewReplicaTest {
       var request = RequestVoteRequestProto.newBuilder().setServerRequest(header());
       request.setCandidateTerm(2).getCandidateLastEntryBuilder().setTerm(1).setIndex(1);
       assertTrue(endpoint().requestVote(request.build()).getServerReply().getSuccess());
+    }
+  }
+
+  @Test
+  void aCandidateThatIsNoKnownVoterNeedsANewerLog() throws Exception {
+    try (Replica _ = create(Duration.ofHours(1))) {
+      configure(List.of("n1", "n3"), List.of(), List.of(), List.of());
+      for (boolean isPreVote : List.of(true, false)) {
+        for (int lastIndex = 0; lastIndex <= 1; lastIndex++) {
+          var request =
+              RequestVoteRequestProto.newBuilder().setServerRequest(header()).setPreVote(isPreVote);
+          request.setCandidateTerm(2).getCandidateLastEntryBuilder().setTerm(1).setIndex(lastIndex);
+          assertEquals(
+              lastIndex == 1,
+              endpoint().requestVote(request.build()).getServerReply().getSuccess());
+        }
+      }
     }
   }
 }

@@ -73,8 +73,8 @@ public interface Cluster {
   }
 
   /**
-   * Adds the node as a voter or learner. If the node is a member already, the reply is {@code Done}
-   * and nothing changes.
+   * Adds the node as a voter or learner. If the node has that role already, the reply is {@code
+   * Done} and nothing changes.
    */
   CompletableFuture<ChangeReply> join(JoinRequest request);
 

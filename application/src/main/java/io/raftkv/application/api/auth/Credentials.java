@@ -43,9 +43,9 @@ public sealed interface Credentials {
   /**
    * A token from a login.
    *
-   * @param isRenewedByUse whether the token's lifetime counts from its last such use at this node,
-   *     and ends no call that is under way. That is for clients of etcd, which cannot ask for a new
-   *     token with the old one
+   * @param isRenewedByUse whether a renewable token's lifetime counts from its last such use at
+   *     this node, and ends no call that is under way. That is for clients of etcd, which cannot
+   *     ask for a new token with the old one
    */
   record Bearer(String text, boolean isRenewedByUse) implements Credentials {
     /** Creates credentials that end when the token expires. */

@@ -26,7 +26,14 @@ public interface Sessions {
   }
 
   /** Issues a token for a user's name and password. */
-  CompletableFuture<AccountReply<Session>> login(Origin origin, String name, String password);
+  default CompletableFuture<AccountReply<Session>> login(
+      Origin origin, String name, String password) {
+    return login(origin, name, password, false);
+  }
+
+  /** Issues a token that, if it is renewable, lasts as long as a client of etcd uses it. */
+  CompletableFuture<AccountReply<Session>> login(
+      Origin origin, String name, String password, boolean isRenewable);
 
   /**
    * Issues a new token to a caller who sent a valid token. A caller with another credential gets

@@ -14,6 +14,7 @@ public interface Tokens {
    * @param epoch the user's epoch at the time of issue
    * @param issuedMillis the time of issue in milliseconds since the epoch, in whole seconds like
    *     {@code expiresMillis}
+   * @param isRenewable whether use by a client of etcd renews the token
    */
   record Claims(
       UUID id,
@@ -22,7 +23,20 @@ public interface Tokens {
       Role role,
       long epoch,
       long issuedMillis,
-      long expiresMillis) {}
+      long expiresMillis,
+      boolean isRenewable) {
+    /** Creates the claims of a token that ends at its time. */
+    public Claims(
+        UUID id,
+        UUID userId,
+        String userName,
+        Role role,
+        long epoch,
+        long issuedMillis,
+        long expiresMillis) {
+      this(id, userId, userName, role, epoch, issuedMillis, expiresMillis, false);
+    }
+  }
 
   /** Returns a signed token with these claims. */
   String issue(Claims claims);

@@ -87,6 +87,7 @@ final class LearnerTest {
     join("n2", true);
     put();
     assertTrue(at("n2").isLearner());
+    assertRefused("other_role", at("n1").join(new JoinRequest("n2", nodes.address("n2"))));
     assertRefused("is_learner", at("n2").transfer("n2"));
     assertRefused("last_member", at("n2").remove("n1"));
     nodes.stop("n2");
@@ -138,5 +139,28 @@ final class LearnerTest {
     start("n2");
     put();
     assertEquals(List.of(registration(-7, "n2").withNodeId("n2")), at("n1").registrations());
+  }
+
+  @Test
+  void allMembersMoveAtOnceToTheirRegisteredAddresses() throws IOException {
+    join("n2", false);
+    put();
+    List<String> names = List.of("n1", "n2");
+    nodes.named("n1", "n2");
+    for (String name : names) {
+      assertDone(at("n1").register(registration(at("n1").numberOf(name), name).withNodeId(name)));
+    }
+    for (String name : names) {
+      nodes.stop(name);
+    }
+    for (String name : names) {
+      start(name);
+    }
+
+    List<String> moved = names.stream().map(nodes::address).toList();
+    TestNodes.await(
+        "the log names them",
+        () -> at("n1").lastReported().stream().map(Cluster.Member::address).toList().equals(moved));
+    put();
   }
 }

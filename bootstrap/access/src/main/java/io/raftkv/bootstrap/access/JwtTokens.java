@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,7 @@ public final class JwtTokens implements Tokens {
   private static final String USERNAME = "username";
   private static final String ROLE = "role";
   private static final String EPOCH = "epoch";
+  private static final String RENEWABLE = "renewable";
   private static final int REMEMBERED_MAX = 10_000;
 
   private final Algorithm signer;
@@ -79,6 +81,7 @@ public final class JwtTokens implements Tokens {
   @Override
   public String issue(Claims claims) {
     return JWT.create()
+        .withPayload(claims.isRenewable() ? Map.of(RENEWABLE, true) : Map.of())
         .withIssuer(ISSUER)
         .withJWTId(claims.id().toString())
         .withIssuedAt(Instant.ofEpochMilli(claims.issuedMillis()))
@@ -178,7 +181,15 @@ public final class JwtTokens implements Tokens {
             || expires == null
             || expires <= issued
         ? null
-        : new Claims(id, userId, name, role, epoch, issued, Math.min(expires, issued + lifeMillis));
+        : new Claims(
+            id,
+            userId,
+            name,
+            role,
+            epoch,
+            issued,
+            Math.min(expires, issued + lifeMillis),
+            !token.getClaim(RENEWABLE).isMissing());
   }
 
   /** Returns the time in milliseconds since 1970, or null if it is missing or out of range. */

@@ -57,7 +57,7 @@ final class TokenLifeTest {
   private final JwtTokens tokens =
       new JwtTokens(List.of("a secret of no less than 32 bytes"), Duration.ofDays(36_500), clock);
   private final UserAuth access = access(tokens);
-  private final String token = tokens.issue(claims(Role.READ));
+  private String token = tokens.issue(claims(Role.READ));
 
   private static final class Unwatched implements AuthStateListener {
     @Override
@@ -188,7 +188,19 @@ final class TokenLifeTest {
   }
 
   @Test
+  void useRenewsNoOrdinaryToken() {
+    assertInstanceOf(AuthReply.Admitted.class, useAt(START + HOUR - 1));
+    assertRefused("the token is not valid, or has expired", useAt(START + HOUR));
+  }
+
+  private String renewable() {
+    return tokens.issue(
+        new Tokens.Claims(TOKEN, USER, "admin", Role.READ, 3, START, START + HOUR, true));
+  }
+
+  @Test
   void useRenewsATokenOnlyForCallersWhoAskForThat() {
+    token = renewable();
     for (int uses = 1; uses <= 3; uses++) {
       assertInstanceOf(AuthReply.Admitted.class, useAt(START + uses * (HOUR - 1)));
     }
@@ -198,6 +210,7 @@ final class TokenLifeTest {
 
   @Test
   void useDoesNotRenewARevokedToken() {
+    token = renewable();
     assertNull(
         authState.apply(new AccessChange.Revoke(new RevokedToken(TOKEN, USER, START + 2 * HOUR))));
     assertRefused("the token was revoked", useAt(START + HOUR - 1));

@@ -79,7 +79,13 @@ public final class EtcdSettings {
           "etcd.certificate_logins",
           SettingType.BOOL,
           "true",
-          "whether the common name in a client's certificate logs that user in");
+          "whether the common name in a client's certificate logs that user in on these ports");
+  public static final Setting<Boolean> RENEW_TOKENS =
+      TABLE.plain(
+          "etcd.renew_tokens",
+          SettingType.BOOL,
+          "true",
+          "whether a token from a login on these ports lasts as long as it is used there");
 
   public static final Setting<String> NAME =
       TABLE.plain(

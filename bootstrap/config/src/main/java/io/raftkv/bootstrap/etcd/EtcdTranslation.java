@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.etcd;
 
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Registration;
+import io.raftkv.application.syntax.PeerAddress;
 import io.raftkv.bootstrap.config.ConfigException;
 import io.raftkv.bootstrap.config.ConfigSource;
 import io.raftkv.bootstrap.config.Configuration;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Translates etcd's flags into RaftKV's settings. Used once. */
 final class EtcdTranslation {
@@ -84,7 +86,10 @@ final class EtcdTranslation {
       set("wal-dir", Settings.RAFT_DIR, flags.text("wal-dir", "") + "/raft");
     }
     String advertise = "initial-advertise-peer-urls";
-    List<String> own = addresses(advertise);
+    List<String> own =
+        addresses(flags.has(advertise) ? advertise : "listen-peer-urls").stream()
+            .map(PeerAddress::callable)
+            .toList();
     Map<String, String> members = initialMembers();
     String listed = members.get(name);
     set(
@@ -124,7 +129,8 @@ final class EtcdTranslation {
       if (parts.length < 2) {
         throw flags.error("initial-cluster", "each member must have the form NAME=URL");
       }
-      members.putIfAbsent(Cluster.nodeIdOf(parts[0]), address("initial-cluster", parts[1]));
+      members.putIfAbsent(
+          Cluster.nodeIdOf(parts[0]), PeerAddress.callable(address("initial-cluster", parts[1])));
     }
     return members;
   }
@@ -191,10 +197,9 @@ final class EtcdTranslation {
   private void peers() throws ConfigException {
     String listen = "listen-peer-urls";
     set(listen, MemberSettings.LISTEN_ADDRS, String.join(",", addresses(listen)));
-    List<String> urls = flags.list(listen, PEER_URL);
-    boolean hasTls = urls.getFirst().startsWith(HTTPS);
-    if (urls.stream().anyMatch(url -> url.startsWith(HTTPS) != hasTls)
-        || (!hasTls && flags.peek("initial-cluster").contains(HTTPS))) {
+    boolean hasTls = flags.peek(listen).contains(HTTPS);
+    if (Stream.of(listen, "initial-advertise-peer-urls", "initial-cluster")
+        .anyMatch(flag -> flags.peek(flag).contains(hasTls ? "http://" : HTTPS))) {
       throw flags.error(listen, "all peer URLs of a cluster must have the same scheme");
     }
     set(listen, TlsSettings.PEER_ENABLED, hasTls);
@@ -233,7 +238,8 @@ final class EtcdTranslation {
     copy("max-learners", EtcdSettings.MAX_LEARNERS);
     copyNumber("election-timeout", Settings.HEARTBEAT_TIMEOUT, "ms");
     copyNumber("auth-token-ttl", Settings.TOKEN_EXPIRY, "s");
-    for (String option : flags.peek("auth-token").split(",", -1)) {
+    set("auth-token", EtcdSettings.RENEW_TOKENS, !flags.peek("auth-token").startsWith("jwt"));
+    for (String option : flags.list("auth-token", "")) {
       if (option.startsWith("ttl=")) {
         set("auth-token", Settings.TOKEN_EXPIRY, option.substring("ttl=".length()));
       }

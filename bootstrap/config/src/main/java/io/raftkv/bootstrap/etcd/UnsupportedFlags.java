@@ -19,11 +19,18 @@ final class UnsupportedFlags {
         "discovery-srv",
         "discovery-token",
         "discovery-endpoints");
-    refuseAny(
+    refuseIf(
         flags,
-        "a node calls its peers with --peer-cert-file, which must be for servers and clients",
         "peer-client-cert-file",
-        "peer-client-key-file");
+        flags.has("peer-client-cert-file")
+            && !flags.peek("peer-client-cert-file").equals(flags.peek("peer-cert-file")),
+        "a node calls its peers with --peer-cert-file, which must be for servers and clients");
+    refuseIf(
+        flags,
+        "auth-token",
+        flags.peek("auth-token").startsWith("jwt")
+            && !flags.peek("auth-token").contains("priv-key="),
+        "RaftKV accepts only the tokens of its own logins");
     refuseAny(flags, "clients can be limited only by allowed-hostname", "client-cert-allowed-cn");
     refuseAny(flags, NO_V2, "enable-v2v3");
     refuseIf(flags, "enable-v2", flags.isOn("enable-v2"), NO_V2);
@@ -32,7 +39,8 @@ final class UnsupportedFlags {
         flags,
         "force-new-cluster",
         flags.isOn("force-new-cluster"),
-        "run raftkv recover on the data folder instead, and start without it");
+        "run raftkv recover --force-new-cluster on the data folder instead; then start with"
+            + " --initial-cluster-state=new, and only this member in --initial-cluster");
     refuseIf(
         flags, "enable-lease-checkpoint", flags.isOn("enable-lease-checkpoint"), NO_CHECKPOINTS);
     refuseIf(

@@ -83,6 +83,20 @@ final class EtcdCommandLineTest {
   }
 
   @Test
+  void allInterfacesAreCalledAsLoopback() {
+    for (String flag : List.of("--listen-peer-urls", "--initial-advertise-peer-urls")) {
+      assertEquals("127.0.0.1:7", value(flag + "=http://0.0.0.0:7", Settings.RAFT_ADDR).toString());
+    }
+  }
+
+  @Test
+  void theTimeOfAJwtIsFinal() {
+    String line = "--auth-token=jwt,priv-key=k,ttl=5s";
+    assertEquals(Duration.ofSeconds(5), value(line, Settings.TOKEN_EXPIRY));
+    assertFalse(value(line, EtcdSettings.RENEW_TOKENS));
+  }
+
+  @Test
   void anyNameGivesANodeIdOfItsOwn() {
     String line = "--name=a:" + "b".repeat(200);
     assertNotEquals(value(line + 1, Settings.NODE_ID), value(line + 2, Settings.NODE_ID));
@@ -132,6 +146,8 @@ final class EtcdCommandLineTest {
   @CsvSource({
     "--data-dri=x, did you mean --data-dir?",
     "--name, needs a value",
+    "--auth-token=jwt, its own logins",
+    "--initial-advertise-peer-urls=https://a:1, same scheme",
     "--auto-tls false, unexpected argument",
     "--force-new-cluster, raftkv recover",
     "--discovery-srv=x, no discovery",

@@ -87,7 +87,7 @@ final class NodeCertificatesTest {
   }
 
   /** Writes a list with this certificate. The file is trusted as it is, whoever has signed it. */
-  @SuppressWarnings("JavaUtilDate")
+  @SuppressWarnings("JavaUtilDate") // Bouncy Castle takes no other type
   private Path revoke(TestIdentity identity) throws Exception {
     X509Certificate certificate = identity.chain().getFirst();
     var list =

@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.doctor;
 
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.Settings;
@@ -48,13 +49,19 @@ final class PortsCheck implements Check {
   @Override
   public List<Finding> check() {
     Map<String, HostPort> addresses = new LinkedHashMap<>();
-    addresses.put(Settings.HTTP_ADDR.name(), settings.value(Settings.HTTP_ADDR));
+    if (settings.value(EtcdSettings.ENABLE_HTTP)) {
+      addresses.put(Settings.HTTP_ADDR.name(), settings.value(Settings.HTTP_ADDR));
+    }
     if (settings.value(Settings.ENABLE_GRPC)) {
       addresses.put(Settings.GRPC_ADDR.name(), settings.value(Settings.GRPC_ADDR));
     }
     settings
         .value(Settings.ETCD_ADDR)
+        .filter(_ -> settings.value(EtcdSettings.LISTEN_URLS).isEmpty())
         .ifPresent(hostPort -> addresses.put(Settings.ETCD_ADDR.name(), hostPort));
+    for (var urls : List.of(EtcdSettings.LISTEN_URLS, EtcdSettings.METRICS_URLS)) {
+      settings.value(urls).forEach(url -> addresses.put(urls.name() + " " + url, url.address()));
+    }
     if (settings.value(Settings.RAFT_ENABLED)) {
       addresses.put(Settings.RAFT_ADDR.name(), MemberSettings.listenAddresses(settings).getFirst());
     }

@@ -1,7 +1,9 @@
 package io.raftkv.bootstrap.doctor;
 
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.HostPort;
+import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
@@ -46,20 +48,20 @@ final class SettingsCheck implements Check {
   private void access() {
     List<String> open = new ArrayList<>();
     HostPort http = settings.value(Settings.HTTP_ADDR);
-    if (isOpen(http)) {
+    if (settings.value(EtcdSettings.ENABLE_HTTP) && isOpen(http)) {
       open.add(http.toString());
     }
     HostPort grpc = settings.value(Settings.GRPC_ADDR);
     if (settings.value(Settings.ENABLE_GRPC) && isOpen(grpc)) {
       open.add(grpc.toString());
     }
-    settings
-        .value(Settings.ETCD_ADDR)
-        .filter(SettingsCheck::isOpen)
-        .ifPresent(etcd -> open.add(etcd.toString()));
-    boolean tls = settings.value(Settings.TLS_ENABLED);
+    List<ListenUrl> etcd =
+        EtcdSettings.clientUrls(settings).stream().filter(url -> isOpen(url.address())).toList();
+    etcd.forEach(url -> open.add(url.address().toString()));
+    boolean tls = settings.value(Settings.TLS_ENABLED) && etcd.stream().allMatch(ListenUrl::hasTls);
     if (!open.isEmpty()) {
-      if (!settings.value(Settings.AUTH_ENABLED) && !settings.value(Settings.TLS_CLIENTS)) {
+      if (!settings.value(Settings.AUTH_ENABLED)
+          && !(tls && settings.value(Settings.TLS_CLIENTS))) {
         warn(
             Settings.AUTH_ENABLED.name(),
             "whoever reaches "

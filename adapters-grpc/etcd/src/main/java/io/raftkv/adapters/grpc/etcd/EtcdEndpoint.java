@@ -143,7 +143,7 @@ public final class EtcdEndpoint {
         new EtcdMaintenanceService(responseHeaders, useCases, fullScan),
         new EtcdLockService(responseHeaders),
         new EtcdElectionService(responseHeaders, reads),
-        new EtcdAuthService(responseHeaders, useCases));
+        new EtcdAuthService(responseHeaders, useCases, options.behavior().renewsTokens()));
   }
 
   private static List<GrpcServer.Port> ports(

@@ -2,6 +2,7 @@ package io.raftkv.adapters.grpc.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -219,6 +220,7 @@ final class ServicesTest {
     for (int revision = 1; revision <= 2; revision++) {
       HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
       int before = maintenance.hashKV(request).getHash();
+      assertNotEquals(0, before);
       var _ =
           KVGrpc.newBlockingStub(served.channel)
               .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());

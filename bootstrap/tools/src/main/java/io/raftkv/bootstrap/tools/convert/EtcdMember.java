@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.syntax.PeerAddress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +40,7 @@ record EtcdMember(long id, String name, String address, boolean isLearner) {
     return new EtcdMember(
         Long.parseUnsignedLong(fields.getOrDefault("/id", "0")),
         name.isEmpty() ? name : Cluster.nodeIdOf(name),
-        fields.getOrDefault("/peerURLs/0", "").replaceFirst("^\\w+://", ""),
+        PeerAddress.callable(fields.getOrDefault("/peerURLs/0", "").replaceFirst("^\\w+://", "")),
         Boolean.parseBoolean(fields.get("/isLearner")));
   }
 }

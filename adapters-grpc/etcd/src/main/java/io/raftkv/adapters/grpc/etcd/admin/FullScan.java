@@ -129,7 +129,7 @@ public final class FullScan {
           .flip();
       hash.update(numbers);
     }
-    return (int) hash.getValue();
+    return page.entries().isEmpty() ? 1 : (int) hash.getValue(); // JSON would leave out a 0
   }
 
   /**

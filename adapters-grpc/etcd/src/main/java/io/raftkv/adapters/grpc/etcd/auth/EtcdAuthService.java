@@ -73,10 +73,12 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
 
   private final ResponseHeaders responseHeaders;
   private final Sessions sessions;
+  private final boolean renewsTokens;
   private final Accounts accounts;
   private final Roles roles;
 
-  public EtcdAuthService(ResponseHeaders responseHeaders, UseCases useCases) {
+  public EtcdAuthService(ResponseHeaders responseHeaders, UseCases useCases, boolean renewsTokens) {
+    this.renewsTokens = renewsTokens;
     this.responseHeaders = responseHeaders;
     this.sessions = useCases.sessions();
     this.accounts = useCases.accounts().withAnyPassword();
@@ -106,7 +108,7 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
     EtcdResponder.send(
         client,
         sessions
-            .login(callContext.origin(), request.getName(), request.getPassword())
+            .login(callContext.origin(), request.getName(), request.getPassword(), renewsTokens)
             .thenCompose(reply -> loggedIn(callContext, EtcdAuthErrors.done(reply).token())));
   }
 

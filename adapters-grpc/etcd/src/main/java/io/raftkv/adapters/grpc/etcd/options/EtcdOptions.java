@@ -41,7 +41,7 @@ public record EtcdOptions(
         maxConnections,
         maxRequestBytes,
         hasMetrics,
-        new Behavior(OrderedTransaction.LIST_MAX, 1, Duration.ofSeconds(5), true));
+        new Behavior(OrderedTransaction.LIST_MAX, 1, Duration.ofSeconds(5), true, true));
   }
 
   /**
@@ -57,7 +57,8 @@ public record EtcdOptions(
       int maxTxnOperations,
       int maxLearners,
       Duration progressInterval,
-      boolean certificateLogins) {}
+      boolean certificateLogins,
+      boolean renewsTokens) {}
 
   /**
    * One port.
