@@ -78,6 +78,7 @@ final class RulesTest extends LockedTestCase {
       ADMIN  POST /cluster/shards/together
       ADMIN  POST /cluster/shards/together/remove
       ADMIN  POST /cluster/join
+      ADMIN  POST /cluster/promote
       ADMIN  POST /cluster/remove
       ADMIN  POST /cluster/leadership/stepdown
       ADMIN  POST /cluster/leadership/transfer

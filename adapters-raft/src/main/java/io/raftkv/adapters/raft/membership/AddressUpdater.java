@@ -91,7 +91,7 @@ public final class AddressUpdater {
     }
     try {
       if (change.make(name, address) instanceof ChangeReply.Refused(String code, String reason)
-          && !code.equals(MembershipChanger.CHANGE_IN_PROGRESS)
+          && !MembershipChanger.isOvertaken(code)
           && !reason.equals(refusals.put(name, reason))) {
         LOG.warn(
             "{} is now at {}, but the cluster knows it at {}, where it does not answer; its address"

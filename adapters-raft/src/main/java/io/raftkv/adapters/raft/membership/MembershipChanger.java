@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MembershipChanger {
   /** The code of the refusal of a change while another one is under way. */
-  static final String CHANGE_IN_PROGRESS = "change_in_progress";
+  private static final String CHANGE_IN_PROGRESS = "change_in_progress";
+
+  private static final String OTHER_ROLE = "other_role";
 
   private static final Logger LOG = LogManager.getLogger(MembershipChanger.class);
   private static final Duration PREPARE_TIMEOUT = Duration.ofSeconds(5);
@@ -132,6 +134,11 @@ public final class MembershipChanger {
     return reply;
   }
 
+  /** Returns whether the refusal of a move only means that another request came first. */
+  static boolean isOvertaken(String code) {
+    return code.equals(CHANGE_IN_PROGRESS) || code.equals(OTHER_ROLE);
+  }
+
   private static ChangeReply notMember(Members members, String nodeId) {
     return new ChangeReply.NotMember(nodeId, List.copyOf(members.all().keySet()));
   }
@@ -195,7 +202,7 @@ public final class MembershipChanger {
     return learner == members.isLearner(nodeId)
         ? new ChangeReply.Done(nodeId)
         : new ChangeReply.Refused(
-            "other_role",
+            OTHER_ROLE,
             nodeId
                 + (learner
                     ? " is a voter already; remove it first"

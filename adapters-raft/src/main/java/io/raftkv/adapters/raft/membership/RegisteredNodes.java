@@ -10,12 +10,13 @@ import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Registration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Looks for nodes at the registered addresses that the cluster does not use yet. The leader admits
@@ -49,50 +50,52 @@ public final class RegisteredNodes {
   /** Looks once. Called regularly. Does not block. */
   public void tick() {
     ReplicaInfo info = current.info();
-    if (info == null || info.members().registrations().isEmpty() || isLooking.getAndSet(true)) {
-
+    Replica replica = current.get();
+    if (info == null || replica == null) {
       return;
     }
-    Members members = info.members();
-    refusals.keySet().retainAll(members.registrations());
-    threads.work(
-        () -> {
-          try {
-            members
-                .registrations()
-                .forEach(one -> look(one, members.address(one.nodeId()), info.leads()));
-          } finally {
-            isLooking.set(false);
-          }
-        });
+    if (info.members().registrations().isEmpty()) {
+      replica.redirect(Map.of());
+    } else if (!isLooking.getAndSet(true)) {
+      threads.work(
+          () -> {
+            try {
+              look(replica, info.members(), info.leads());
+            } finally {
+              isLooking.set(false);
+            }
+          });
+    }
   }
 
-  private void look(Registration registration, @Nullable String inUse, boolean leads) {
-    String address = registration.address();
-    String nodeId = registration.nodeId();
-    if (inUse == null) {
-      PeerStatus found = leads ? gossip.reportAt(address) : null;
-      if (found != null) {
-        admit(registration, found.nodeId());
+  private void look(Replica replica, Members members, boolean leads) {
+    refusals.keySet().retainAll(members.registrations());
+    Map<String, String> moved = new HashMap<>();
+    Map<Registration, String> found = new LinkedHashMap<>();
+    for (Registration one : members.registrations()) {
+      String inUse = members.address(one.nodeId());
+      if (inUse == null) {
+        PeerStatus report = leads ? gossip.reportAt(one.address()) : null;
+        if (report != null) {
+          found.put(one, report.nodeId());
+        }
+      } else if (!one.hasAddress(inUse)
+          && !gossip.isAt(one.nodeId(), inUse)
+          && gossip.isAt(one.nodeId(), one.address())) {
+        moved.put(inUse, one.address());
+        found.put(one, one.nodeId());
       }
-      return;
     }
-    boolean hasMoved =
-        !registration.hasAddress(inUse)
-            && !gossip.isAt(nodeId, inUse)
-            && gossip.isAt(nodeId, address);
-    Replica replica = current.get();
-    if (replica != null) { // if a majority has moved, the election itself needs the new addresses
-      replica.redirect(nodeId, inUse, hasMoved ? address : inUse);
-    }
-    if (hasMoved && leads) {
-      admit(registration, nodeId);
+    replica.redirect(moved); // if a majority has moved, the election itself needs the new addresses
+    if (leads) {
+      found.forEach(this::admit);
     }
   }
 
   private void admit(Registration registration, String nodeId) {
     if (membership.make(ChangeKind.ADMIT, nodeId, registration.address())
-            instanceof ChangeReply.Refused(_, String reason)
+            instanceof ChangeReply.Refused(String code, String reason)
+        && !MembershipChanger.isOvertaken(code)
         && !reason.equals(refusals.put(registration, reason))) {
       LOG.warn("{} at {} was not admitted: {}", nodeId, registration.address(), reason);
     }

@@ -48,9 +48,7 @@ final class RaftTransport implements ServerFactory, RaftServerRpc, FollowerAppen
   /** The addresses of the members, as their newest configuration names them. */
   private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
 
-  private final Map<RaftPeerId, Redirect> redirects = new ConcurrentHashMap<>();
-
-  private record Redirect(String from, String to) {}
+  private volatile Map<String, String> redirects = Map.of();
 
   /**
    * Creates the transport of one replica.
@@ -92,14 +90,11 @@ final class RaftTransport implements ServerFactory, RaftServerRpc, FollowerAppen
     if (address == null) {
       throw new IOException("the address of " + member + " is not known");
     }
-    Redirect redirect = redirects.get(member);
-    return network
-        .connections()
-        .to(redirect != null && redirect.from().equals(address) ? redirect.to() : address);
+    return network.connections().to(redirects.getOrDefault(address, address));
   }
 
-  void redirect(RaftPeerId member, String from, String to) {
-    redirects.compute(member, (_, _) -> from.equals(to) ? null : new Redirect(from, to));
+  void redirect(Map<String, String> moved) {
+    redirects = Map.copyOf(moved);
   }
 
   private PeerChannel channelOf(RaftRpcRequestProto request) throws IOException {

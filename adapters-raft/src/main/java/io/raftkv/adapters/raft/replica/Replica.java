@@ -318,12 +318,9 @@ public final class Replica implements Closeable {
     }
   }
 
-  /**
-   * Sends Raft's messages for the member to another address, as long as the log names the first
-   * one.
-   */
-  public void redirect(String nodeId, String from, String to) {
-    ((RaftTransport) server.getServerRpc()).redirect(RaftPeerId.valueOf(nodeId), from, to);
+  /** Sets the addresses to which Raft's messages go in place of those in the log. */
+  public void redirect(Map<String, String> moved) {
+    ((RaftTransport) server.getServerRpc()).redirect(moved);
   }
 
   /** Returns the leader that this replica knows, or null. Does not wait for the disk. */

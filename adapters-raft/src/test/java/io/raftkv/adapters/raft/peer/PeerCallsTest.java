@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.only;
-import static org.mockito.Mockito.verify;
 
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.options.PeerObserver;
@@ -18,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class PeerCallsTest {
@@ -29,7 +27,15 @@ final class PeerCallsTest {
   @Test
   void onlyTheFirstGroupReportsAFailedProbe() throws IOException {
     String address = "127.0.0.1:" + LoopbackPort.next();
-    PeerObserver observer = mock();
+    // A mock would instrument the default methods, and other tests measure their allocations.
+    AtomicInteger failures = new AtomicInteger();
+    PeerObserver observer =
+        new PeerObserver() {
+          @Override
+          public void failed() {
+            failures.incrementAndGet();
+          }
+        };
     try (PeerPair nodes = new PeerPair()) {
       PeerChannels connections = nodes.connections(null);
       connections.observe(name -> name.equals("n2") ? observer : PeerObserver.NONE);
@@ -39,7 +45,7 @@ final class PeerCallsTest {
                 .wasSent());
       }
     }
-    verify(observer, only()).failed();
+    assertEquals(1, failures.get());
   }
 
   @Test

@@ -516,17 +516,18 @@ final class NewReplicaTest {
     }
   }
 
-  @Test
-  void aCandidateThatIsNoKnownVoterNeedsANewerLog() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCandidateThatIsNoKnownVoterMustBeALearnerWithANewerLog(boolean isLearner) throws Exception {
     try (Replica _ = create(Duration.ofHours(1))) {
-      configure(List.of("n1", "n3"), List.of(), List.of(), List.of());
+      configure(List.of("n1", "n3"), isLearner ? List.of("n2") : List.of(), List.of(), List.of());
       for (boolean isPreVote : List.of(true, false)) {
         for (int lastIndex = 0; lastIndex <= 1; lastIndex++) {
           var request =
               RequestVoteRequestProto.newBuilder().setServerRequest(header()).setPreVote(isPreVote);
           request.setCandidateTerm(2).getCandidateLastEntryBuilder().setTerm(1).setIndex(lastIndex);
           assertEquals(
-              lastIndex == 1,
+              isLearner && lastIndex == 1,
               endpoint().requestVote(request.build()).getServerReply().getSuccess());
         }
       }

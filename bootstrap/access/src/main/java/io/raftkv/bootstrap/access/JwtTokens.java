@@ -189,7 +189,7 @@ public final class JwtTokens implements Tokens {
             epoch,
             issued,
             Math.min(expires, issued + lifeMillis),
-            !token.getClaim(RENEWABLE).isMissing());
+            Boolean.TRUE.equals(token.getClaim(RENEWABLE).asBoolean()));
   }
 
   /** Returns the time in milliseconds since 1970, or null if it is missing or out of range. */

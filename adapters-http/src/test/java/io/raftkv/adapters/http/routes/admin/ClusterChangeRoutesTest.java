@@ -49,6 +49,15 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
   }
 
   @Test
+  void aLearnerJoinsAndIsPromoted() throws IOException {
+    assertEquals(
+        200, post(JOIN, "{\"node_id\":\"n2\",\"addr\":\"b:1\",\"learner\":true}").status());
+    assertEquals(200, post("/cluster/promote", "{\"node_id\":\"n2\"}").status());
+    assertEquals(
+        List.of("join n2 b:1 as learner", "promote n2"), List.copyOf(server.cluster.requests));
+  }
+
+  @Test
   void joinCanBeRepeated() throws IOException {
     for (int i = 0; i < 2; i++) {
       RawHttp.Response response = post(JOIN, NEW_NODE);

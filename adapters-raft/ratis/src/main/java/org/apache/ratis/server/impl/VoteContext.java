@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -7,10 +8,10 @@ import org.apache.ratis.server.protocol.TermIndex;
 /**
  * A replica's decision on one request for a vote. The caller holds the replica's lock.
  *
- * <p>This class replaces Ratis's class of the same name, and has its rules. In addition, a
- * candidate with a newer log gets a vote even if this replica does not know it as a voter. The
- * replica may have missed that change, and the cluster may have no majority without it. Source: D.
- * Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 4.1.
+ * <p>This class replaces Ratis's class of the same name, and has its rules. In addition, a listener
+ * with a newer log gets a vote. This replica may have missed its promotion, and the cluster may
+ * have no majority without it. A candidate that is no member at all stays refused: it may be left
+ * over from an earlier group with the same id.
  */
 final class VoteContext {
   private final RaftServerImpl server;
@@ -24,11 +25,17 @@ final class VoteContext {
   }
 
   /**
-   * Returns the candidate, or null if the term, an earlier vote or a working leader rules it out.
+   * Returns the candidate, or null if the members, the term, an earlier vote or a working leader
+   * rule it out.
    */
   @SuppressWarnings("NullAway") // Ratis expects null, and this module has no annotation for it
   RaftPeer recognizeCandidate(long term) {
-    return isOpen(term) ? RaftPeer.newBuilder().setId(candidateId).build() : null;
+    RaftPeer member =
+        server
+            .getRaftConf()
+            .getConf()
+            .getPeer(candidateId, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+    return member != null && isOpen(term) ? member : null;
   }
 
   private boolean isOpen(long term) {

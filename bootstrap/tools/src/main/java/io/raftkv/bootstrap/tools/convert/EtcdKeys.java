@@ -50,7 +50,7 @@ final class EtcdKeys implements OwnedKeys {
   /** The changes of each revision of the history, the last change first. */
   private final NavigableMap<Long, Map<Key, KeyChange>> changes = new TreeMap<>();
 
-  /** For each key, the changes of the revision that still lacks the key's earlier version. */
+  /** The changes of the revision that still lacks a key's earlier version, by key. */
   private final Map<Key, Map<Key, KeyChange>> incomplete = new HashMap<>();
 
   private long historyBytesLeft;

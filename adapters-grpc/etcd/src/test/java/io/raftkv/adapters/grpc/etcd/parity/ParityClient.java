@@ -16,6 +16,7 @@ import io.raftkv.protocol.etcd.RangeResponse;
 import io.raftkv.protocol.etcd.RangeStreamResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -62,7 +63,8 @@ final class ParityClient implements AutoCloseable {
   ParityClient(int port) {
     this.port = port;
     this.channel =
-        NettyChannelBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
+        NettyChannelBuilder.forAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
             .usePlaintext()
             .directExecutor()
             .build();
