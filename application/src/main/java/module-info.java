@@ -21,6 +21,7 @@ module io.raftkv.application {
   exports io.raftkv.application.port;
   exports io.raftkv.application.port.auth;
   exports io.raftkv.application.port.backup;
+  exports io.raftkv.application.port.changelog;
   exports io.raftkv.application.port.log;
   exports io.raftkv.application.problem;
   exports io.raftkv.application.trace;
@@ -38,6 +39,9 @@ module io.raftkv.application {
   exports io.raftkv.application.backup to
       io.raftkv.bootstrap,
       io.raftkv.bootstrap.tools,
+      io.raftkv.testkit;
+  exports io.raftkv.application.standby to
+      io.raftkv.bootstrap,
       io.raftkv.testkit;
   exports io.raftkv.application.group to
       io.raftkv.benchmarks,

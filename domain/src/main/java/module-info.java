@@ -9,6 +9,7 @@ module io.raftkv.domain {
 
   exports io.raftkv.domain;
   exports io.raftkv.domain.access;
+  exports io.raftkv.domain.changelog;
   exports io.raftkv.domain.command;
   exports io.raftkv.domain.key;
   exports io.raftkv.domain.shard;
@@ -18,5 +19,6 @@ module io.raftkv.domain {
   exports io.raftkv.domain.mvcc;
   exports io.raftkv.domain.ownership;
   exports io.raftkv.domain.snapshot;
+  exports io.raftkv.domain.standby;
   exports io.raftkv.domain.state;
 }

@@ -58,5 +58,7 @@ public enum Refusal {
   MOVED,
 
   /** The node is shutting down. */
-  SHUTTING_DOWN
+  SHUTTING_DOWN,
+  /** The cluster is a standby, or demoted. The other site takes the writes. */
+  NOT_PRIMARY
 }

@@ -132,7 +132,7 @@ public final class StoreBackups {
     return switch (snapshots.backup(Runnable::run).join()) {
       case BackupReply.Refused(Refusal why) -> refused(why);
       case BackupReply.Failed(String reason) -> new Result.Refused(reason);
-      case BackupReply.Opened(var snapshot, InputStream contents, Refusal doubt) -> {
+      case BackupReply.Opened(var snapshot, InputStream contents, Refusal doubt, _) -> {
         String mark = HexFormat.of().toHexDigits((short) random.nextInt());
         BackupName name =
             new BackupName(

@@ -61,7 +61,7 @@ public final class StoreIdentity {
    *
    * @return null, or in a few words why there may be no identity
    */
-  @Nullable String createIfMissing() {
+  public @Nullable String createIfMissing() {
     if (known.getAsLong() != Command.NO_STORE_ID) {
       return null;
     }

@@ -23,9 +23,12 @@ import io.raftkv.application.store.TtlSweeper;
 import io.raftkv.application.watch.ChangePublisher;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.StateMachine;
@@ -37,6 +40,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that belongs to one replicated log on this node: the state, and the use cases that
@@ -103,11 +107,12 @@ public final class Group {
             this.replication.leaseRenewer(leaseExpirer),
             options.values());
     store.limitHeap(options.heapQuotaBytes());
-    BooleanSupplier leads = () -> this.replication.cluster().leads();
+    BooleanSupplier leads =
+        () -> !stateMachine.role().refusesWrites() && this.replication.cluster().leads();
     ttlSweeper = new TtlSweeper(stateMachine, commit, this.replication.clock(), leads);
     historyCompactor = new HistoryCompactor(stateMachine, commit, this.replication.clock(), leads);
     snapshots = new LogSnapshots(this.replication.log(), this.replication.barrier());
-    watches = new WatchHub(stateMachine, readGate, store::isOpen, watching, observer, nanoTime);
+    watches = new WatchHub(stateMachine, readGate, store::isReadable, watching, observer, nanoTime);
     publisher.onPublished(watches::published);
     values.repairFrom(
         this.replication.valueReplicas(stateMachine), stateMachine, this::replaceSnapshots);
@@ -193,6 +198,18 @@ public final class Group {
   /** Returns an image of the state as of now, which the caller closes. */
   public StateImage image() {
     return state.image();
+  }
+
+  /** Works as {@link StateMachine#changesAfter}, and loads the values. Blocks. */
+  public @Nullable GroupChanges changesAfter(long id, ChangeCursor place, long bytesMax) {
+    GroupChanges changes =
+        state.<@Nullable GroupChanges>betweenEntries(
+            () -> stateMachine.changesAfter(id, place, bytesMax));
+    try {
+      return changes == null ? null : changes.inMemory();
+    } catch (UnreadableValueException e) {
+      return null; // it is damaged, or has left the history meanwhile
+    }
   }
 
   public Environment environment() {

@@ -165,6 +165,7 @@ public final class Readiness {
       case OVERLOADED,
           STORE_FULL,
           OVER_QUOTA,
+          NOT_PRIMARY,
           TIMED_OUT,
           TOO_LARGE,
           UPGRADING,

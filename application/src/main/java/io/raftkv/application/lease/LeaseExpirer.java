@@ -114,7 +114,8 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
 
   /** Counts the time since the last tick. One thread calls this once in a {@link #PERIOD}. */
   public void tick() {
-    long current = leader.current();
+    // The primary ends the leases of a standby. A promotion gives each its full time again.
+    long current = machine.role().refusesWrites() ? LeaderTerm.NONE : leader.current();
     synchronized (this) {
       if (current == LeaderTerm.NONE) {
         forget();
@@ -283,6 +284,9 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   }
 
   private Response response(Request request) {
+    if (machine.role().refusesWrites() && !request.renewed().isEmpty()) {
+      return new Response.Refused(Refusal.NOT_PRIMARY);
+    }
     if (machine.authState().revision() > request.authRevision()) {
       return new Response.AccessChanged();
     }

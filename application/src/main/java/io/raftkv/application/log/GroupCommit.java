@@ -248,6 +248,7 @@ public final class GroupCommit {
       case AppendReply.Applied applied ->
           switch (applied.outcomes().get(position)) {
             case Outcome.Denied(Denial why) -> new WriteReply.Denied(why);
+            case Outcome.NotPrimary _ -> new WriteReply.Refused(Refusal.NOT_PRIMARY);
             case Outcome.WrongShard _ -> new WriteReply.Refused(Refusal.MOVED);
             case Outcome outcome -> new WriteReply.Applied(outcome);
           };

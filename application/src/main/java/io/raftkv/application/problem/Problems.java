@@ -73,6 +73,10 @@ public final class Problems {
           unavailable(
               "keys_moving",
               "the keys are moving to another shard, or wait for a transaction; retry");
+      case NOT_PRIMARY ->
+          unavailable(
+              "standby",
+              "this cluster is a standby, or demoted, and takes no writes; use the primary");
       case SHUTTING_DOWN -> unavailable("shutting_down", "this node stops; use another one");
     };
   }
@@ -333,6 +337,7 @@ public final class Problems {
               "a lease with this id exists; choose another id, or leave it out");
       case Outcome.AlreadyCompacted(long floor) -> compacted(floor);
       case Outcome.RevisionNotReached(long storeRevision) -> futureRevision(storeRevision);
+      case Outcome.NotPrimary _ -> of(Refusal.NOT_PRIMARY);
       case Outcome.WrongShard _ -> of(Refusal.MOVED);
       case Outcome.TooManyKeys _ ->
           new Problem(

@@ -70,6 +70,7 @@ public final class ShardServer {
           replica
               .syncAuthState(revision)
               .thenApply(done -> new ShardResponse.Ownership(done, null));
+      case ShardRequest.ReadChanges body -> replica.readChanges(body).thenApply(reply -> reply);
       case StatsRequest body -> groups.shardClient().stats().respond(replica, body);
       case ImageRequest body -> images.respond(group, body);
       case FeedRequest body -> watches.respond(request.shard(), body);

@@ -112,6 +112,11 @@ final class Quota {
         || MemoryEstimate.added(command, state.keySpace(), threshold) <= Math.max(0, room);
   }
 
+  /** Returns whether the disk has room, and no quota is exceeded by more than a quarter. */
+  boolean isBelowHardLimit() {
+    return !isDiskFull() && room() >= -bytes / 4 && heapRoom() >= -heapBytes / 4;
+  }
+
   boolean isDiskLow() {
     return values.isDiskLow();
   }

@@ -44,6 +44,7 @@ import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.NeededValues;
 import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.domain.state.StateMachine;
 import java.time.InstantSource;
 import java.util.List;
@@ -202,6 +203,22 @@ public final class ReplicatedStore implements KeyValueStore {
   }
 
   /**
+   * Returns whether the store serves reads and watches. A standby does not while it copies its
+   * primary.
+   */
+  public boolean isReadable() {
+    return isOpen() && !stateMachine.role().is(StandbyState.Role.COPYING);
+  }
+
+  /**
+   * Returns whether a standby can take more from its primary. It may exceed its quotas by a
+   * quarter, so that it can follow a full primary with the same settings until that deletes keys.
+   */
+  public boolean hasRoomToFollow() {
+    return quota.isBelowHardLimit();
+  }
+
+  /**
    * Returns a view of the store for one caller. Its writes carry the caller's auth context and
    * trace.
    */
@@ -276,6 +293,9 @@ public final class ReplicatedStore implements KeyValueStore {
     if (!isOpen()) {
       return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.RECOVERING));
     }
+    if (stateMachine.role().refusesWrites() && !isRemembered(id)) {
+      return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.NOT_PRIMARY));
+    }
     Command idempotent = id == null ? command : new Command.Idempotent(id, command, fence);
     Command sent =
         authContext == null ? idempotent : new Command.Authenticated(authContext, idempotent);
@@ -296,7 +316,12 @@ public final class ReplicatedStore implements KeyValueStore {
   }
 
   CompletableFuture<ReadBarrier.Reached> whenReadable(ReadConsistency consistency) {
-    return isOpen() ? readGate.whenReadable(consistency) : RECOVERING;
+    CompletableFuture<ReadBarrier.Reached> barrier =
+        isReadable() ? readGate.whenReadable(consistency) : RECOVERING;
+    // A standby may begin a copy while the read waits.
+    return stateMachine.role().state() == null
+        ? barrier
+        : barrier.thenCompose(_ -> isReadable() ? barrier : RECOVERING);
   }
 
   /**

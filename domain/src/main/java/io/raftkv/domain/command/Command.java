@@ -7,6 +7,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.standby.StandbyCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ public sealed interface Command {
 
   /** A command that the store itself creates. No client sends such a command. */
   sealed interface Internal extends Command
-      permits Expire, SetStoreId, EndLeases, ShardOp, TwoPhaseOp {}
+      permits Expire, SetStoreId, EndLeases, ShardOp, TwoPhaseOp, StandbyOp {}
 
   /**
    * Sets a key's value, deadline and lease. A compare-and-set is a put with a precondition.
@@ -233,6 +234,9 @@ public sealed interface Command {
 
   /** Applies a step of two-phase commit for a transaction over several shards. */
   record TwoPhaseOp(TwoPhaseCommand step) implements Internal {}
+
+  /** Changes the role of a cluster with a second site, or the data of a standby. */
+  record StandbyOp(StandbyCommand step) implements Internal {}
 
   /**
    * Gives the store its identity. A store that has an identity keeps it.

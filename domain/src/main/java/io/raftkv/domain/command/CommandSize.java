@@ -5,6 +5,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.standby.StandbyCommand;
 import java.util.List;
 
 /** Estimates a command's size in bytes, and the number of keys that it writes. */
@@ -38,6 +39,7 @@ final class CommandSize {
       case Command.TwoPhaseOp(TwoPhaseCommand.Resolve resolve) ->
           Math.max(1, resolve.mutations().size());
       case Command.LeaseCommand _, Command.TwoPhaseOp _ -> 1;
+      case Command.StandbyOp(StandbyCommand step) -> step.writes();
       case Command.EndLeases end -> end.leases().size();
       case Command.DeleteRange delete -> Math.min(delete.keysAtMost(), WRITES_OF_RANGE_MAX);
       case Command.OrderedTxn txn -> txn.branches().writes();
@@ -77,6 +79,7 @@ final class CommandSize {
       }
       case Command.ShardOp(ShardCommand step) -> step.approximateBytes();
       case Command.TwoPhaseOp(TwoPhaseCommand step) -> step.approximateBytes();
+      case Command.StandbyOp(StandbyCommand step) -> step.approximateBytes();
       case Command.GrantLease(_, _, LeaseOwner(Key root)) when root != null -> 32 + root.size();
       case Command.LeaseCommand _ -> 32;
       case Command.EndLeases end -> 32 + 16 * end.leases().size();

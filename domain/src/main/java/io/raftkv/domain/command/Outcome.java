@@ -184,8 +184,12 @@ public sealed interface Outcome {
    */
   record WrongShard() implements Outcome {}
 
+  /** The store is a standby, or demoted. Nothing was changed. */
+  record NotPrimary() implements Outcome {}
+
   /**
-   * A {@link Command.ShardOp} or {@link Command.TwoPhaseOp} was applied, or had been before.
+   * A step of shards, of a transaction over shards, or of a standby was applied, or had been
+   * before.
    *
    * @param number the id of an added shard, the shard's epoch after a change of stage, the number
    *     of discarded keys, or otherwise the group's revision

@@ -201,6 +201,7 @@ public final class ClientTable {
           Outcome.Compacted _,
           Outcome.AlreadyCompacted _,
           Outcome.RevisionNotReached _,
+          Outcome.NotPrimary _,
           Outcome.WrongShard _,
           Outcome.ShardCommandApplied _,
           Outcome.ShardCommandRejected _ ->
@@ -269,5 +270,13 @@ public final class ClientTable {
         return packed.size();
       }
     };
+  }
+
+  /** Forgets all requests, whose writes the state is about to lose. */
+  @DomainOnly
+  public void forgetAll() {
+    long now = nowMillis;
+    setTime(Long.MAX_VALUE);
+    nowMillis = now;
   }
 }

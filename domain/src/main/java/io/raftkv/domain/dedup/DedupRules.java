@@ -38,7 +38,7 @@ public final class DedupRules {
   public static boolean isFinal(Outcome outcome) {
     return switch (outcome) {
       // Nothing was done, so a retry may do it.
-      case Outcome.LeaseNotFound _, Outcome.WrongShard _ -> false;
+      case Outcome.LeaseNotFound _, Outcome.NotPrimary _, Outcome.WrongShard _ -> false;
       case Outcome.RangeDeleted deleted -> deleted.next() == null; // else more commands complete it
       default -> true;
     };

@@ -79,6 +79,7 @@ final class OutcomePacker {
           Outcome.Compacted _,
           Outcome.AlreadyCompacted _,
           Outcome.RevisionNotReached _,
+          Outcome.NotPrimary _,
           Outcome.WrongShard _,
           Outcome.ShardCommandApplied _,
           Outcome.ShardCommandRejected _ ->

@@ -266,6 +266,7 @@ public final class StateHash implements AuthStateListener {
           Outcome.Compacted _,
           Outcome.AlreadyCompacted _,
           Outcome.RevisionNotReached _,
+          Outcome.NotPrimary _,
           Outcome.WrongShard _,
           Outcome.ShardCommandApplied _,
           Outcome.ShardCommandRejected _ ->

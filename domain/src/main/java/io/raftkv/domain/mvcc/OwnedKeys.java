@@ -12,6 +12,11 @@ public interface OwnedKeys extends AutoCloseable {
   /** Returns the revision of the group at which the keys are read. */
   long revision();
 
+  /** Returns the last log entry that the keys reflect; 0 if that is not known. */
+  default long index() {
+    return 0;
+  }
+
   /** Returns a size that no key exceeds which was passed to a visitor so far, in bytes. */
   int longestKeyBytes();
 

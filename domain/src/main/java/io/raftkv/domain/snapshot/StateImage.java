@@ -16,8 +16,10 @@ import io.raftkv.domain.mvcc.OwnedKeys;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.standby.StandbyState;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory snapshot of the whole state at one log index, which stays readable while writes
@@ -37,6 +39,7 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
   private final List<AuthEntry> authEntries;
   private final List<ClientSession> clients;
   private final List<ShardEntry> shards;
+  private final @Nullable StandbyState standby;
   private volatile boolean spoiled;
   private volatile boolean onlyOwned;
 
@@ -49,7 +52,9 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
       long compacted,
       List<AuthEntry> authEntries,
       List<ClientSession> clients,
-      List<ShardEntry> shards) {
+      List<ShardEntry> shards,
+      @Nullable StandbyState standby) {
+    this.standby = standby;
     this.keySpace = keySpace;
     this.history = history;
     this.view = view;
@@ -132,6 +137,11 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
   }
 
   @Override
+  public long index() {
+    return view.appliedIndex();
+  }
+
+  @Override
   public long revision() {
     return view.revision();
   }
@@ -157,6 +167,11 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
    */
   public List<Changes> changes() {
     return history.backFrom(view.revision());
+  }
+
+  @Override
+  public @Nullable StandbyState standby() {
+    return standby;
   }
 
   /** Releases the history. Closing an image again has no effect. */

@@ -24,9 +24,11 @@ import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.domain.state.StateMachine;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Builds a state from a snapshot, unseen until {@link StateMachine#install}. Not thread-safe. */
 public final class StateLoader implements StateSink {
@@ -43,6 +45,7 @@ public final class StateLoader implements StateSink {
   private final ValueStore values;
   private long bytes;
   private long savedBytes;
+  private @Nullable StandbyState standby;
   private IntConsumer onKey = _ -> {};
 
   @DomainOnly
@@ -137,6 +140,16 @@ public final class StateLoader implements StateSink {
       keys.flush();
       history.add(entry);
     }
+  }
+
+  @Override
+  public void setStandby(StandbyState state) {
+    standby = state;
+  }
+
+  @DomainOnly
+  public @Nullable StandbyState standby() {
+    return standby;
   }
 
   /** Completes the key space at this revision, and returns its history. */

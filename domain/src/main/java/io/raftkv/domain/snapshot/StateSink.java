@@ -10,6 +10,7 @@ import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.HistoryEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.standby.StandbyState;
 
 /** A receiver of a whole state, which counts and hashes the received data. Not thread-safe. */
 public interface StateSink {
@@ -83,6 +84,9 @@ public interface StateSink {
 
   /** Adds an entry of the history, after everything else. A sink may ignore the history. */
   default void add(HistoryEntry entry) {}
+
+  /** Sets the role of a group that is no plain primary. A sink may ignore the role. */
+  default void setStandby(StandbyState state) {}
 
   /** Returns the number of keys added so far. */
   long keys();

@@ -9,8 +9,10 @@ import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.standby.StandbyState;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The whole state at one log index, as a snapshot stores it. For one thread. */
 public interface StateSource {
@@ -50,4 +52,9 @@ public interface StateSource {
 
   /** Returns the remembered requests, in the order of the clients' last requests. */
   List<ClientSession> clients();
+
+  /** Returns the role of the group; null for a plain primary. */
+  default @Nullable StandbyState standby() {
+    return null;
+  }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
@@ -77,6 +78,7 @@ final class IntentApplier {
       return new Outcome.WrongShard();
     }
     intents.add(new TxnIntent(prepare.id(), prepare.primary(), prepare.keys(), List.of()));
+    keys.journal().prepared(prepare.id());
     intents.replace(new ShardEntry.PrepareGate(intents.gate().granted() + 1, 0));
     return done();
   }
@@ -94,6 +96,15 @@ final class IntentApplier {
       return new Outcome.TooManyClients();
     }
     commit.primaryWrites().forEach(this::applyMutation);
+    var _ = keys.journal().endIntent(commit.id());
+    List<Long> secondaries =
+        commit.secondaryWrites().stream()
+            .filter(part -> !part.mutations().isEmpty())
+            .map(TxnIntent.ShardWrites::group)
+            .toList();
+    if (!secondaries.isEmpty()) {
+      keys.journal().add(new ChangeEvent.Committed(commit.id(), secondaries));
+    }
     intents.remove(intent);
     if (!commit.secondaryWrites().isEmpty()) {
       intents.add(
@@ -115,6 +126,10 @@ final class IntentApplier {
       return REFUSED;
     }
     resolve.mutations().forEach(this::applyMutation);
+    long prepared = keys.journal().endIntent(resolve.id());
+    if (!resolve.mutations().isEmpty()) {
+      keys.journal().add(new ChangeEvent.Resolved(resolve.id(), prepared));
+    }
     intents.remove(intent);
     return done();
   }

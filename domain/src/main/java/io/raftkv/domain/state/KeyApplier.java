@@ -1,5 +1,8 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.ChangeEvent;
+import io.raftkv.domain.changelog.KeyWrite;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.LogEntry;
@@ -25,6 +28,7 @@ import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.ownership.ShardOwnership;
+import io.raftkv.domain.shard.TransferredKey;
 import io.raftkv.domain.snapshot.StateLoader;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,6 +53,7 @@ final class KeyApplier {
   private final ShardOwnership ownership;
   private final ChangeHistory history;
   private final KeyCounter counter;
+  private final ChangeJournal journal;
   private final ValueStore values;
   private final Map<Key, KeyChange> changed = new LinkedHashMap<>(); // by the current command
   private @Nullable UUID author; // of the current command
@@ -69,6 +74,7 @@ final class KeyApplier {
     this.hash = hash;
     this.listener = listener;
     this.history = new ChangeHistory(retention, 0);
+    this.journal = new ChangeJournal(history, ChangeCursor.afterEntry(0, 0));
     this.transfer = new TransferApplier(keySpace, history, indexes, ownership, values, listener);
     this.counter = new KeyCounter(keySpace, history);
   }
@@ -82,6 +88,8 @@ final class KeyApplier {
     this.hash = loaded.hash;
     this.listener = listener;
     this.history = loaded.finish(at.revision());
+    this.journal =
+        new ChangeJournal(history, ChangeCursor.afterEntry(at.revision(), at.appliedIndex()));
     this.transfer = new TransferApplier(keySpace, history, indexes, ownership, values, listener);
     this.counter = new KeyCounter(keySpace, history);
     keySpace.publishCounts(at.revision());
@@ -109,6 +117,10 @@ final class KeyApplier {
     return ownership;
   }
 
+  ChangeJournal journal() {
+    return journal;
+  }
+
   KeyCounter counter() {
     return counter;
   }
@@ -119,8 +131,13 @@ final class KeyApplier {
         command instanceof Command.Authenticated sent ? sent.authContext().actor().userId() : null;
   }
 
+  void beginCommand(@Nullable UUID sender) {
+    author = sender;
+  }
+
   /** Ends a command by adding its changes to the history. */
   void endCommand(LogEntry entry, long atMillis) {
+    journal.endCommand(entry.index(), atMillis, revision, !changed.isEmpty());
     if (!changed.isEmpty()) {
       history.add(
           new Changes(
@@ -136,6 +153,7 @@ final class KeyApplier {
 
   /** Skips all revisions up to this one. Earlier revisions cannot be read afterwards. */
   void skipTo(long later) {
+    journal.keepRecent(revision);
     revision = later;
     history.beginAt(revision);
     keySpace.beginHistoryAt(revision);
@@ -155,6 +173,8 @@ final class KeyApplier {
     }
     hash.replaceFloor(compacted, compact.revision());
     compacted = compact.revision();
+    journal.add(new ChangeEvent.Compacted(compacted));
+    journal.keepRecent(compacted);
     keySpace.compactTo(compacted);
     history.dropUpTo(compacted - 1);
     return new Outcome.Compacted(compacted);
@@ -177,6 +197,39 @@ final class KeyApplier {
   /** Deletes a key that exists, at the current revision. */
   void delete(KeyEntry existing) {
     remove(KeyChange.Kind.DELETE, existing.key(), existing.versioned());
+  }
+
+  /** Repeats a change of the primary at the current revision. */
+  void replay(KeyWrite write) {
+    VersionedValue newest = keySpace.newest(write.key());
+    VersionedValue current = live(newest);
+    TransferredKey.Content content = write.content();
+    if (content == null) {
+      remove(
+          write.kind() == KeyWrite.Kind.EXPIRE ? KeyChange.Kind.EXPIRE : KeyChange.Kind.DELETE,
+          write.key(),
+          newest);
+      return;
+    }
+    boolean isTtl = write.kind() == KeyWrite.Kind.TTL;
+    VersionedValue next =
+        VersionedValue.of(
+            isTtl && current != null ? current.value() : values.keep(content.value()),
+            content.version(),
+            current == null || content.createRevision() == content.modRevision()
+                ? revision
+                : current.createRevision(),
+            revision,
+            content.deadlineMillis(),
+            content.lease(),
+            predecessor(newest));
+    replace(
+        current,
+        new KeyChange(
+            isTtl ? KeyChange.Kind.TTL : KeyChange.Kind.PUT,
+            write.key(),
+            next,
+            write.kind() == KeyWrite.Kind.CONDITIONAL_PUT));
   }
 
   /** Returns the number of keys that exist. */
@@ -403,9 +456,14 @@ final class KeyApplier {
     listener.changed(key, next);
   }
 
-  private void remove(KeyChange.Kind kind, Key key, VersionedValue current) {
-    indexes.remove(key, current);
-    VersionedValue tombstone = VersionedValue.tombstone(revision, predecessor(current));
+  /**
+   * Removes a key. A standby may lack it, if one command of the primary has created and deleted it.
+   */
+  private void remove(KeyChange.Kind kind, Key key, @Nullable VersionedValue newest) {
+    if (newest != null && !newest.isTombstone()) {
+      indexes.remove(key, newest);
+    }
+    VersionedValue tombstone = VersionedValue.tombstone(revision, predecessor(newest));
     keySpace.add(key, tombstone);
     changed.put(key, new KeyChange(kind, key, tombstone, false));
     listener.changed(key, tombstone);

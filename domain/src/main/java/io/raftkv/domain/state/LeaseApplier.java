@@ -1,5 +1,6 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
@@ -50,11 +51,44 @@ final class LeaseApplier {
     if (leases.get(grant.id()) != null) {
       return new Outcome.LeaseExists();
     }
-    Lease lease = leases.add(new Lease(grant.id(), grant.timeToLiveMillis(), index, grant.owner()));
+    add(new Lease(grant.id(), grant.timeToLiveMillis(), index, grant.owner()));
+    return new Outcome.LeaseGranted();
+  }
+
+  private void add(Lease granted) {
+    Lease lease = leases.add(granted);
     hash.add(lease);
     count++;
+    if (!lease.isCopy()) {
+      keys.journal()
+          .add(new ChangeEvent.LeaseGranted(lease.id(), lease.timeToLiveMillis(), lease.owner()));
+    }
     listener.leaseGranted(lease);
-    return new Outcome.LeaseGranted();
+  }
+
+  /** Adds a lease of a standby. It takes over the keys of the lease that had its id. */
+  void replace(Lease lease) {
+    drop(lease.id());
+    add(lease);
+  }
+
+  /** Removes a lease of a standby if it exists, but none of its keys. */
+  void drop(long id) {
+    Lease lease = leases.get(id);
+    if (lease != null) {
+      leases.remove(lease);
+      removed(lease);
+    }
+  }
+
+  private void removed(Lease lease) {
+    hash.remove(lease);
+    keys.ownership().leaseShards().end(lease.id());
+    count--;
+    if (!lease.isCopy()) {
+      keys.journal().add(new ChangeEvent.LeaseEnded(lease.id()));
+    }
+    listener.leaseEnded(lease);
   }
 
   /** Takes over a lease of another group, unless a lease has its id already. */
@@ -117,12 +151,7 @@ final class LeaseApplier {
     List<Lease> ended = due.stream().filter(lease -> !hasIntent(lease)).toList();
     ended.forEach(leases::remove); // first, so that nobody finds a lease that has lost its keys
     int removed = keys.removeKeysOf(ended, kind);
-    for (Lease lease : ended) {
-      hash.remove(lease);
-      keys.ownership().leaseShards().end(lease.id());
-      count--;
-      listener.leaseEnded(lease);
-    }
+    ended.forEach(this::removed);
     return new Outcome.LeasesEnded(keys.revision(), ended.size(), removed);
   }
 }

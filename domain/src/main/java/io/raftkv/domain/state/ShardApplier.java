@@ -1,5 +1,6 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRange;
@@ -85,6 +86,7 @@ final class ShardApplier {
     if (ownership.ownedRanges().covers(range)) {
       ownership.intents().pauseUntil(0);
       ownership.journal().released(release.transfer(), range, keys.revision());
+      keys.journal().add(new ChangeEvent.Released(release.transfer()));
       keys.leaveOut(); // so that keys can be discarded at a revision after their last one
     }
     ownership.setOwnedRanges(ownership.ownedRanges().without(range), release.epoch());
@@ -102,6 +104,7 @@ final class ShardApplier {
       ownership.journal().acquired(acquire.transfer(), range, keys.revision());
       ownership.setOwnedRanges(
           ownership.ownedRanges().or(KeyRanges.of(List.of(range))), acquire.epoch());
+      keys.journal().add(new ChangeEvent.Acquired(acquire.transfer()));
       removeExpired();
     }
     return done(keys.revision());

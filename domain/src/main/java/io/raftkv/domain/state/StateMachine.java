@@ -8,6 +8,10 @@ import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Resolution;
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.ChangeEvent;
+import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.CommandPolicy;
@@ -35,8 +39,11 @@ import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
+import io.raftkv.domain.standby.StandbyCommand;
+import io.raftkv.domain.standby.StandbyState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +69,7 @@ public final class StateMachine {
   private final RequestLimits limits;
   private final ValueStore values;
   private final ChangeListener listener;
+  private final StandbyRole role = new StandbyRole();
   private StateHash hash = new StateHash();
   private volatile ShardOwnership ownership = new ShardOwnership(hash);
   private volatile KeyApplier keys;
@@ -72,7 +80,7 @@ public final class StateMachine {
   private volatile long bytes; // not part of the view, because snapshots store views
   private volatile long heapBytes;
   private volatile long requestBytes;
-  private boolean isUnfinished; // an entry is being applied, or has failed halfway
+  private @Nullable LogEntry current; // the entry that is being applied, or has failed halfway
   private volatile boolean isLoading; // from a call of loader() until the next change
   private volatile AppliedState view = new AppliedState(0, 0, 0, 0, 0, hash.current());
 
@@ -221,6 +229,37 @@ public final class StateMachine {
     return ownership;
   }
 
+  /** Returns whether the group is a primary or a standby. */
+  public StandbyRole role() {
+    return role;
+  }
+
+  /**
+   * Returns this group's records of the change log after a place; null if it lacks some. No entry
+   * may be applied meanwhile.
+   *
+   * @param group the id that the records get
+   * @param bytesMax the size after which the result is full; the last record may make it larger
+   */
+  public @Nullable GroupChanges changesAfter(long group, ChangeCursor place, long bytesMax) {
+    checkWhole();
+    ChangeBatch.End end =
+        role.is(StandbyState.Role.DEMOTED) ? ChangeBatch.End.FINAL : ChangeBatch.End.CURRENT;
+    ChangeCursor from =
+        place.equals(ChangeCursor.NEW_GROUP) ? keys.journal().beginningOfGroup() : place;
+    if (from == null) {
+      boolean awaitsKeys = ownership.isUndivided() || ownership.ownedRanges().isEmpty();
+      return awaitsKeys ? new GroupChanges(List.of(), place, end, List.of()) : null;
+    }
+    return keys.journal()
+        .read(
+            group,
+            from,
+            bytesMax,
+            ChangeCursor.afterEntry(view.revision(), view.appliedIndex()),
+            end);
+  }
+
   /** Returns the leases and their keys. */
   public LeaseTable leases() {
     return keys.leases();
@@ -249,7 +288,7 @@ public final class StateMachine {
     }
     checkWhole();
     values.awaitRoom();
-    isUnfinished = true;
+    current = entry;
     if (isLoading) {
       isLoading = false; // the loaded state was not used
     }
@@ -267,6 +306,7 @@ public final class StateMachine {
       keys.endCommand(entry, clientTable.nowMillis());
     }
     publishSizes();
+    role.endEntry(entry.index());
     keys.keySpace().publishCounts(keys.revision());
     view =
         new AppliedState(
@@ -280,14 +320,14 @@ public final class StateMachine {
             false);
     ownership.intents().publish();
     keys.keySpace().compact(keys.revision());
-    isUnfinished = false;
+    current = null;
     values.writeKept();
     listener.published(view);
     return outcomes;
   }
 
   private void checkWhole() {
-    if (isUnfinished) {
+    if (current != null) {
       throw new IllegalStateException(
           "the entry after " + view.appliedIndex() + " was applied only in part");
     }
@@ -322,7 +362,11 @@ public final class StateMachine {
     boolean wasWrong = before - proposed > BEHIND_MILLIS;
     clientTable.setTime(wasWrong ? proposed : Math.max(before, proposed));
     if (wasWrong) {
+      long authRevision = authState.revision();
       authState.turnBack(proposed, before - proposed);
+      if (authState.revision() != authRevision) {
+        keys.journal().add(new ChangeEvent.TokensEnded(0));
+      }
     }
     authState.forgetExpired(clientTable.nowMillis());
   }
@@ -341,7 +385,8 @@ public final class StateMachine {
         keys.compacted(),
         authState.entries(),
         clientTable.clients(),
-        ownership.entries());
+        ownership.entries(),
+        role.state());
   }
 
   /** Returns an empty state to fill from a snapshot and then to {@link #install}. */
@@ -377,7 +422,8 @@ public final class StateMachine {
     clientTable = loaded.clientTable; // first, since a reader of the new epoch relies on them
     ownership = loaded.ownership;
     storeId = at.storeId();
-    isUnfinished = false;
+    role.set(at.restored() ? null : loaded.standby());
+    current = null;
     isLoading = false;
     publishSizes();
     listener.replaced();
@@ -388,6 +434,9 @@ public final class StateMachine {
   private Outcome apply(Command command) {
     boolean isWrapped =
         command instanceof Command.Idempotent || command instanceof Command.Authenticated;
+    if (!isWrapped && !role.admits(command)) {
+      return new Outcome.NotPrimary();
+    }
     if (!isWrapped && !ownership.admits(command)) {
       return WRONG_SHARD;
     }
@@ -415,6 +464,10 @@ public final class StateMachine {
       case Command.OrderedTxn txn -> OrderedTxnApplier.apply(keys, txn);
       case Command.Compact compact -> keys.compact(compact);
       case Command.BumpRevision(long above) -> bumpRevision(above);
+      case Command.StandbyOp(StandbyCommand step) ->
+          apply(step)
+              ? new Outcome.ShardCommandApplied(keys.revision(), false)
+              : new Outcome.ShardCommandRejected();
     };
   }
 
@@ -445,6 +498,40 @@ public final class StateMachine {
       return new ShardApplier(ownership, keys, leases, clientTable.nowMillis()).apply(step);
     }
     return new Outcome.ShardCommandApplied(authState.revision(), false);
+  }
+
+  private boolean apply(StandbyCommand command) {
+    return switch (command) {
+      case StandbyCommand.Follow follow -> role.follow(follow, keys);
+      case StandbyCommand.Demote(long successor) -> role.demote(successor);
+      case StandbyCommand.Promote(boolean forced) ->
+          role.promote(forced, keys, authState, clientTable.nowMillis());
+      case StandbyCommand.EndRole end -> role.end(end.role());
+      case StandbyCommand.Advance advance when role.expects(advance) -> {
+        advance(advance);
+        yield true;
+      }
+      case StandbyCommand.Advance _ -> false;
+    };
+  }
+
+  private void advance(StandbyCommand.Advance advance) {
+    LogEntry entry = Objects.requireNonNull(current);
+    role.set(advance.next()); // first, so that no reader sees the beginning of a copy
+    ReplayApplier applier = new ReplayApplier(keys, leases, authState, entry);
+    switch (advance.step()) {
+      case StandbyCommand.BeginCopy(long revision) -> {
+        keys.skipTo(Math.max(revision, keys.revision()));
+        clientTable.forgetAll();
+      }
+      case StandbyCommand.Copy copy -> applier.copy(copy);
+      case StandbyCommand.CopyAuthState(var amendment) ->
+          authState = AuthStateCopy.amended(authState, amendment, hash);
+      case StandbyCommand.Replay replay -> replay.records().forEach(applier::replay);
+    }
+    if (role.is(StandbyState.Role.COPYING)) {
+      keys.journal().restart(entry.index(), keys.revision());
+    }
   }
 
   private Outcome applyAuthenticated(Command.Authenticated authenticated) {
@@ -505,7 +592,13 @@ public final class StateMachine {
    * @param keepsAdmin whether an admin must remain, because callers need credentials
    */
   private Outcome changeAccess(AccessChange change, boolean keepsAdmin) {
+    if (role.refusesWrites()) {
+      return new Outcome.NotPrimary();
+    }
     AccessRefusal refusal = authState.apply(change, keepsAdmin);
+    if (refusal == null) {
+      keys.journal().add(new ChangeEvent.AccessChanged(change));
+    }
     return refusal == null
         ? new Outcome.AccessChanged(authState.revision())
         : new Outcome.AccessRefused(refusal);

@@ -21,6 +21,7 @@ import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.application.shard.rpc.StatsRequest;
 import io.raftkv.application.shard.rpc.StatsResponse;
+import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.ApiKey;
 import io.raftkv.domain.access.AuthEnabled;
 import io.raftkv.domain.access.AuthRevision;
@@ -28,6 +29,7 @@ import io.raftkv.domain.access.Credential;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.RevokedToken;
 import io.raftkv.domain.access.User;
+import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.Outcome;
@@ -36,6 +38,7 @@ import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.shard.Mutation;
 import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.standby.StandbyCommand;
 import java.util.Map;
 
 /**
@@ -46,6 +49,48 @@ import java.util.Map;
 final class WireNames {
   static final Map<Class<?>, String> ALL =
       Map.<Class<?>, String>ofEntries(
+          entry(Command.StandbyOp.class, "StandbyOp"),
+          entry(Outcome.NotPrimary.class, "NotPrimary"),
+          entry(ShardRequest.ReadChanges.class, "ReadChanges"),
+          entry(ShardResponse.Changed.class, "Changed"),
+          entry(ChangeEvent.LeaseGranted.class, "LeaseGranted"),
+          entry(ChangeEvent.LeaseEnded.class, "LeaseEnded"),
+          entry(ChangeEvent.AccessChanged.class, "AccessChanged"),
+          entry(ChangeEvent.TokensEnded.class, "TokensEnded"),
+          entry(ChangeEvent.Compacted.class, "Compacted"),
+          entry(ChangeEvent.Released.class, "Released"),
+          entry(ChangeEvent.Acquired.class, "Acquired"),
+          entry(ChangeEvent.Committed.class, "Committed"),
+          entry(ChangeEvent.Resolved.class, "Resolved"),
+          entry(StandbyCommand.Follow.class, "Follow"),
+          entry(StandbyCommand.Demote.class, "Demote"),
+          entry(StandbyCommand.Promote.class, "Promote"),
+          entry(StandbyCommand.EndRole.class, "EndRole"),
+          entry(StandbyCommand.Advance.class, "Advance"),
+          entry(StandbyCommand.BeginCopy.class, "BeginCopy"),
+          entry(StandbyCommand.Copy.class, "Copy"),
+          entry(StandbyCommand.CopyAuthState.class, "CopyAuthState"),
+          entry(StandbyCommand.Replay.class, "Replay"),
+          entry(AccessChange.CreateFirstAdmin.class, "CreateFirstAdmin"),
+          entry(AccessChange.ResetAdmin.class, "ResetAdmin"),
+          entry(AccessChange.AddUser.class, "AddUser"),
+          entry(AccessChange.DeleteUser.class, "DeleteUser"),
+          entry(AccessChange.SetRole.class, "SetRole"),
+          entry(AccessChange.SetScope.class, "SetScope"),
+          entry(AccessChange.SetDisabled.class, "SetDisabled"),
+          entry(AccessChange.SetPassword.class, "SetPassword"),
+          entry(AccessChange.AddKey.class, "AddKey"),
+          entry(AccessChange.DeleteKey.class, "DeleteKey"),
+          entry(AccessChange.Revoke.class, "Revoke"),
+          entry(AccessChange.AddRole.class, "AddRole"),
+          entry(AccessChange.DeleteRole.class, "DeleteRole"),
+          entry(AccessChange.GrantPermission.class, "GrantPermission"),
+          entry(AccessChange.RevokePermission.class, "RevokePermission"),
+          entry(AccessChange.GrantRole.class, "GrantRole"),
+          entry(AccessChange.RevokeRole.class, "RevokeRole"),
+          entry(AccessChange.EnableAuth.class, "EnableAuth"),
+          entry(AccessChange.DisableAuth.class, "DisableAuth"),
+          entry(AccessChange.RecordKeyUse.class, "RecordKeyUse"),
           entry(ApiKey.class, "ApiKey"),
           entry(TxnTree.Write.Delete.class, "Delete"),
           entry(TxnTree.Write.Put.class, "Put"),

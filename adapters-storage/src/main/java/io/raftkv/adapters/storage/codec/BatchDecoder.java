@@ -100,6 +100,8 @@ public final class BatchDecoder {
       case BatchEncoder.SET_STORE_ID -> checked(() -> new Command.SetStoreId(in.getLong()));
       case BatchEncoder.SHARD_OP -> checked(() -> new Command.ShardOp(ShardCodec.step(in)));
       case BatchEncoder.TWO_PHASE_OP -> checked(() -> new Command.TwoPhaseOp(IntentCodec.step(in)));
+      case BatchEncoder.STANDBY_OP ->
+          checked(() -> new Command.StandbyOp(StandbyCodec.command(in)));
       case BatchEncoder.GRANT_LEASE, BatchEncoder.GRANT_OWNED_LEASE -> checked(() -> grant(tag));
       case BatchEncoder.REVOKE_LEASE -> new Command.RevokeLease(in.getLong());
       case BatchEncoder.END_LEASES -> {
@@ -187,7 +189,8 @@ public final class BatchDecoder {
         || tag == BatchEncoder.SET_STORE_ID
         || tag == BatchEncoder.END_LEASES
         || tag == BatchEncoder.SHARD_OP
-        || tag == BatchEncoder.TWO_PHASE_OP;
+        || tag == BatchEncoder.TWO_PHASE_OP
+        || tag == BatchEncoder.STANDBY_OP;
   }
 
   /** Returns what the supplier reads, and reports invalid values as malformed. */

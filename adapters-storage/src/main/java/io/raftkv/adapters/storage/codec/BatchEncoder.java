@@ -39,6 +39,7 @@ public final class BatchEncoder {
   static final byte TWO_PHASE_OP = 25;
   static final byte GRANT_OWNED_LEASE = 34;
   static final byte FENCED_IDEMPOTENT = 35;
+  static final byte STANDBY_OP = 36;
   static final byte NONE = 0;
   static final byte EXISTS = 1;
   static final byte ABSENT = 2;
@@ -88,6 +89,7 @@ public final class BatchEncoder {
           case Command.SetStoreId _ -> 8;
           case Command.ShardOp(var step) -> ShardCodec.size(step);
           case Command.TwoPhaseOp(var step) -> IntentCodec.size(step);
+          case Command.StandbyOp(var step) -> StandbyCodec.size(step);
           case Command.GrantLease grant ->
               16 + (grant.owner() == null ? 0 : LeaseOwnerCodec.size(grant.owner()));
           case Command.RevokeLease _ -> 8;
@@ -225,6 +227,7 @@ public final class BatchEncoder {
       case Command.SetStoreId(long id) -> out.put(SET_STORE_ID).putLong(id);
       case Command.ShardOp(var step) -> ShardCodec.encode(step, out.put(SHARD_OP));
       case Command.TwoPhaseOp(var step) -> IntentCodec.encode(step, out.put(TWO_PHASE_OP));
+      case Command.StandbyOp(var step) -> StandbyCodec.encode(step, out.put(STANDBY_OP));
       case Command.EndLeases(long term, List<Command.OverdueLease> leases) -> {
         out.put(END_LEASES).putLong(term).putInt(leases.size());
         leases.forEach(lease -> out.putLong(lease.id()).putLong(lease.grantIndex()));

@@ -33,11 +33,19 @@ final class BatchFormat {
   /** The format that also has fences, and the steps for them. */
   static final byte SIXTH = BatchCodec.FENCES_FORMAT;
 
-  static final byte NEWEST = SIXTH;
+  /** The format that also has the commands of standby clusters. */
+  static final byte SEVENTH = 7;
+
+  static final byte NEWEST = SEVENTH;
 
   private BatchFormat() {}
 
   static byte of(CommandBatch batch) {
+    for (Command command : batch.commands()) {
+      if (command instanceof Command.StandbyOp) {
+        return SEVENTH;
+      }
+    }
     if (batch.commands().stream().anyMatch(BatchFormat::needsSixth)) {
       return SIXTH;
     }
@@ -117,6 +125,7 @@ final class BatchFormat {
           Command.EndLeases _,
           Command.ShardOp _,
           Command.TwoPhaseOp _,
+          Command.StandbyOp _,
           Command.DeleteRange _,
           Command.OrderedTxn _,
           Command.Compact _,

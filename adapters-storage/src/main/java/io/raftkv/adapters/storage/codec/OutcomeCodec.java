@@ -40,6 +40,7 @@ public final class OutcomeCodec {
   private static final byte WRONG_SHARD = 30;
   private static final byte SHARD_COMMAND_APPLIED = 31;
   private static final byte SHARD_COMMAND_REJECTED = 32;
+  private static final byte NOT_PRIMARY = 40;
 
   /** The size of an effect: the key's version, and whether the key existed. */
   private static final int EFFECT_BYTES = 9;
@@ -67,7 +68,11 @@ public final class OutcomeCodec {
           case Outcome.LeasesEnded _ -> 16;
           case Outcome.RangeDeleted(long _, long _, Key next) ->
               17 + (next == null ? 0 : BatchEncoder.size(next));
-          case Outcome.TooManyKeys _, Outcome.WrongShard _, Outcome.ShardCommandRejected _ -> 0;
+          case Outcome.TooManyKeys _,
+              Outcome.WrongShard _,
+              Outcome.NotPrimary _,
+              Outcome.ShardCommandRejected _ ->
+              0;
           case Outcome.ShardCommandApplied _ -> 9;
           case Outcome.Compacted _, Outcome.AlreadyCompacted _, Outcome.RevisionNotReached _ -> 8;
           case Outcome.OrderedTxnApplied txn ->
@@ -124,6 +129,7 @@ public final class OutcomeCodec {
       }
       case Outcome.TooManyKeys _ -> out.put(TOO_MANY_KEYS);
       case Outcome.WrongShard _ -> out.put(WRONG_SHARD);
+      case Outcome.NotPrimary _ -> out.put(NOT_PRIMARY);
       case Outcome.ShardCommandApplied(long number, boolean hasMore) ->
           out.put(SHARD_COMMAND_APPLIED).putLong(number).put(flag(hasMore));
       case Outcome.ShardCommandRejected _ -> out.put(SHARD_COMMAND_REJECTED);
@@ -186,6 +192,7 @@ public final class OutcomeCodec {
               in.getLong(), in.getLong(), in.get() == 0 ? null : RangeCodec.key(in));
       case TOO_MANY_KEYS -> new Outcome.TooManyKeys();
       case WRONG_SHARD -> new Outcome.WrongShard();
+      case NOT_PRIMARY -> new Outcome.NotPrimary();
       case SHARD_COMMAND_APPLIED -> new Outcome.ShardCommandApplied(in.getLong(), in.get() != 0);
       case SHARD_COMMAND_REJECTED -> new Outcome.ShardCommandRejected();
       case COMPACTED -> new Outcome.Compacted(in.getLong());

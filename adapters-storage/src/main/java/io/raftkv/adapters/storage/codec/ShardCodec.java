@@ -92,7 +92,7 @@ final class ShardCodec {
         || step instanceof ShardCommand.Cancel;
   }
 
-  private static int size(TransferredKey transferredKey) {
+  static int size(TransferredKey transferredKey) {
     TransferredKey.Content content = transferredKey.content();
     return KeyCodec.size(transferredKey.key())
         + 1
@@ -166,11 +166,11 @@ final class ShardCodec {
     entries.forEach(entry -> AuthStateCodec.encode(entry, out));
   }
 
-  private static void encode(RangeTransfer transfer, ByteBuffer out) {
+  static void encode(RangeTransfer transfer, ByteBuffer out) {
     out.putLong(transfer.shard()).put((byte) (transfer.back() ? 1 : 0));
   }
 
-  private static RangeTransfer transfer(ByteBuffer in) {
+  static RangeTransfer transfer(ByteBuffer in) {
     return new RangeTransfer(in.getLong(), in.get() != 0);
   }
 
@@ -182,7 +182,7 @@ final class ShardCodec {
     return new TransferredKey.LeaseCopy(in.getLong(), in.getLong());
   }
 
-  private static void encode(TransferredKey transferredKey, ByteBuffer out) {
+  static void encode(TransferredKey transferredKey, ByteBuffer out) {
     KeyCodec.encode(transferredKey.key(), out);
     TransferredKey.Content content = transferredKey.content();
     out.put((byte) (content == null ? 0 : 1));
@@ -260,7 +260,7 @@ final class ShardCodec {
     return list;
   }
 
-  private static TransferredKey transferredKey(ByteBuffer in) {
+  static TransferredKey transferredKey(ByteBuffer in) {
     Key key = KeyCodec.decode(in);
     if (in.get() == 0) {
       return new TransferredKey(key, null);

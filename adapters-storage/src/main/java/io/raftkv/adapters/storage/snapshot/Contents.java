@@ -23,7 +23,7 @@ record Contents(int wholeVersion, long historyFloor, List<FileExtent> files) {
 
   /** Returns the version of a snapshot with these contents. */
   int version() {
-    return hasHistory() ? SnapshotFormat.VERSION : SnapshotFormat.VERSION_WITH_FILES;
+    return hasHistory() ? SnapshotFormat.VERSION_WITH_HISTORY : SnapshotFormat.VERSION_WITH_FILES;
   }
 
   /** Returns the header and the first blocks of a snapshot with these contents. */
@@ -58,13 +58,14 @@ record Contents(int wholeVersion, long historyFloor, List<FileExtent> files) {
     ByteBuffer in = block.payload();
     if (block.type() == SnapshotFormat.CONTENTS && in.remaining() >= Short.BYTES + Long.BYTES) {
       int wholeVersion = in.getShort();
-      long floor = version == SnapshotFormat.VERSION ? in.getLong() : NO_HISTORY;
+      long floor = version == SnapshotFormat.VERSION_WITH_HISTORY ? in.getLong() : NO_HISTORY;
       List<FileExtent> files = new ArrayList<>();
       SnapshotReader.parse(
           in, block.start(), () -> files.add(new FileExtent(in.getLong(), in.getInt())));
       Contents contents = new Contents(wholeVersion, floor, files);
       if (wholeVersion >= SnapshotFormat.VERSION_WITHOUT_STORE
-          && wholeVersion <= SnapshotFormat.VERSION_WITH_FENCES
+          && wholeVersion <= SnapshotFormat.VERSION
+          && !SnapshotFormat.hasContents(wholeVersion)
           && contents.version() == version) {
         return contents;
       }

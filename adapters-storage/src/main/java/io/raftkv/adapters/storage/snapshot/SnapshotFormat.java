@@ -16,13 +16,16 @@ final class SnapshotFormat {
   static final int BLOCK_HEADER_BYTES = 13;
   static final int SHA256_BYTES = 32;
 
-  /** The newest version, for snapshots with history. Only nodes with values on disk have them. */
-  static final int VERSION = 12;
+  /** The newest version, for groups that are no plain primary. */
+  static final int VERSION = 13;
+
+  /** The version for snapshots with history. Only nodes with values on disk have them. */
+  static final int VERSION_WITH_HISTORY = 12;
 
   /** The version for a node's own snapshots whose large values lie in value files. */
   static final int VERSION_WITH_FILES = 11;
 
-  /** The version for groups that require fences, and the newest one that a backup has. */
+  /** The version for groups that require fences. */
   static final int VERSION_WITH_FENCES = 10;
 
   /** The version for states with owners of leases, and for groups that keep expired keys. */
@@ -63,6 +66,7 @@ final class SnapshotFormat {
   static final byte OWNED_LEASES = 18;
   static final byte CONTENTS = 19;
   static final byte HISTORY = 20;
+  static final byte STANDBY = 21;
   static final byte END = (byte) 255;
 
   /** The size at which a block ends, after the entry that reaches it. */
@@ -155,7 +159,7 @@ final class SnapshotFormat {
   /** Returns whether a snapshot that begins with these bytes has entries about shards. */
   static boolean hasShards(ByteBuffer start) {
     int version = start.limit() < MAGIC_BYTES + Short.BYTES ? 0 : start.getShort(MAGIC_BYTES);
-    if (version != VERSION_WITH_FENCES && version != VERSION_WITH_OWNERS) {
+    if (version != VERSION && version != VERSION_WITH_FENCES && version != VERSION_WITH_OWNERS) {
       return version == VERSION_WITH_SHARDS;
     }
     int at = HEADER_BYTES + BLOCK_HEADER_BYTES + Long.BYTES + 1; // behind the store's identity
@@ -163,6 +167,11 @@ final class SnapshotFormat {
       at += BLOCK_HEADER_BYTES + Long.BYTES;
     }
     return at < start.limit() && start.get(at) == SHARDS;
+  }
+
+  /** Returns whether a snapshot of this version has value files or history. */
+  static boolean hasContents(int version) {
+    return version == VERSION_WITH_FILES || version == VERSION_WITH_HISTORY;
   }
 
   static boolean hasMagic(ByteBuffer header) {

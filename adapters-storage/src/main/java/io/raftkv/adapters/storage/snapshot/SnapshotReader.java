@@ -6,6 +6,7 @@ import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.adapters.storage.codec.LeaseOwnerCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
 import io.raftkv.adapters.storage.codec.ShardEntryCodec;
+import io.raftkv.adapters.storage.codec.StandbyCodec;
 import io.raftkv.adapters.storage.value.FileExtent;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
@@ -229,7 +230,7 @@ public final class SnapshotReader {
         isBeginning(start) && start.limit() == SnapshotFormat.HEADER_BYTES
             ? start.getShort(SnapshotFormat.MAGIC_BYTES)
             : 0;
-    return version == SnapshotFormat.VERSION_WITH_FILES || version == SnapshotFormat.VERSION;
+    return SnapshotFormat.hasContents(version);
   }
 
   /** Returns whether a file that begins like this may be a snapshot, of any format version. */
@@ -261,7 +262,7 @@ public final class SnapshotReader {
       throw new MalformedSnapshotException("impossible numbers in the header", 0);
     }
     Store store = store(version);
-    if (version >= SnapshotFormat.VERSION_WITH_FILES) {
+    if (SnapshotFormat.hasContents(version)) {
       contents = Contents.of(nextBlock(), version);
       wholeVersion = contents.wholeVersion();
     } else if (version >= SnapshotFormat.VERSION_WITH_LEASES) {
@@ -286,6 +287,7 @@ public final class SnapshotReader {
   private Store store(int version) throws IOException, MalformedSnapshotException {
     return switch (version) {
       case SnapshotFormat.VERSION,
+          SnapshotFormat.VERSION_WITH_HISTORY,
           SnapshotFormat.VERSION_WITH_FILES,
           SnapshotFormat.VERSION_WITH_FENCES,
           SnapshotFormat.VERSION_WITH_OWNERS,
@@ -365,6 +367,8 @@ public final class SnapshotReader {
       case SnapshotFormat.SHARDS ->
           parse(payload, start, () -> into.add(ShardEntryCodec.entry(payload)));
       case SnapshotFormat.FLOOR -> parse(payload, start, () -> into.compactedTo(payload.getLong()));
+      case SnapshotFormat.STANDBY ->
+          parse(payload, start, () -> into.setStandby(StandbyCodec.state(payload)));
       case SnapshotFormat.HISTORY -> {
         if (!contents.hasHistory()) {
           throw new MalformedSnapshotException("history in a format without it", start);

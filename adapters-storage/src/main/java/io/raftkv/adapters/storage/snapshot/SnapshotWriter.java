@@ -5,6 +5,7 @@ import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.adapters.storage.codec.LeaseOwnerCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
 import io.raftkv.adapters.storage.codec.ShardEntryCodec;
+import io.raftkv.adapters.storage.codec.StandbyCodec;
 import io.raftkv.adapters.storage.value.FileExtent;
 import io.raftkv.adapters.storage.value.ValuePlace;
 import io.raftkv.domain.access.AuthEntry;
@@ -21,6 +22,7 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateSource;
+import io.raftkv.domain.standby.StandbyState;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -138,6 +140,13 @@ public final class SnapshotWriter {
     beginBlock();
     image.shards().forEach(this::add);
     endBlock(SnapshotFormat.SHARDS);
+    StandbyState standby = image.standby();
+    if (standby != null) {
+      beginBlock();
+      makeRoom(SnapshotFormat.STANDBY, StandbyCodec.size(standby));
+      StandbyCodec.encode(standby, block);
+      endBlock(SnapshotFormat.STANDBY);
+    }
     beginBlock();
     byte leases = hasOwners(image) ? SnapshotFormat.OWNED_LEASES : SnapshotFormat.LEASES;
     image.leases().forEach(lease -> add(lease, leases));
@@ -182,6 +191,9 @@ public final class SnapshotWriter {
 
   /** Returns the least version that has everything in the state, apart from its view. */
   private static int leastVersion(StateSource image) {
+    if (image.standby() != null) {
+      return SnapshotFormat.VERSION;
+    }
     if (image.shards().contains(new ShardEntry.RequiresFences())) {
       return SnapshotFormat.VERSION_WITH_FENCES;
     }

@@ -10,6 +10,8 @@ import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.state.StateMachine;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that a log replicates. The log applies entries to it as they become durable, reads
@@ -48,6 +50,13 @@ public interface ReplicatedState {
 
   /** Works as {@link StateMachine#dropCompacted}. Any thread may call this. */
   boolean dropCompacted();
+
+  /** Reads the state while no entry is applied. Any thread may call this. */
+  default <T extends @Nullable Object> T betweenEntries(Supplier<T> reader) {
+    synchronized (this) {
+      return reader.get();
+    }
+  }
 
   /** Returns an empty state, to be loaded separately and then installed. */
   StateLoader loader();

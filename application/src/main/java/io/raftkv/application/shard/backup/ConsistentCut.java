@@ -7,6 +7,8 @@ import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.ShardLocator;
 import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.application.shard.txn.TxnPause;
+import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.OwnedKeys;
 import io.raftkv.domain.shard.Shard;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class ConsistentCut implements AutoCloseable {
   private final LocalReplicas groups;
   private final List<OwnedKeys> images = new ArrayList<>();
+  private final Map<Long, OwnedKeys> byGroup = new TreeMap<>();
   private @Nullable Refusal doubt;
 
   /** Says why this attempt gives no backup. */
@@ -76,6 +80,20 @@ final class ConsistentCut implements AutoCloseable {
     return new MergedState(StateMetadata.forBackup(first), images, ended);
   }
 
+  /** Returns the place of the taken state in the change log; null if it has none. */
+  @Nullable ChangePosition position() {
+    Map<Long, ChangeCursor> cursors = new TreeMap<>();
+    byGroup.forEach(
+        (group, image) -> {
+          if (group == 0 || !image.ownedRanges().isEmpty()) {
+            cursors.put(group, ChangeCursor.afterEntry(image.revision(), image.index()));
+          }
+        });
+    return doubt == null && images.stream().allMatch(image -> image.index() > 0)
+        ? ChangePosition.of(cursors)
+        : null;
+  }
+
   /** Returns the shards that serve keys, and notes whether all of them have a quorum. */
   private List<Shard> shardsWithKeys() {
     doubt = groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal();
@@ -110,6 +128,7 @@ final class ConsistentCut implements AutoCloseable {
                 "shard " + shard.id() + " on " + String.join(", ", shard.replicas().keySet()));
           } else {
             images.add(image);
+            byGroup.put(shard.id(), image);
           }
         });
     if (!missing.isEmpty()) {
@@ -120,6 +139,7 @@ final class ConsistentCut implements AutoCloseable {
       throw new Missed("this node has not caught up with a leader");
     }
     images.add(first);
+    byGroup.put(0L, first);
     return first;
   }
 

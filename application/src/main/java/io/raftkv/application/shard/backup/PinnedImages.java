@@ -81,7 +81,8 @@ public final class PinnedImages {
     Future<?> expiry =
         groups.waiting().schedule(() -> release(id), timeToLive.toMillis(), TimeUnit.MILLISECONDS);
     images.put(id, new Pinned(image, expiry));
-    return new ImageResponse.Pinned(image.ownedRanges(), image.revision(), image.longestKeyBytes());
+    return new ImageResponse.Pinned(
+        image.ownedRanges(), image.revision(), image.longestKeyBytes(), image.index());
   }
 
   private synchronized ShardResponse renew(UUID id) {

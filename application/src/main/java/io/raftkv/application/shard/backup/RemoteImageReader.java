@@ -87,6 +87,11 @@ final class RemoteImageReader implements OwnedKeys {
   }
 
   @Override
+  public long index() {
+    return pinned.index();
+  }
+
+  @Override
   public long revision() {
     return pinned.revision();
   }

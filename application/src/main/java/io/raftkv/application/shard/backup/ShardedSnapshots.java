@@ -10,6 +10,8 @@ import io.raftkv.application.port.backup.StateExport;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.snapshot.MergedState;
+import io.raftkv.domain.standby.StandbyState;
+import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -27,6 +29,8 @@ public final class ShardedSnapshots implements Snapshots {
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(15);
 
   private static final long PAUSE_MILLIS = 200;
+  private static final BackupReply COPYING =
+      new BackupReply.Failed("this standby is still copying its primary");
 
   private final LocalReplicas groups;
   private final StateExport export;
@@ -67,6 +71,23 @@ public final class ShardedSnapshots implements Snapshots {
 
   @Override
   public CompletableFuture<BackupReply> backup(Executor files) {
+    StateMachine state = groups.first().stateMachine();
+    if (state.role().is(StandbyState.Role.COPYING)) {
+      return CompletableFuture.completedFuture(COPYING);
+    }
+    return open(files)
+        .thenApply(
+            reply -> {
+              if (reply instanceof BackupReply.Opened opened
+                  && state.role().lastCopyIndex() >= opened.snapshot().index()) {
+                discard(opened);
+                return COPYING;
+              }
+              return reply;
+            });
+  }
+
+  private CompletableFuture<BackupReply> open(Executor files) {
     long epoch = groups.first().stateMachine().ownership().epoch();
     if (!hasAllKeysSince(epoch)) {
       return CompletableFuture.supplyAsync(this::write, files);
@@ -123,7 +144,8 @@ public final class ShardedSnapshots implements Snapshots {
     MergedState state = cut.take();
     try {
       Snapshot written = export.write(state);
-      return new BackupReply.Opened(written, written.contents().open(), cut.doubt());
+      return new BackupReply.Opened(
+          written, written.contents().open(), cut.doubt(), cut.position());
     } catch (IOException e) {
       if (state.isVoid()) {
         throw new ConsistentCut.Missed(

@@ -267,4 +267,18 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
   public CompletableFuture<Integer> endCopy(TransferredKey.LeaseCopy lease) {
     return caughtUp(false).thenCompose(_ -> LeaseCopies.end(group, lease));
   }
+
+  @Override
+  public CompletableFuture<ShardResponse.Changed> readChanges(ShardRequest.ReadChanges request) {
+    return group
+        .readGate()
+        .whenCurrent(
+            () ->
+                CompletableFuture.supplyAsync(
+                    () ->
+                        new ShardResponse.Changed(
+                            group.changesAfter(id, request.after(), request.bytesMax()), null),
+                    groups.environment().scheduler().disk()),
+            why -> new ShardResponse.Changed(null, why));
+  }
 }

@@ -172,4 +172,15 @@ record RemoteShard(LocalReplicas groups, Shard shard) implements ShardHandle {
         .send(shard, new ShardRequest.EndCopy(lease), true)
         .thenApply(reply -> reply instanceof ShardResponse.CopyEnded(int keys) ? keys : 0);
   }
+
+  @Override
+  public CompletableFuture<ShardResponse.Changed> readChanges(ShardRequest.ReadChanges request) {
+    return client()
+        .send(shard, request, true)
+        .thenApply(
+            reply ->
+                reply instanceof ShardResponse.Changed changed
+                    ? changed
+                    : new ShardResponse.Changed(null, refusalOfUnanswered(reply)));
+  }
 }

@@ -81,4 +81,7 @@ public sealed interface ShardHandle permits LocalShard, RemoteShard {
 
   /** Ends the copy of the lease, and returns the number of keys that left with it. */
   CompletableFuture<Integer> endCopy(TransferredKey.LeaseCopy lease);
+
+  /** Returns the next records of the change log. */
+  CompletableFuture<ShardResponse.Changed> readChanges(ShardRequest.ReadChanges request);
 }

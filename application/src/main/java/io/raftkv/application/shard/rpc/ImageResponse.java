@@ -6,8 +6,12 @@ import java.util.List;
 
 /** The response to an {@link ImageRequest}. */
 public sealed interface ImageResponse extends ShardResponse {
-  /** Describes an image that the node keeps. */
-  record Pinned(KeyRanges ownedRanges, long revision, int longestKeyBytes)
+  /**
+   * Describes an image that the node keeps.
+   *
+   * @param index the last entry in the image; 0 from a node of 0.2.0
+   */
+  record Pinned(KeyRanges ownedRanges, long revision, int longestKeyBytes, long index)
       implements ImageResponse {}
 
   /** Lists keys of the image, in order. */

@@ -1,6 +1,7 @@
 package io.raftkv.application.shard.rpc;
 
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.KeyRange;
@@ -23,6 +24,7 @@ public record ShardRequest(long shard, Body body) {
           EndCopy,
           Propose,
           PrepareAndRead,
+          ReadChanges,
           SyncAuthState,
           ImageRequest,
           FeedRequest,
@@ -83,4 +85,7 @@ public record ShardRequest(long shard, Body body) {
       leases = List.copyOf(leases);
     }
   }
+
+  /** Asks for the group's next records of the change log, after a linearizable barrier. */
+  public record ReadChanges(ChangeCursor after, long bytesMax) implements Body {}
 }

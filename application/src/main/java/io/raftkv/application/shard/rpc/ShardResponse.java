@@ -9,6 +9,7 @@ import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.api.kv.TxnReply;
+import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.mvcc.KeyEntry;
@@ -28,6 +29,7 @@ public sealed interface ShardResponse
         ShardResponse.CopyEnded,
         ShardResponse.StoredOutcome,
         ShardResponse.Prepared,
+        ShardResponse.Changed,
         ShardResponse.NoReplica,
         ShardResponse.NoResponse,
         ImageResponse,
@@ -152,4 +154,12 @@ public sealed interface ShardResponse
    * @param mayBeDone whether the node may have got the request
    */
   record NoResponse(boolean mayBeDone, String reason) implements ShardResponse {}
+
+  /**
+   * The response to {@link ShardRequest.ReadChanges}.
+   *
+   * @param changes null after a refusal, and if the replica lacks some of the records
+   */
+  record Changed(@Nullable GroupChanges changes, @Nullable Refusal refusal)
+      implements ShardResponse {}
 }

@@ -137,7 +137,7 @@ public final class AdminRoutes {
         snapshots.backup(call.worker()),
         reply -> {
           switch (reply) {
-            case BackupReply.Opened(Snapshot snapshot, InputStream contents, Refusal doubt) -> {
+            case BackupReply.Opened(Snapshot snapshot, InputStream contents, Refusal doubt, _) -> {
               describe(call, snapshot, doubt == null);
               StreamedBody.send(call, 200, "application/octet-stream", snapshot.bytes(), contents);
             }

@@ -21,6 +21,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.standby.StandbyCommand;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -201,6 +202,11 @@ final class DumpPrinter implements DumpSink {
       case Command.SetStoreId(long id) -> type("name_store").field("id", hex(id));
       case Command.TwoPhaseOp(TwoPhaseCommand step) ->
           summary("claim_step", "step", Summary.of(step));
+      case Command.StandbyOp(
+              StandbyCommand.Advance advance) -> // its records have values and hashes of passwords
+          type("standby_step").field("writes", advance.writes());
+      case Command.StandbyOp(StandbyCommand step) ->
+          type("standby_role").words("step", List.of(step.toString()));
       case Command.ShardOp(ShardCommand step) -> summary("shard_step", "step", Summary.of(step));
       case Command.EndLeases(long term, List<Command.OverdueLease> leases) -> {
         type("end_leases").field("term", term);

@@ -85,7 +85,15 @@ public final class EtcdErrors {
       case TIMED_OUT -> TIMED_OUT;
       case TOO_LARGE -> TOO_LARGE;
       case SHUTTING_DOWN -> STOPPED;
-      case LOG_STALLED, LOG_FAILED, RECOVERING, REMOVED, DIVERGED, OUTDATED, UPGRADING, MOVED ->
+      case LOG_STALLED,
+          LOG_FAILED,
+          RECOVERING,
+          REMOVED,
+          DIVERGED,
+          OUTDATED,
+          UPGRADING,
+          MOVED,
+          NOT_PRIMARY ->
           of(Problems.of(why));
     };
   }

@@ -1,0 +1,259 @@
+package io.raftkv.adapters.storage.codec;
+
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.changelog.ChangeCodec;
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.ChangeEvent;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.changelog.ChangeRecord;
+import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.shard.TransferredKey;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+
+/**
+ * Encodes and decodes positions and batches of the change log. The package description specifies
+ * the format. The bytes have no checksum; whoever stores or sends them adds one.
+ */
+public final class ChangeLogCodec implements ChangeCodec {
+  private static final byte FORMAT = 1;
+  private static final int CURSOR_BYTES = 28;
+  private static final byte LEASE_GRANTED = 1;
+  private static final byte LEASE_ENDED = 2;
+  private static final byte ACCESS_CHANGED = 3;
+  private static final byte TOKENS_ENDED = 4;
+  private static final byte COMPACTED = 5;
+  private static final byte RELEASED = 6;
+  private static final byte ACQUIRED = 7;
+  private static final byte COMMITTED = 8;
+  private static final byte RESOLVED = 9;
+  private static final List<KeyWrite.Kind> KINDS = List.of(KeyWrite.Kind.values());
+  private static final List<ChangeBatch.End> ENDS = List.of(ChangeBatch.End.values());
+
+  public ChangeLogCodec() {}
+
+  @Override
+  public byte[] encode(ChangePosition position) {
+    ByteBuffer out = ByteBuffer.allocate(1 + size(position)).put(FORMAT);
+    put(position, out);
+    return out.array();
+  }
+
+  @Override
+  public byte[] encode(ChangeBatch batch) {
+    ByteBuffer out =
+        ByteBuffer.allocate(
+            18
+                + size(batch.from())
+                + size(batch.to())
+                + size(batch.records(), ChangeLogCodec::size));
+    put(batch.from(), out.put(FORMAT).putLong(batch.storeId()));
+    put(batch.to(), out);
+    out.putLong(batch.completeMillis()).put((byte) ENDS.indexOf(batch.end()));
+    put(batch.records(), ChangeLogCodec::put, out);
+    return out.array();
+  }
+
+  @Override
+  public ChangePosition decodePosition(ByteBuffer bytes) throws MalformedBytesException {
+    return decode(bytes, "the position", ChangeLogCodec::position);
+  }
+
+  @Override
+  public ChangeBatch decodeBatch(ByteBuffer bytes) throws MalformedBytesException {
+    return decode(
+        bytes,
+        "the batch of changes",
+        in ->
+            new ChangeBatch(
+                in.getLong(),
+                position(in),
+                position(in),
+                in.getLong(),
+                constant(ENDS, in),
+                ShardCodec.list(in, ChangeLogCodec::record)));
+  }
+
+  private static <T> T decode(ByteBuffer bytes, String what, Function<ByteBuffer, T> reader)
+      throws MalformedBytesException {
+    ByteBuffer in = bytes.slice();
+    try {
+      int format = in.get() & 0xFF;
+      if (format > FORMAT) {
+        throw new NewerFormatException(what, format, FORMAT);
+      }
+      T decoded = reader.apply(in);
+      if (format < FORMAT || in.hasRemaining()) {
+        throw new MalformedBytesException(what + " has no format, or bytes behind its end");
+      }
+      return decoded;
+    } catch (BufferUnderflowException e) {
+      throw new MalformedBytesException(what + " ends too early");
+    } catch (IllegalArgumentException e) {
+      throw new MalformedBytesException(what + " is damaged: " + e.getMessage());
+    }
+  }
+
+  static <T> int size(List<T> list, ToIntFunction<T> element) {
+    int size = Integer.BYTES;
+    for (T one : list) {
+      size = Math.addExact(size, element.applyAsInt(one));
+    }
+    return size;
+  }
+
+  static int size(ChangePosition position) {
+    return 12
+        + (8 + CURSOR_BYTES) * position.cursors().size()
+        + 9 * position.moving().size()
+        + 24 * position.unresolved().size();
+  }
+
+  static int size(ChangeRecord record) {
+    return 17
+        + CURSOR_BYTES
+        + (record.author() == null ? 0 : 16)
+        + size(
+            record.keys(),
+            write -> 1 + ShardCodec.size(new TransferredKey(write.key(), write.content())))
+        + size(record.events(), ChangeLogCodec::size);
+  }
+
+  static int size(ChangeEvent event) {
+    return 1
+        + switch (event) {
+          case ChangeEvent.LeaseGranted granted -> 16 + LeaseOwnerCodec.size(granted.owner());
+          case ChangeEvent.LeaseEnded _, ChangeEvent.TokensEnded _, ChangeEvent.Compacted _ -> 8;
+          case ChangeEvent.AccessChanged changed -> AccessCodec.size(changed.change());
+          case ChangeEvent.Released _, ChangeEvent.Acquired _ -> 9;
+          case ChangeEvent.Committed committed -> 20 + 8 * committed.secondaries().size();
+          case ChangeEvent.Resolved _ -> 24;
+        };
+  }
+
+  static <T> void put(List<T> list, BiConsumer<T, ByteBuffer> element, ByteBuffer out) {
+    out.putInt(list.size());
+    list.forEach(one -> element.accept(one, out));
+  }
+
+  static void put(ChangePosition position, ByteBuffer out) {
+    out.putInt(position.cursors().size());
+    position.cursors().forEach((group, cursor) -> put(cursor, out.putLong(group)));
+    put(position.moving(), ShardCodec::encode, out);
+    out.putInt(position.unresolved().size());
+    position
+        .unresolved()
+        .forEach(part -> AuthStateCodec.put(part.transaction(), out.putLong(part.group())));
+  }
+
+  private static void put(ChangeCursor cursor, ByteBuffer out) {
+    out.putLong(cursor.revision())
+        .putLong(cursor.revisionMillis())
+        .putLong(cursor.index())
+        .putInt(cursor.ordinal());
+  }
+
+  static void put(ChangeRecord record, ByteBuffer out) {
+    put(record.end(), out.putLong(record.group()));
+    out.putLong(record.atMillis()).put((byte) (record.author() == null ? 0 : 1));
+    if (record.author() != null) {
+      AuthStateCodec.put(record.author(), out);
+    }
+    out.putInt(record.keys().size());
+    for (KeyWrite write : record.keys()) {
+      ShardCodec.encode(
+          new TransferredKey(write.key(), write.content()),
+          out.put((byte) KINDS.indexOf(write.kind())));
+    }
+    put(record.events(), ChangeLogCodec::put, out);
+  }
+
+  static void put(ChangeEvent event, ByteBuffer out) {
+    switch (event) {
+      case ChangeEvent.LeaseGranted(long id, long timeToLive, var owner) ->
+          LeaseOwnerCodec.encode(owner, out.put(LEASE_GRANTED).putLong(id).putLong(timeToLive));
+      case ChangeEvent.LeaseEnded(long id) -> out.put(LEASE_ENDED).putLong(id);
+      case ChangeEvent.AccessChanged(var change) ->
+          AccessCodec.encode(change, out.put(ACCESS_CHANGED));
+      case ChangeEvent.TokensEnded(long leastEpoch) -> out.put(TOKENS_ENDED).putLong(leastEpoch);
+      case ChangeEvent.Compacted(long revision) -> out.put(COMPACTED).putLong(revision);
+      case ChangeEvent.Released(var transfer) -> ShardCodec.encode(transfer, out.put(RELEASED));
+      case ChangeEvent.Acquired(var transfer) -> ShardCodec.encode(transfer, out.put(ACQUIRED));
+      case ChangeEvent.Committed(UUID id, List<Long> secondaries) -> {
+        AuthStateCodec.put(id, out.put(COMMITTED));
+        out.putInt(secondaries.size());
+        secondaries.forEach(out::putLong);
+      }
+      case ChangeEvent.Resolved(UUID id, long prepared) -> {
+        AuthStateCodec.put(id, out.put(RESOLVED));
+        out.putLong(prepared);
+      }
+    }
+  }
+
+  static <T> T constant(List<T> constants, ByteBuffer in) {
+    int number = in.get() & 0xFF;
+    if (number >= constants.size()) {
+      throw new IllegalArgumentException("unknown constant " + number);
+    }
+    return constants.get(number);
+  }
+
+  static ChangePosition position(ByteBuffer in) {
+    Map<Long, ChangeCursor> cursors = new HashMap<>();
+    ShardCodec.list(in, _ -> Map.entry(in.getLong(), cursor(in)))
+        .forEach(group -> cursors.put(group.getKey(), group.getValue()));
+    return new ChangePosition(
+        cursors,
+        ShardCodec.list(in, ShardCodec::transfer),
+        ShardCodec.list(in, _ -> new ChangePosition.Part(in.getLong(), AuthStateCodec.id(in))));
+  }
+
+  private static ChangeCursor cursor(ByteBuffer in) {
+    return new ChangeCursor(in.getLong(), in.getLong(), in.getLong(), in.getInt());
+  }
+
+  static ChangeRecord record(ByteBuffer in) {
+    return new ChangeRecord(
+        in.getLong(),
+        cursor(in),
+        in.getLong(),
+        in.get() == 0 ? null : AuthStateCodec.id(in),
+        ShardCodec.list(in, ChangeLogCodec::write),
+        ShardCodec.list(in, ChangeLogCodec::event));
+  }
+
+  private static KeyWrite write(ByteBuffer in) {
+    KeyWrite.Kind kind = constant(KINDS, in);
+    TransferredKey key = ShardCodec.transferredKey(in);
+    return new KeyWrite(kind, key.key(), key.content());
+  }
+
+  static ChangeEvent event(ByteBuffer in) {
+    byte tag = in.get();
+    return switch (tag) {
+      case LEASE_GRANTED ->
+          new ChangeEvent.LeaseGranted(in.getLong(), in.getLong(), LeaseOwnerCodec.decode(in));
+      case LEASE_ENDED -> new ChangeEvent.LeaseEnded(in.getLong());
+      case ACCESS_CHANGED -> new ChangeEvent.AccessChanged(AccessCodec.change(in));
+      case TOKENS_ENDED -> new ChangeEvent.TokensEnded(in.getLong());
+      case COMPACTED -> new ChangeEvent.Compacted(in.getLong());
+      case RELEASED -> new ChangeEvent.Released(ShardCodec.transfer(in));
+      case ACQUIRED -> new ChangeEvent.Acquired(ShardCodec.transfer(in));
+      case COMMITTED ->
+          new ChangeEvent.Committed(
+              AuthStateCodec.id(in), ShardCodec.list(in, ByteBuffer::getLong));
+      case RESOLVED -> new ChangeEvent.Resolved(AuthStateCodec.id(in), in.getLong());
+      default -> throw new IllegalArgumentException("unknown event " + tag);
+    };
+  }
+}

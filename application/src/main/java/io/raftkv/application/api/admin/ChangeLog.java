@@ -1,0 +1,37 @@
+package io.raftkv.application.api.admin;
+
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangePosition;
+
+/**
+ * The change log of this store, for continuous backups and standby clusters. Any node serves it.
+ * Thread-safe; blocks.
+ */
+public interface ChangeLog {
+  /** The result of reading a change log. */
+  sealed interface Reply {
+    /**
+     * The next records. The batch may begin before the position, and then has records that the
+     * reader must skip.
+     */
+    record Read(ChangeBatch batch) implements Reply {}
+
+    /** The records after the position are lost. The reader needs a newer backup. */
+    record Gap(String why) implements Reply {}
+
+    /** Nothing can be read now; a later attempt may succeed. */
+    record Unavailable(String why) implements Reply {}
+  }
+
+  /** Returns the store's identity, which the first call creates; 0 if that cannot be done now. */
+  long storeId();
+
+  /**
+   * Returns about 4 MiB of records after a position, without waiting for new ones. One record may
+   * have 48 MiB. A backup has the first position. Under load, a store with shards often returns
+   * small {@code PARTIAL} batches.
+   *
+   * @param storeId the identity of the store that the position belongs to
+   */
+  Reply read(long storeId, ChangePosition after);
+}

@@ -1,0 +1,70 @@
+package io.raftkv.application.api.admin;
+
+import io.raftkv.domain.standby.StandbyState;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The role of this cluster among two sites. Any node takes the calls. Thread-safe; all but {@link
+ * #status} block.
+ */
+public interface Standby {
+  /**
+   * The role as this node knows it.
+   *
+   * @param state null for a plain primary
+   * @param lag the age of a following standby's data; otherwise null
+   * @param problem why the last attempt to reach the other site has failed; only the leader knows
+   *     that
+   */
+  record Status(
+      long storeId,
+      long revision,
+      @Nullable StandbyState state,
+      @Nullable Duration lag,
+      @Nullable String problem) {}
+
+  /** The result of a change of the role. */
+  sealed interface Reply {
+    /**
+     * The role is changed.
+     *
+     * @param completeMillis the time up to which the cluster had all writes of its primary before;
+     *     0 if it had no primary
+     */
+    record Done(Status status, long completeMillis) implements Reply {}
+
+    /** The change does not fit the roles or the settings. The text says what to do. */
+    record Rejected(String why) implements Reply {}
+
+    /** The change may be made in part. The same call completes it later. */
+    record Failed(String why) implements Reply {}
+  }
+
+  /** Returns the role. This is cheap enough for every request. */
+  Status status();
+
+  /**
+   * Makes this cluster the standby of the other site.
+   *
+   * @param discard whether the keys of this cluster may be replaced
+   */
+  Reply follow(boolean discard);
+
+  /**
+   * Makes this cluster the primary.
+   *
+   * @param force whether to do so at once; otherwise the primary is demoted first, and its last
+   *     writes are applied
+   */
+  Reply promote(boolean force);
+
+  /**
+   * Stops the writes of this cluster. It is rejected if the cluster is a standby, or has another
+   * successor.
+   *
+   * @param storeId the identity that this store must have; 0 for any
+   * @param successor the identity of the store that takes over; 0 if it is not known
+   */
+  Reply demote(long storeId, long successor);
+}

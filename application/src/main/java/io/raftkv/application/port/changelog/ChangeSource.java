@@ -1,0 +1,54 @@
+package io.raftkv.application.port.changelog;
+
+import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.snapshot.StateSink;
+import java.io.Closeable;
+import java.io.IOException;
+
+/**
+ * The other site: its cluster, or its continuous backup. The messages of exceptions are for
+ * operators. Thread-safe; every method blocks, with a timeout.
+ */
+public interface ChangeSource {
+  /** An open backup, after which the change log continues. */
+  interface Base extends Closeable {
+    long storeId();
+
+    ChangePosition position();
+
+    /** Returns a time such that the backup has every write that was acknowledged before it. */
+    long completeMillis();
+
+    /**
+     * Passes the state to the sink, once. Fails if the backup is damaged. The sink's exceptions
+     * pass through.
+     */
+    void load(StateSink sink) throws IOException;
+  }
+
+  /** The result of a request to demote the other site. */
+  enum Demotion {
+    DONE,
+    /** The other site is a standby, is another store, or has another successor. */
+    REJECTED,
+    /** This source has no connection to the cluster. */
+    IMPOSSIBLE
+  }
+
+  /**
+   * Opens the newest backup. The caller closes it.
+   *
+   * @param storeId the store whose backup is wanted; 0 if the source must have only one
+   */
+  Base base(long storeId) throws IOException;
+
+  /**
+   * Works as {@link ChangeLog#read}. A batch is {@code FINAL} only if the source knows nothing
+   * later.
+   */
+  ChangeLog.Reply read(long storeId, ChangePosition after) throws IOException;
+
+  /** Calls {@code Standby.demote} at the other site. */
+  Demotion demote(long storeId, long successor) throws IOException;
+}

@@ -1,0 +1,118 @@
+package io.raftkv.application.shard.backup;
+
+import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.backup.StoreIdentity;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.problem.Problems;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.ChangeMerge;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.changelog.GroupChanges;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.standby.StandbyState;
+import io.raftkv.domain.state.StateMachine;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the change log from the replicas of all groups, and merges their records. Keeps nothing
+ * between calls.
+ */
+public final class MergedChangeLog implements ChangeLog {
+  /** A batch has the size of this many of the entries that every group takes. */
+  private static final int ENTRIES_IN_BATCH = 4;
+
+  private final LocalReplicas groups;
+
+  public MergedChangeLog(LocalReplicas groups) {
+    this.groups = groups;
+  }
+
+  @Override
+  public long storeId() {
+    Group first = groups.first();
+    LongSupplier known = () -> first.stateMachine().view().storeId();
+    if (known.getAsLong() == Command.NO_STORE_ID
+        && new StoreIdentity(known, first.commit()::submit, groups.environment().secureRandom())
+                .createIfMissing()
+            == null) {
+      var _ = first.readGate().whenReadable(ReadConsistency.LINEARIZABLE).join();
+    }
+    return known.getAsLong();
+  }
+
+  @Override
+  public Reply read(long storeId, ChangePosition after) {
+    StateMachine state = groups.first().stateMachine();
+    if (state.view().storeId() != storeId) {
+      return new Reply.Unavailable(
+          "the store there is "
+              + StoreIdentity.name(state.view().storeId()).orElse("new")
+              + ", not "
+              + StoreIdentity.name(storeId).orElse("new"));
+    }
+    StandbyState role = state.role().state();
+    long askedMillis =
+        role != null && role.isStandby()
+            ? role.completeMillis()
+            : groups.first().replication().clock().millis();
+    int rounds = after.hasShards() ? 2 : 1;
+    long bytesMax = (long) ENTRIES_IN_BATCH * groups.commonEntryBytes() / after.cursors().size();
+    ChangeMerge merge = new ChangeMerge(after);
+    Map<Long, ChangeCursor> unread = new TreeMap<>(after.cursors());
+    for (int round = 0; round < rounds; round++) {
+      Reply failure = readRound(unread, Math.max(1, bytesMax), merge);
+      if (failure != null) {
+        return failure;
+      }
+    }
+    ChangeBatch batch = merge.finish(storeId, askedMillis);
+    return batch == null
+        ? new Reply.Gap("keys have moved between shards while the backup was taken")
+        : new Reply.Read(batch);
+  }
+
+  /**
+   * Reads all groups at once, and leaves the cursors for the next round. Returns null if all have
+   * responded.
+   */
+  private @Nullable Reply readRound(
+      Map<Long, ChangeCursor> unread, long bytesMax, ChangeMerge merge) {
+    Map<Long, CompletableFuture<ShardResponse.Changed>> asked = new TreeMap<>();
+    unread.forEach(
+        (group, cursor) ->
+            asked.put(
+                group,
+                ShardLocator.byId(group, groups)
+                    .readChanges(new ShardRequest.ReadChanges(cursor, bytesMax))));
+    unread.clear();
+    for (Map.Entry<Long, CompletableFuture<ShardResponse.Changed>> one : asked.entrySet()) {
+      long group = one.getKey();
+      ShardResponse.Changed response = one.getValue().join();
+      String name = group == 0 ? "the store" : "shard " + group;
+      // The first group's barrier has come first, so a shard that the map lacks has been removed.
+      if (response.refusal() != null && (group == 0 || groups.map().find(group) != null)) {
+        return new Reply.Unavailable(
+            name + " cannot be read: " + Problems.of(response.refusal()).message());
+      }
+      GroupChanges changes = response.changes();
+      if (changes == null) {
+        return new Reply.Gap("the history of " + name + " no longer has all changes");
+      }
+      merge.add(group, changes);
+      if (changes.end() != ChangeBatch.End.PARTIAL) {
+        unread.put(group, changes.to());
+      }
+    }
+    return null;
+  }
+}

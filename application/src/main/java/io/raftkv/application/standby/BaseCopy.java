@@ -1,0 +1,215 @@
+package io.raftkv.application.standby;
+
+import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.changelog.ChangeEvent;
+import io.raftkv.domain.dedup.ClientSession;
+import io.raftkv.domain.hash.StateDigest;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.TransferredKey;
+import io.raftkv.domain.snapshot.StateCheck;
+import io.raftkv.domain.snapshot.StateSink;
+import io.raftkv.domain.standby.StandbyCommand;
+import io.raftkv.domain.standby.StandbyState;
+import io.raftkv.domain.state.AuthStateCopy;
+import io.raftkv.domain.state.StateMachine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a standby equal to a backup of its primary, while the backup is read. Only the differences
+ * are written, so an interrupted copy, or that of a former primary, has little to write. For one
+ * thread; blocks.
+ */
+final class BaseCopy implements StateSink {
+  private static final int SCAN_KEYS = 1_000;
+
+  private final StateMachine own;
+  private final StandbySteps steps;
+  private final StateCheck check = new StateCheck();
+  private final Set<Long> wantedLeases = new HashSet<>();
+  private final List<ChangeEvent> leases = new ArrayList<>();
+  private final List<TransferredKey> keys = new ArrayList<>();
+  private final Deque<KeyEntry> ownKeys =
+      new ArrayDeque<>(); // the next ones after the backup's last key
+  private @Nullable KeyRange unscanned = KeyRange.ALL;
+  private long bytes;
+
+  private BaseCopy(StateMachine own, StandbySteps steps) {
+    this.own = own;
+    this.steps = steps;
+  }
+
+  /** Copies the backup, and lets the standby follow from its position. */
+  static void run(ChangeSource.Base base, StateMachine own, StandbySteps steps) throws IOException {
+    steps.take(
+        new StandbyCommand.BeginCopy(base.position().revision()),
+        StandbyState.Role.COPYING,
+        base.position(),
+        steps.state().completeMillis());
+    BaseCopy copy = new BaseCopy(own, steps);
+    try {
+      base.load(copy);
+      copy.finish();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    steps.take(
+        new StandbyCommand.Replay(List.of()),
+        StandbyState.Role.FOLLOWING,
+        base.position(),
+        base.completeMillis());
+  }
+
+  @Override
+  public void add(Lease lease) {
+    check.add(lease);
+    wantedLeases.add(lease.id());
+    write(new ChangeEvent.LeaseGranted(lease.id(), lease.timeToLiveMillis(), lease.owner()));
+  }
+
+  @Override
+  public void add(
+      Key key,
+      Value value,
+      long version,
+      long createRevision,
+      long modRevision,
+      long deadlineMillis,
+      long lease) {
+    check.add(key, value, version, createRevision, modRevision, deadlineMillis, lease);
+    var content =
+        new TransferredKey.Content(
+            value, version, createRevision, modRevision, deadlineMillis, lease);
+    KeyEntry next = removeOwnKeysBefore(key);
+    if (next == null
+        || !next.key().equals(key)
+        || !ownKeys.remove().versioned().content().equals(content)) {
+      write(new TransferredKey(key, content));
+    }
+  }
+
+  @Override
+  public void add(AuthEntry entry) {
+    check.add(entry);
+  }
+
+  @Override
+  public void add(ClientSession client) {
+    check.add(client);
+  }
+
+  @Override
+  public void add(ShardEntry entry) {
+    check.add(entry);
+  }
+
+  @Override
+  public void compactedTo(long revision) {
+    check.compactedTo(revision);
+  }
+
+  @Override
+  public long keys() {
+    return check.keys();
+  }
+
+  @Override
+  public StateDigest hash() {
+    return check.hash();
+  }
+
+  /**
+   * Removes the keys that the backup lacks, up to a key or all of them. Returns the standby's next
+   * key, if any.
+   */
+  private @Nullable KeyEntry removeOwnKeysBefore(@Nullable Key end) {
+    KeyEntry next = nextOwnKey();
+    while (next != null && (end == null || next.key().compareTo(end) < 0)) {
+      write(new TransferredKey(ownKeys.remove().key(), null));
+      next = nextOwnKey();
+    }
+    return next;
+  }
+
+  private @Nullable KeyEntry nextOwnKey() {
+    if (ownKeys.isEmpty() && unscanned != null) {
+      own.keySpace()
+          .scan(
+              unscanned,
+              Long.MAX_VALUE,
+              false,
+              entry -> ownKeys.add(entry) && ownKeys.size() < SCAN_KEYS);
+      unscanned =
+          ownKeys.size() < SCAN_KEYS ? null : KeyRange.ALL.from(ownKeys.getLast().key(), false);
+    }
+    return ownKeys.peek();
+  }
+
+  private void finish() throws IOException {
+    var _ = removeOwnKeysBefore(null);
+    flush();
+    own.leases().all().stream()
+        .filter(lease -> !wantedLeases.contains(lease.id()))
+        .forEach(lease -> write(new ChangeEvent.LeaseEnded(lease.id())));
+    flush();
+    for (var step = nextAmendment();
+        !step.added().isEmpty() || !step.removed().isEmpty();
+        step = nextAmendment()) {
+      steps.take(new StandbyCommand.CopyAuthState(step));
+    }
+  }
+
+  /**
+   * Leaves out the revoked tokens that the standby would forget at once, or the copy would never
+   * end.
+   */
+  private ShardCommand.AmendAuthState nextAmendment() {
+    check.authState().forgetExpired(own.view().clockMillis());
+    return AuthStateCopy.nextStep(
+        own.authState().entries(), check.authState().entries(), steps.bytesMax());
+  }
+
+  private void write(ChangeEvent lease) {
+    makeRoom(lease.approximateBytes());
+    leases.add(lease);
+  }
+
+  private void write(TransferredKey key) {
+    makeRoom(key.approximateBytes());
+    keys.add(key);
+  }
+
+  private void makeRoom(int size) {
+    if (bytes + size > steps.bytesMax()) {
+      flush();
+    }
+    bytes += size;
+  }
+
+  private void flush() {
+    try {
+      if (bytes > 0) {
+        steps.take(new StandbyCommand.Copy(leases, keys));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e); // passes through the reader of the backup
+    }
+    leases.clear();
+    keys.clear();
+    bytes = 0;
+  }
+}

@@ -1,0 +1,102 @@
+package io.raftkv.application.standby;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.problem.Problems;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.standby.StandbyCommand;
+import io.raftkv.domain.standby.StandbyState;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Proposes the steps of a standby, one after the other. For one thread; blocks. */
+final class StandbySteps {
+  private final Group group;
+  private final int bytesMax;
+  private StandbyState state;
+
+  /** Says that a step does not fit into a log entry. */
+  static final class TooLarge extends IOException {
+    private static final long serialVersionUID = 1;
+
+    TooLarge() {
+      super("a write of the primary is larger than an entry of this cluster's log");
+    }
+  }
+
+  StandbySteps(LocalReplicas groups, StandbyState from) {
+    this.group = groups.first();
+    this.bytesMax = groups.commonEntryBytes() / 2;
+    this.state = from;
+  }
+
+  /** Returns the role after the last step. */
+  StandbyState state() {
+    return state;
+  }
+
+  /** Returns the size after which a step is full. */
+  int bytesMax() {
+    return bytesMax;
+  }
+
+  /** Takes a step that leaves the role and the position as they are. */
+  void take(StandbyCommand.Step step) throws IOException {
+    take(step, state.role(), state.position(), state.completeMillis());
+  }
+
+  /** Takes a step, and returns once this node has applied it. */
+  void take(
+      StandbyCommand.Step step,
+      StandbyState.Role role,
+      @Nullable ChangePosition position,
+      long completeMillis)
+      throws IOException {
+    if (!group.store().hasRoomToFollow()) {
+      throw new IOException(
+          "this cluster or its disk is full; give it at least the quotas of its primary");
+    }
+    StandbyState next =
+        new StandbyState(
+            role,
+            state.peer(),
+            group.environment().secureRandom().nextLong(),
+            position,
+            completeMillis);
+    WriteReply reply =
+        group
+            .commit()
+            .submit(new Command.StandbyOp(new StandbyCommand.Advance(state.token(), next, step)))
+            .join();
+    if (reply.equals(new WriteReply.Refused(Refusal.TOO_LARGE))) {
+      throw new TooLarge();
+    }
+    if (!isApplied(reply)) {
+      throw new IOException("the role or the leader of this cluster has changed");
+    }
+    state = next;
+    awaitReadable(group, ReadConsistency.STALE);
+  }
+
+  /** Returns whether a command was applied, or else rejected. Any other reply is a failure. */
+  static boolean isApplied(WriteReply reply) throws IOException {
+    return switch (reply) {
+      case WriteReply.Applied(Outcome outcome) -> outcome instanceof Outcome.ShardCommandApplied;
+      case WriteReply.Refused(Refusal why) -> throw new IOException(Problems.of(why).message());
+      case WriteReply.Denied(var why) -> throw new IOException(Problems.of(why).message());
+      case WriteReply.Unknown(String reason) -> throw new IOException(reason);
+    };
+  }
+
+  static void awaitReadable(Group group, ReadConsistency consistency) throws IOException {
+    Refusal why = group.readGate().whenReadable(consistency).join().refusal();
+    if (why != null) {
+      throw new IOException(Problems.of(why).message());
+    }
+  }
+}

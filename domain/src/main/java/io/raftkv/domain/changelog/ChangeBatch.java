@@ -1,0 +1,32 @@
+package io.raftkv.domain.changelog;
+
+import java.util.List;
+
+/**
+ * All records between two positions of a store's change log. There may be none.
+ *
+ * @param storeId the identity of the store
+ * @param completeMillis a time such that every write acknowledged before it lies before {@code to};
+ *     0 if none is known
+ */
+public record ChangeBatch(
+    long storeId,
+    ChangePosition from,
+    ChangePosition to,
+    long completeMillis,
+    End end,
+    List<ChangeRecord> records) {
+  /** The reason why a batch ends where it does. Files store the ordinals. */
+  public enum End {
+    /** More records follow. */
+    PARTIAL,
+    /** The batch has all that the store had when it was asked. */
+    CURRENT,
+    /** The store is demoted, and the batch has its last writes. */
+    FINAL
+  }
+
+  public ChangeBatch {
+    records = List.copyOf(records);
+  }
+}

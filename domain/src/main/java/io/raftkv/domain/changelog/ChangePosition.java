@@ -1,0 +1,63 @@
+package io.raftkv.domain.changelog;
+
+import io.raftkv.domain.shard.RangeTransfer;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * A place in the change log. Two nodes may merge the records of several groups in different orders,
+ * so a position has a cursor for each group. Any node can continue from it.
+ *
+ * @param cursors the groups that have keys, or are about to get them, by ascending id
+ * @param moving the transfers whose keys are released, and not yet acquired
+ * @param unresolved the parts of transactions that lie before this place, but after their group's
+ *     cursor
+ */
+public record ChangePosition(
+    Map<Long, ChangeCursor> cursors, List<RangeTransfer> moving, List<Part> unresolved) {
+  /** The writes of a transaction in one of its secondaries. */
+  public record Part(long group, UUID transaction) {}
+
+  /** Sorts the groups, and rejects a position without the first one. */
+  public ChangePosition {
+    cursors = Collections.unmodifiableSortedMap(new TreeMap<>(cursors));
+    moving = List.copyOf(moving);
+    unresolved = List.copyOf(unresolved);
+    if (!cursors.containsKey(0L)) {
+      throw new IllegalArgumentException("a position without the first group");
+    }
+  }
+
+  /** Returns a position at which no transfer and no transaction is under way. */
+  public static ChangePosition of(Map<Long, ChangeCursor> cursors) {
+    return new ChangePosition(cursors, List.of(), List.of());
+  }
+
+  /** Returns the cursor of the first group. */
+  public ChangeCursor first() {
+    return Objects.requireNonNull(cursors.get(0L));
+  }
+
+  /** Returns the highest revision of all groups. */
+  public long revision() {
+    return cursors.values().stream().mapToLong(ChangeCursor::revision).max().orElseThrow();
+  }
+
+  public boolean hasShards() {
+    return cursors.size() > 1;
+  }
+
+  /**
+   * Returns whether all records before the other position are before this one, too. The groups that
+   * both know decide, because a group begins and ends with a record of another group.
+   */
+  public boolean covers(ChangePosition other) {
+    return cursors.entrySet().stream()
+        .allMatch(
+            own -> own.getValue().covers(other.cursors.getOrDefault(own.getKey(), own.getValue())));
+  }
+}

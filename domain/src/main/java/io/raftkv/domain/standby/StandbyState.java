@@ -1,0 +1,43 @@
+package io.raftkv.domain.standby;
+
+import io.raftkv.domain.changelog.ChangePosition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated role of a group that is not a plain primary. The state hash does not cover it, and
+ * a restore drops it.
+ *
+ * @param peer the identity of the other store: the primary, the successor, or the former primary; 0
+ *     if there is none
+ * @param token a random number that each step of a standby replaces, so that a late step of a
+ *     former leader fails
+ * @param position the place in the primary's change log that the standby has reached, or is
+ *     copying; otherwise null
+ * @param completeMillis the primary's time up to which a standby has, or had, all writes; otherwise
+ *     0
+ */
+public record StandbyState(
+    Role role, long peer, long token, @Nullable ChangePosition position, long completeMillis) {
+  /** A role. Snapshots store the ordinals. */
+  public enum Role {
+    /** A standby that copies a backup of its primary. Its keys are no state that ever existed. */
+    COPYING,
+    /** A standby that applies its primary's change log. */
+    FOLLOWING,
+    /** A former primary that takes no more writes. */
+    DEMOTED,
+    /** A primary that was promoted by force, and has yet to demote the former one. */
+    PROMOTED
+  }
+
+  /** Rejects a standby that follows from nowhere. */
+  public StandbyState {
+    if (role == Role.FOLLOWING && position == null) {
+      throw new IllegalArgumentException("a standby without a position");
+    }
+  }
+
+  public boolean isStandby() {
+    return role == Role.COPYING || role == Role.FOLLOWING;
+  }
+}

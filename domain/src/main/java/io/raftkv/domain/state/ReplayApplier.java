@@ -1,0 +1,101 @@
+package io.raftkv.domain.state;
+
+import io.raftkv.domain.access.AccessChange;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.access.LeaseOwner;
+import io.raftkv.domain.changelog.ChangeEvent;
+import io.raftkv.domain.changelog.ChangeRecord;
+import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.snapshot.MergedState;
+import io.raftkv.domain.standby.StandbyCommand;
+
+/**
+ * Applies the keys, leases and records that a standby takes from its primary. Apply thread only.
+ */
+final class ReplayApplier {
+  /**
+   * The grant index that marks the substitute for a lease; a standby's first entry grants none. The
+   * keys of a primary's shard outlast their lease, and by a wrong clock they may come before it. A
+   * substitute ends with its last key.
+   */
+  private static final long SUBSTITUTE_INDEX = 1;
+
+  private final KeyApplier keys;
+  private final LeaseApplier leases;
+  private final AuthState authState;
+  private final LogEntry entry;
+
+  ReplayApplier(KeyApplier keys, LeaseApplier leases, AuthState authState, LogEntry entry) {
+    this.keys = keys;
+    this.leases = leases;
+    this.authState = authState;
+    this.entry = entry;
+  }
+
+  void copy(StandbyCommand.Copy copy) {
+    copy.leases().forEach(this::apply);
+    copy.keys().forEach(key -> keys.transfer().ingest(key, keys.revision()));
+  }
+
+  /**
+   * Applies a record at its own revision. If the primary has shards, that may be taken, and the
+   * next one is used.
+   */
+  void replay(ChangeRecord record) {
+    keys.beginCommand(record.author());
+    if (record.keys().isEmpty()) {
+      keys.reach(record.end().revision());
+    } else {
+      keys.reach(record.end().revision() - 1);
+      keys.beginRevision();
+      record.keys().forEach(this::write);
+    }
+    record.events().forEach(this::apply);
+    keys.endCommand(entry, record.atMillis());
+  }
+
+  private void write(KeyWrite write) {
+    if (write.content() != null && keys.lacksLease(write.content().lease())) {
+      substitute(write.content().lease());
+    }
+    VersionedValue before = keys.keySpace().newest(write.key());
+    keys.replay(write);
+    Lease left = before == null ? null : keys.leases().get(before.lease());
+    if (left != null && left.grantIndex() == SUBSTITUTE_INDEX && !hasKeys(left.id())) {
+      leases.drop(left.id());
+    }
+  }
+
+  private void apply(ChangeEvent event) {
+    switch (event) {
+      case ChangeEvent.LeaseGranted(long id, long timeToLive, LeaseOwner owner) ->
+          leases.replace(new Lease(id, timeToLive, entry.index(), owner));
+      case ChangeEvent.LeaseEnded(long id) when hasKeys(id) -> substitute(id);
+      case ChangeEvent.LeaseEnded(long id) -> leases.drop(id);
+      case ChangeEvent.AccessChanged(AccessChange change) -> {
+        var _ = authState.apply(change, false);
+        keys.journal().add(event);
+      }
+      case ChangeEvent.TokensEnded(long leastEpoch) -> {
+        authState.endTokens(leastEpoch);
+        keys.journal().add(event);
+      }
+      case ChangeEvent.Compacted(long revision) -> {
+        var _ = keys.compact(new Command.Compact(Math.max(0, revision)));
+      }
+      case ChangeEvent.Ordering _ -> {}
+    }
+  }
+
+  private boolean hasKeys(long lease) {
+    return keys.leases().keys(lease).iterator().hasNext();
+  }
+
+  private void substitute(long lease) {
+    leases.replace(new Lease(lease, MergedState.UNKNOWN_LEASE_MILLIS, SUBSTITUTE_INDEX));
+  }
+}
