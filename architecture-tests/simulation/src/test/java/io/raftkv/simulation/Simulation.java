@@ -8,10 +8,12 @@ import io.raftkv.simulation.cluster.FaultInjector;
 import io.raftkv.simulation.cluster.Settings;
 import io.raftkv.simulation.cluster.ShardStepObserver;
 import io.raftkv.simulation.cluster.SimulatedCluster;
+import io.raftkv.simulation.cluster.StandbySite;
 import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.engine.SimulatedProcess;
 import io.raftkv.simulation.engine.Simulator;
 import io.raftkv.simulation.model.Judge;
+import io.raftkv.simulation.model.PrefixRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,8 +130,16 @@ final class Simulation {
     simulator.every(Duration.ofMillis(20), rules::checkMemoryIfSuspect);
     workload.start();
     faults.start();
+    PrefixRules prefixes =
+        new PrefixRules(simulator, judge.timeline(), settings.clockErrorMillis());
+    Optional<StandbySite> standby =
+        simulator.random().chance(0.6)
+            ? Optional.of(new StandbySite(cluster, prefixes))
+            : Optional.empty();
+    standby.ifPresent(site -> site.start(clients));
     clients.sleep(backup == null ? WITH_FAULTS : AFTER_RESTORE);
     faults.stop();
+    standby.ifPresent(StandbySite::stopFaults);
     clients.sleep(Duration.ofSeconds(3));
     workload.stop();
 
@@ -140,6 +150,7 @@ final class Simulation {
         rules::lingering);
     workload.checkService();
     awaitEnd(LINGERING_MAX, workload::missing);
+    awaitEnd(SETTLING_MAX, () -> standby.flatMap(StandbySite::missing));
     judge.finish();
     lastBackup = workload.lastBackup();
   }

@@ -31,7 +31,7 @@ final class ChangeJournal {
   private static final int ENTRY_BYTES = 160;
 
   /** The time for which readers still get a change that a client has compacted. */
-  private static final long GRACE_MILLIS = 30_000;
+  private static final long GRACE_MILLIS = 10_000;
 
   /** The largest record. A message between nodes has 64 MiB at most. */
   private static final long RECORD_BYTES_MAX = 48L << 20;
@@ -43,6 +43,7 @@ final class ChangeJournal {
   private final List<ChangeEvent> events = new ArrayList<>(); // of the current command
   private ChangeCursor floor;
   private long revision;
+  private long lastMillis;
   private long bytes;
   private long compactedBytes;
   private boolean hasReaders;
@@ -96,23 +97,25 @@ final class ChangeJournal {
       }
     }
     revision = revisionAfter;
-    while (!compacted.isEmpty()
-        && (compactedBytes > history.limitBytes() / 2
-            || atMillis - compacted.firstEntry().getValue().atMillis() > GRACE_MILLIS)) {
+    lastMillis = atMillis;
+    while (!compacted.isEmpty() && !isRecent(compacted.firstEntry().getValue())) {
       compactedBytes -= bytesOf(compacted.pollFirstEntry().getValue());
     }
   }
 
   /** Keeps the recent changes up to this revision, before a command drops them from the history. */
   void keepRecent(long upTo) {
-    Changes newest = hasReaders ? history.at(upTo) : null;
-    if (newest != null) {
-      for (Changes next = newest;
-          next != null && newest.atMillis() - next.atMillis() <= GRACE_MILLIS;
-          next = history.at(next.revision() - 1)) {
-        compactedBytes += compacted.put(next.revision(), next) == null ? bytesOf(next) : 0;
-      }
+    Changes next = hasReaders ? history.at(upTo) : null;
+    while (next != null
+        && isRecent(next)
+        && compactedBytes < history.limitBytes() / HISTORY_SHARE) {
+      compactedBytes += compacted.put(next.revision(), next) == null ? bytesOf(next) : 0;
+      next = history.at(next.revision() - 1);
     }
+  }
+
+  private boolean isRecent(Changes changes) {
+    return Math.abs(lastMillis - changes.atMillis()) <= GRACE_MILLIS;
   }
 
   private static long bytesOf(Changes changes) {
@@ -123,6 +126,8 @@ final class ChangeJournal {
   void restart(long index, long revisionAfter) {
     events.clear();
     entries.clear();
+    compacted.clear();
+    compactedBytes = 0;
     bytes = 0;
     revision = revisionAfter;
     floor = ChangeCursor.afterEntry(revisionAfter, index);

@@ -3,7 +3,7 @@
  * snapshots hold outcomes and the auth state.
  *
  * <pre>
- * commandBatch := format:u8 (1 to 6)  proposedAtMillis:i64  count:u32  command*
+ * commandBatch := format:u8 (1 to 7)  proposedAtMillis:i64  count:u32  command*
  * command  := 1 put | 2 delete | 3 batch | 4 setDeadline | 5 expire | 6 once
  *           | 7 by | 8 changeAccess | 9 txn | 10 setStoreId (the number is the command's tag:u8)
  *           | 11 grantLease | 12 revokeLease | 13 endLeases | 14 putLeased   (only in format 2)
@@ -11,6 +11,7 @@
  *           | 24 shardStep   (only in format 4)
  *           | 34 grantLease owner   (only in format 5)
  *           | 35 fencedOnce   (only in format 6)
+ *           | 36 standbyCommand   (only in format 7)
  * put      := key value deadlineMillis:i64 precondition
  * delete   := key precondition
  * putLeased := put leaseId:u64
@@ -111,6 +112,7 @@
  *           | 30                                  wrong shard
  *           | 31 number:u64 hasMore:u8            shard step done
  *           | 32                                  shard step refused
+ *           | 40                                  not the primary
  *
  * authEntry := 1 revision:u64 | 2 user | 3 apiKey | 4 revokedToken
  *           | 5 namedRole | 6 user count:u8 role:text*
@@ -135,12 +137,34 @@
  * role     := 1 read | 2 write | 3 admin      scope := 0xFFFF (all keys) or count:u16 key*
  *             | 0xFFFE key (the root) count:u16 key*   (only in format 3)
  * id       := u128, a UUID                    text  := length:u8 UTF-8
+ *
+ * standbyCommand := 1 primary:u64 token:u64 discards:u8 (follow) | 2 successor:u64 (demote)
+ *           | 3 forced:u8 (promote) | 4 roleKind:u8 (end the role) | 5 expected:u64 role standbyStep
+ * standbyStep := 1 revision:u64 (begin a copy) | 2 count:u32 event* count:u32 keyState* (copy)
+ *           | 3 shardStep (which amends the auth state) | 4 count:u32 record* (replay)
+ * role     := roleKind:u8 (0 copying, 1 following, 2 demoted, 3 promoted)  peer:u64  token:u64
+ *             (0 | 1 position)  completeMillis:i64
+ * changeBatch := format:u8 (1)  storeId:u64  position (from)  position (to)  completeMillis:i64
+ *             end:u8 (0 partial, 1 current, 2 final)  count:u32 record*
+ * position := count:u32 (group:u64 cursor)*  count:u32 (shard:u64 back:u8)*
+ *             count:u32 (group:u64 transaction:u128)*     on its own, after format:u8 (1)
+ * cursor   := revision:u64  revisionMillis:i64  index:u64  ordinal:u32
+ * record   := group:u64  cursor  atMillis:i64  (0 | 1 author:u128)  count:u32
+ *             (kind:u8 (0 put, 1 conditional put, 2 ttl, 3 delete, 4 expire) keyState)*
+ *             count:u32 event*
+ * keyState := key (0 | 1 value version:u64 createRevision:u64 modRevision:u64 deadlineMillis:i64
+ *             leaseId:u64)
+ * event    := 1 leaseId:u64 timeToLiveMillis:u64 owner | 2 leaseId:u64 (ended) | 3 accessChange
+ *           | 4 leastEpoch:u64 (tokens ended) | 5 revision:u64 (compacted)
+ *           | 6 shard:u64 back:u8 (released) | 7 shard:u64 back:u8 (acquired)
+ *           | 8 transaction:u128 count:u32 group:u64* (committed)
+ *           | 9 transaction:u128 prepared:u64 (resolved)
  * </pre>
  *
  * <p>A batch has format 2 only if it uses what version 0.1.0 does not know: a command with a tag
  * above 10, or a comparison of a lease. It has format 3 only if it changes named roles, enables or
  * disables authentication, or gives a user a root. It has format 4 only if it has a step of a shard
- * or of an intent. The grammar marks what needs the formats 5 and 6.
+ * or of an intent. The grammar marks what needs the formats 5 to 7.
  *
  * <p>All numbers are big-endian. A reader trusts no length: it never allocates more than the bytes
  * that are left to read.

@@ -4,7 +4,7 @@
  * <pre>
  * folder   := snapshot-(applied index, 20 digits).rkv ...
  * snapshot := header block* end
- * header   := "RKVSNP"  version:u16 (3 to 12)  appliedIndex:u64  revision:u64  keys:u64
+ * header   := "RKVSNP"  version:u16 (3 to 13)  appliedIndex:u64  revision:u64  keys:u64
  *             clockMillis:i64  stateHash:u128  createdAtMillis:i64  appliedTerm:u64
  *             crc32c:u32 (over the 72 bytes before)
  * block    := type:u8  length:u32  payloadCrc32c:u32  crc32c:u32 (over the 9 bytes before)  payload
@@ -15,6 +15,8 @@
  *           | revision:u64    (type 8, before the keys: the floor that a compaction set; only
  *             since version 6)
  *           | shardEntry*     (type 9, before the keys; only since version 8)
+ *           | role            (type 21, as in the codec package; only in version 13, or if that is
+ *             wholeVersion)
  *           | lease*          (type 5, before the keys; only since version 6)
  *           | (lease owner)*  (type 18, in place of type 5 if a lease has an owner, which is as in
  *             the codec package; only since version 9)
@@ -50,7 +52,8 @@
  * than 65,535 bytes, outcomes with a number above 15, or a compaction by a command. Version 7 has
  * entries of the auth state with a number above 4: named roles, the switch that enables
  * authentication, or a user with a root. Version 8 has shards. Version 9 has a lease with an owner,
- * or keeps expired keys. Version 10 requires fences.
+ * or keeps expired keys. Version 10 requires fences. Version 13 belongs to a group that is no plain
+ * primary.
  *
  * <p>Version 11 lists files of the value package, and refers to the values in them. A reference has
  * the entry's part of the state hash, so a start reads no value. Such a snapshot never leaves its

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
  */
 final class KnownToFormatOneTest {
   /**
-   * The kinds that have come since. They are written with format 2 to 4, and in snapshots with
-   * version 6 to 8.
+   * The kinds that have come since. They are written with a later format, and in snapshots with
+   * version 6 or later.
    */
   private static final Set<String> LATER =
       Set.of(
@@ -49,6 +49,7 @@ final class KnownToFormatOneTest {
           "LeaseNotFound",
           "LeasesEnded",
           "NamedRole",
+          "NotPrimary",
           "OrderedTxn",
           "OrderedTxnApplied",
           "RangeDeleted",
@@ -59,6 +60,7 @@ final class KnownToFormatOneTest {
           "ShardCommandApplied",
           "ShardCommandRejected",
           "ShardOp",
+          "StandbyOp",
           "TooManyKeys",
           "TwoPhaseOp",
           "WrongShard");

@@ -12,9 +12,11 @@ import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.auth.Roles;
@@ -30,6 +32,7 @@ import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.shard.ShardServer;
 import io.raftkv.application.shard.ShardedStores;
+import io.raftkv.application.shard.backup.MergedChangeLog;
 import io.raftkv.application.shard.backup.ShardedSnapshots;
 import io.raftkv.application.shard.control.ReplicaReconciler;
 import io.raftkv.application.shard.control.ShardAdminService;
@@ -47,6 +50,8 @@ import io.raftkv.application.shard.transfer.RangeTransferWorker;
 import io.raftkv.application.shard.txn.IntentResolver;
 import io.raftkv.application.shard.watch.RangeFeedServer;
 import io.raftkv.application.shard.watch.ShardedWatches;
+import io.raftkv.application.standby.StandbyFollower;
+import io.raftkv.application.standby.StandbyService;
 import io.raftkv.application.store.HistoryCompactor;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.domain.access.Action;
@@ -100,6 +105,7 @@ public final class Server implements ReplicaFactory {
   private final ApiKeyUsage keyUsage;
   private final AdmissionControl admission;
   private final Connections connections;
+  private final StandbyFollower follower;
   private final Map<Long, Supplier<String>> unanswered = new LinkedHashMap<>();
   private final int thresholdBytes;
   private final Map<Long, SimulatedValues> values = new HashMap<>();
@@ -149,6 +155,7 @@ public final class Server implements ReplicaFactory {
             environment);
     admission = new AdmissionControl(access, RateLimiter.NONE, process);
     connections = new Connections(process, settings.responseBytes());
+    follower = new StandbyFollower(host, cluster.otherSite(process), this::log);
   }
 
   @Override
@@ -212,6 +219,9 @@ public final class Server implements ReplicaFactory {
     startGroupTasks();
     startShardTasks();
     process.start(this::joinWhileNoMember);
+    if (cluster.otherSite(process) != null) {
+      repeat(StandbyFollower.PERIOD, follower::run);
+    }
     return true;
   }
 
@@ -284,11 +294,16 @@ public final class Server implements ReplicaFactory {
         new ShardBalancer(host, settings.balancer(), process::nanoTime, (_, text) -> note(text))
             ::tick);
     RangeTransferWorker worker = new RangeTransferWorker(host, Duration.ofSeconds(2), this::note);
+    repeat(SHARD_TASKS, () -> worker.start(process::start));
+  }
+
+  /** Runs a task that may block again and again. */
+  private void repeat(Duration pause, Runnable task) {
     process.start(
         () -> {
           while (process.isAlive()) {
-            process.sleep(SHARD_TASKS);
-            worker.start(process::start);
+            process.sleep(pause);
+            task.run();
           }
         });
   }
@@ -368,6 +383,19 @@ public final class Server implements ReplicaFactory {
   public Snapshots snapshots() {
     return new ShardedSnapshots(
         host, state -> StoredSnapshot.of(state).asSnapshot(), host.parallel());
+  }
+
+  ChangeLog changeLog() {
+    return new MergedChangeLog(host);
+  }
+
+  Standby standby() {
+    return new StandbyService(host, changeLog(), follower, this::log);
+  }
+
+  /** Runs a call that blocks on a thread of this server. */
+  <T> CompletableFuture<T> run(Function<Server, T> call) {
+    return CompletableFuture.supplyAsync(() -> call.apply(this), process::start);
   }
 
   public Accounts accounts() {

@@ -106,6 +106,31 @@ public record Settings(
         /* historyRetention= */ Duration.ZERO);
   }
 
+  /**
+   * Returns the settings of a standby: three nodes with room for everything, which split no shard.
+   */
+  Settings ofStandby() {
+    return new Settings(
+        3,
+        /* hasShards= */ false,
+        hasUsers,
+        keys,
+        entryBytes,
+        valueBytes,
+        history,
+        /* quotaBytes= */ 1 << 30,
+        responseBytes,
+        /* fills= */ false,
+        snapshotEvery,
+        batchCommands,
+        writeTimeout,
+        calm(3, 3, hasUsers).balancer(),
+        faults,
+        clockErrorMillis,
+        /* faultPauseMillis= */ 10_000,
+        historyRetention);
+  }
+
   /** Returns the size of the largest entry. The first group takes larger ones than a shard. */
   int entryBytes(long group) {
     return group == 0 ? 8 * entryBytes : entryBytes;

@@ -1,18 +1,27 @@
 package io.raftkv.simulation.cluster;
 
+import io.raftkv.application.api.admin.Standby;
+import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.simulation.engine.Network;
+import io.raftkv.simulation.engine.SimulatedProcess;
 import io.raftkv.simulation.engine.Simulator;
 import io.raftkv.simulation.log.CommitObserver;
 import io.raftkv.simulation.log.SimulatedGroup;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +33,15 @@ public final class SimulatedCluster {
   private final SortedMap<String, Node> nodes = new TreeMap<>();
   private final SortedMap<Long, SimulatedGroup> groups = new TreeMap<>();
   private final CommitObserver observer;
+  private @Nullable Function<SimulatedProcess, ChangeSource> otherSite;
 
   /** Creates nodes with empty disks, which are down. */
   public SimulatedCluster(Simulator simulator, Settings settings, CommitObserver observer) {
+    this(simulator, settings, observer, "n");
+  }
+
+  SimulatedCluster(
+      Simulator simulator, Settings settings, CommitObserver observer, String namePrefix) {
     this.simulator = simulator;
     this.settings = settings;
     this.network = new Network(simulator);
@@ -34,7 +49,7 @@ public final class SimulatedCluster {
     boolean drifts = settings.faults().contains(Fault.CLOCK_JUMP);
     for (int i = 1; i <= settings.nodes(); i++) {
       double clockRate = drifts ? simulator.random().nextDouble(0.99, 1.01) : 1;
-      nodes.put("n" + i, new Node(this, "n" + i, clockRate));
+      nodes.put(namePrefix + i, new Node(this, namePrefix + i, clockRate));
     }
   }
 
@@ -100,5 +115,54 @@ public final class SimulatedCluster {
   /** Returns the committed shard map. */
   public ShardMap map() {
     return first().ownership().map();
+  }
+
+  /** Returns the committed keys of all groups. */
+  Map<Key, VersionedValue> keys() {
+    Map<Key, VersionedValue> keys = new TreeMap<>();
+    for (SimulatedGroup group : groups()) {
+      StateMachine state = group.reference();
+      state
+          .ownership()
+          .ownedRanges()
+          .parts()
+          .forEach(
+              part ->
+                  state
+                      .keySpace()
+                      .scan(
+                          part,
+                          Long.MAX_VALUE,
+                          false,
+                          entry -> keys.put(entry.key(), entry.versioned()) == null));
+    }
+    return keys;
+  }
+
+  /** Names the other site for the servers that start from now on. */
+  void connectTo(Function<SimulatedProcess, ChangeSource> site) {
+    otherSite = site;
+  }
+
+  @Nullable ChangeSource otherSite(SimulatedProcess process) {
+    return otherSite == null ? null : otherSite.apply(process);
+  }
+
+  /** Repeats a change of the role at any node until it is done, as an operator would. Blocks. */
+  Standby.Reply.Done changeRole(
+      SimulatedProcess operator, Function<Standby, Standby.Reply> change) {
+    while (true) {
+      Optional<Standby.Reply> reply =
+          servers().isEmpty()
+              ? Optional.empty()
+              : operator.await(
+                  simulator.random().pick(servers()).run(server -> change.apply(server.standby())),
+                  Duration.ofSeconds(60));
+      simulator.trace().cluster(() -> "the operator gets " + reply);
+      if (reply.orElse(null) instanceof Standby.Reply.Done done) {
+        return done;
+      }
+      operator.sleep(Duration.ofSeconds(1));
+    }
   }
 }

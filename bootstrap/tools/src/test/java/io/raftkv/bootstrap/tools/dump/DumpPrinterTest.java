@@ -40,6 +40,8 @@ import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.TransferredKey;
+import io.raftkv.domain.standby.StandbyCommand;
+import io.raftkv.domain.standby.StandbyState;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -164,6 +166,11 @@ final class DumpPrinterTest {
     accessChanges().forEach(change -> all.add(new Command.ChangeAccess(change)));
     shardCommands().forEach(step -> all.add(new Command.ShardOp(step)));
     twoPhaseCommands().forEach(step -> all.add(new Command.TwoPhaseOp(step)));
+    all.add(new Command.StandbyOp(new StandbyCommand.Demote(5)));
+    StandbyState copying = new StandbyState(StandbyState.Role.COPYING, 5, 6, null, 0);
+    all.add(
+        new Command.StandbyOp(
+            new StandbyCommand.Advance(1, copying, new StandbyCommand.BeginCopy(9))));
     return all;
   }
 

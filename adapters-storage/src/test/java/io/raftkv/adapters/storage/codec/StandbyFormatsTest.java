@@ -1,0 +1,164 @@
+package io.raftkv.adapters.storage.codec;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.adapters.storage.snapshot.SnapshotReader;
+import io.raftkv.domain.access.AccessChange;
+import io.raftkv.domain.access.AuthRevision;
+import io.raftkv.domain.access.LeaseOwner;
+import io.raftkv.domain.access.NamedRole;
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.ChangeEvent;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.changelog.ChangeRecord;
+import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.shard.RangeTransfer;
+import io.raftkv.domain.shard.TransferredKey;
+import io.raftkv.domain.snapshot.StateLoader;
+import io.raftkv.domain.standby.StandbyCommand;
+import io.raftkv.domain.standby.StandbyState;
+import io.raftkv.domain.state.AuthStateCopy;
+import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.state.StateMachine;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The files in {@code snapshot-13} stand for the disks of users, and never change. */
+final class StandbyFormatsTest {
+  private static final Path KEPT = Path.of("src/test/resources/snapshot-13");
+  private static final UUID ID = new UUID(1, 2);
+  private static final RangeTransfer MOVE = new RangeTransfer(3, true);
+  private static final ChangePosition POSITION =
+      new ChangePosition(
+          Map.of(0L, new ChangeCursor(9, 8, 7, 6), 3L, ChangeCursor.NEW_GROUP),
+          List.of(MOVE),
+          List.of(new ChangePosition.Part(3, ID)));
+  private static final StandbyState FOLLOWING =
+      new StandbyState(StandbyState.Role.FOLLOWING, 5, 1, POSITION, 900);
+
+  private final StateMachine state =
+      new StateMachine(new Retention(100, 1 << 20), ChangeListener.NONE);
+
+  static ChangeBatch changes() {
+    var content = new TransferredKey.Content(Value.of("v"), 2, 3, 10, 5_000, 7);
+    List<KeyWrite> keys =
+        Stream.of(KeyWrite.Kind.values())
+            .map(
+                kind ->
+                    new KeyWrite(
+                        kind,
+                        Key.of(kind.name()),
+                        kind.compareTo(KeyWrite.Kind.DELETE) < 0 ? content : null))
+            .toList();
+    List<ChangeEvent> events =
+        List.of(
+            new ChangeEvent.LeaseGranted(7, 100, LeaseOwner.NO_ROOT),
+            new ChangeEvent.LeaseEnded(8),
+            new ChangeEvent.AccessChanged(new AccessChange.AddRole(new NamedRole("r", List.of()))),
+            new ChangeEvent.TokensEnded(4),
+            new ChangeEvent.Compacted(9),
+            new ChangeEvent.Released(MOVE),
+            new ChangeEvent.Acquired(MOVE),
+            new ChangeEvent.Committed(ID, List.of(3L)),
+            new ChangeEvent.Resolved(ID, 2));
+    return new ChangeBatch(
+        5,
+        POSITION,
+        POSITION,
+        950,
+        ChangeBatch.End.FINAL,
+        List.of(new ChangeRecord(0, new ChangeCursor(10, 940, 8, 1), 940, ID, keys, events)));
+  }
+
+  private static CommandBatch batch(StandbyCommand... commands) {
+    return new CommandBatch(
+        1_000, Stream.of(commands).<Command>map(Command.StandbyOp::new).toList());
+  }
+
+  private static StandbyCommand advance(StandbyCommand.Step step) {
+    return new StandbyCommand.Advance(1, FOLLOWING, step);
+  }
+
+  static CommandBatch allCommands() {
+    TransferredKey key =
+        new TransferredKey(
+            Key.of("DELETE"), new TransferredKey.Content(Value.of("old"), 1, 2, 2, 0, 8));
+    return batch(
+        new StandbyCommand.Follow(5, 1, true),
+        advance(new StandbyCommand.BeginCopy(9)),
+        advance(
+            new StandbyCommand.Copy(
+                List.of(new ChangeEvent.LeaseGranted(8, 100, null)), List.of(key))),
+        advance(
+            new StandbyCommand.CopyAuthState(
+                AuthStateCopy.nextStep(List.of(), List.of(new AuthRevision(3)), 100))),
+        advance(new StandbyCommand.Replay(changes().records())),
+        new StandbyCommand.Promote(true),
+        new StandbyCommand.EndRole(StandbyState.Role.PROMOTED),
+        new StandbyCommand.Demote(6));
+  }
+
+  private static ByteBuffer kept(String name) throws IOException {
+    return ByteBuffer.wrap(Files.readAllBytes(KEPT.resolve(name)));
+  }
+
+  private void load(UnaryOperator<AppliedState> view) throws Exception {
+    StateLoader loader = state.loader();
+    state.install(
+        loader,
+        view.apply(
+            SnapshotReader.load(
+                    SnapshotReader.Source.of(
+                        new ByteArrayInputStream(kept("snapshot.rkv").array())),
+                    loader)
+                .view()));
+  }
+
+  @Test
+  void keptBytesAreReadAndWrittenAsBefore() throws Exception {
+    assertEquals(changes(), new ChangeLogCodec().decodeBatch(kept("changes")));
+    assertEquals(kept("changes"), ByteBuffer.wrap(new ChangeLogCodec().encode(changes())));
+    assertEquals(allCommands(), BatchDecoder.decode(kept("batch-7")));
+    assertEquals(kept("batch-7"), new StorageBatchCodec().encode(allCommands()));
+    assertEquals(7, kept("batch-7").get());
+  }
+
+  @Test
+  void theKeptStandbyAppliesItsLogAsBefore() throws Exception {
+    load(view -> view);
+    assertEquals(FOLLOWING, state.role().state());
+
+    List<Outcome> outcomes = state.apply(new LogEntry(1, 2, BatchDecoder.decode(kept("batch-7"))));
+
+    assertTrue(outcomes.stream().allMatch(Outcome.ShardCommandApplied.class::isInstance));
+    assertTrue(state.role().is(StandbyState.Role.DEMOTED));
+    assertEquals(3, state.view().keys());
+    assertEquals("8631ea72f9147f1ec79169e72a67319a", state.view().hash().hex());
+  }
+
+  @Test
+  void aRestoredStandbyIsAPrimary() throws Exception {
+    load(AppliedState::asRestored);
+    assertNull(state.role().state());
+  }
+}

@@ -1,0 +1,334 @@
+package io.raftkv.simulation.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.admin.Shards;
+import io.raftkv.application.api.admin.Standby;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.domain.access.Action;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.shard.TransferredKey;
+import io.raftkv.domain.standby.StandbyState;
+import io.raftkv.domain.state.StateMachine;
+import io.raftkv.simulation.engine.RareEvent;
+import io.raftkv.simulation.engine.SimulatedProcess;
+import io.raftkv.simulation.engine.Simulator;
+import io.raftkv.simulation.log.CommitObserver;
+import io.raftkv.simulation.model.SimulatedUser;
+import io.raftkv.testkit.Seeds;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Two sites that take turns as the primary, while clients write to both. */
+class PromotionTest {
+  private static final Duration CALM = Duration.ofSeconds(10);
+  private static final Duration RUN_MAX = Duration.ofMinutes(30);
+
+  /** One run. Each write puts two new keys, which lie in two shards if the site has any. */
+  private static final class Sites implements CommitObserver {
+    final Simulator simulator;
+    final SimulatedProcess operator;
+    final SimulatedCluster east;
+    final SimulatedCluster west;
+    final Map<Integer, WriteReply> replies = new TreeMap<>();
+    final Map<Integer, Long> replyMillis = new TreeMap<>();
+    boolean hasOnePrimary;
+    boolean isWriting = true;
+    int writes;
+
+    Sites(long seed, boolean isCalm) {
+      simulator = new Simulator(seed);
+      operator = new SimulatedProcess(simulator, "operator", 1);
+      Settings settings =
+          isCalm ? Settings.calm(3, 3, false) : Settings.draw(simulator.random()).ofStandby();
+      east = new SimulatedCluster(simulator, settings, this, "e");
+      west = new SimulatedCluster(simulator, settings, this, "w");
+      east.connectTo(process -> new SimulatedPeerSite(process, west));
+      west.connectTo(process -> new SimulatedPeerSite(process, east));
+    }
+
+    @Override
+    public void created(long group, StateMachine reference) {}
+
+    @Override
+    public void committed(long group, LogEntry entry, List<Outcome> outcomes) {
+      simulator.check(
+          !hasOnePrimary
+              || east.first().role().refusesWrites()
+              || west.first().role().refusesWrites(),
+          () -> "both sites take writes");
+    }
+
+    void play(Consumer<Sites> steps) {
+      CompletableFuture<?> end = new CompletableFuture<>();
+      simulator.after(RUN_MAX, () -> simulator.fail(new AssertionError("the run does not end")));
+      operator.start(
+          () -> {
+            east.start(null);
+            west.start(null);
+            operator.sleep(CALM);
+            var _ = west.changeRole(operator, standby -> standby.follow(false));
+            hasOnePrimary = true;
+            operator.start(this::writeOn);
+            operator.sleep(CALM);
+            steps.accept(this);
+            end.complete(null);
+          });
+      Throwable failure = simulator.runUntil(end);
+      if (failure != null) {
+        throw new AssertionError(simulator.trace().whole(), failure);
+      }
+    }
+
+    private void writeOn() {
+      while (isWriting) {
+        operator.sleep(simulator.random().millis(1, 200));
+        List<Server> servers = (simulator.random().nextBoolean() ? east : west).servers();
+        if (!servers.isEmpty()) {
+          int number = writes++;
+          KvRequest.Batch batch =
+              new KvRequest.Batch(List.of(put("a" + number, 0), put("s" + number, 0)), null);
+          var _ =
+              simulator
+                  .random()
+                  .pick(servers)
+                  .serve(
+                      SimulatedUser.ADMIN,
+                      Action.WRITE_KEYS,
+                      batch::toString,
+                      granted -> granted.store().execute(batch))
+                  .thenAccept(
+                      reply ->
+                          reply.ifPresent(
+                              known -> {
+                                replies.put(number, known);
+                                replyMillis.put(number, simulator.millis());
+                              }));
+        }
+      }
+    }
+
+    void switchTo(SimulatedCluster next) {
+      var _ = next.changeRole(operator, standby -> standby.promote(false));
+    }
+
+    void rest() {
+      isWriting = false;
+      operator.sleep(CALM.multipliedBy(3));
+    }
+
+    /**
+     * Checks that the site has whole writes, none that was refused, and all that were acknowledged
+     * before a time.
+     */
+    void checkWrites(SimulatedCluster site, long beforeMillis) {
+      Map<Key, VersionedValue> keys = site.keys();
+      assertFalse(keys.isEmpty());
+      replies.forEach(
+          (number, reply) -> {
+            boolean isThere = keys.containsKey(Key.of("a" + number));
+            assertEquals(isThere, keys.containsKey(Key.of("s" + number)), "write " + number);
+            assertFalse(
+                isThere
+                    ? reply instanceof WriteReply.Refused
+                    : reply instanceof WriteReply.Applied
+                        && replyMillis.getOrDefault(number, 0L) < beforeMillis,
+                "write " + number + " was " + reply);
+          });
+    }
+
+    void split() {
+      east.servers()
+          .getFirst()
+          .shards()
+          .change(new Shards.Split(KeyRange.prefix(new byte[] {'s'})))
+          .join();
+      operator.sleep(CALM);
+      assertEquals(1, east.map().live().size());
+    }
+  }
+
+  private static Command.Put put(String key, long lease) {
+    return new Command.Put(
+        Key.of(key), Value.of(key), Command.NO_DEADLINE, Precondition.NONE, lease);
+  }
+
+  private static WriteReply submit(SimulatedCluster site, Command command) {
+    return site.servers().getFirst().first().commit().submit(command).join();
+  }
+
+  private static Standby.Reply once(
+      SimulatedCluster site, Function<Standby, Standby.Reply> change) {
+    return site.servers().getFirst().run(server -> change.apply(server.standby())).join();
+  }
+
+  private static List<TransferredKey.Content> contents(SimulatedCluster site) {
+    return site.keys().values().stream().map(VersionedValue::content).toList();
+  }
+
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.DAYS) // -Draftkv.seconds is free
+  void plannedPromotionsUnderFaultsLoseNothingAndLeaveOnePrimary() {
+    Seeds.forEach(
+        LongStream.rangeClosed(1, 3),
+        seed ->
+            new Sites(seed, false)
+                .play(
+                    sites -> {
+                      boolean hasShards = seed % 3 == 0;
+                      if (hasShards) {
+                        sites.split();
+                      }
+                      List<FaultInjector> faults =
+                          List.of(new FaultInjector(sites.east), new FaultInjector(sites.west));
+                      faults.forEach(FaultInjector::start);
+                      for (int turn = 0; turn < (hasShards ? 1 : 5); turn++) {
+                        SimulatedCluster next = turn % 2 == 0 ? sites.west : sites.east;
+                        var _ =
+                            next.changeRole(
+                                sites.operator,
+                                standby ->
+                                    standby.follow(
+                                        next.first().role().is(StandbyState.Role.DEMOTED)));
+                        sites.operator.sleep(sites.simulator.random().millis(1_000, 15_000));
+                        sites.switchTo(next);
+                      }
+                      faults.forEach(FaultInjector::stop);
+                      sites.rest();
+                      sites.checkWrites(sites.west, Long.MAX_VALUE);
+                    }));
+  }
+
+  @Test
+  void aForcedPromotionLeapsAndTheFormerPrimaryStopsOnceItIsReached() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.hasOnePrimary = false;
+              sites
+                  .west
+                  .nodes()
+                  .forEach(
+                      from ->
+                          sites
+                              .east
+                              .nodes()
+                              .forEach(to -> sites.east.network().cut(from.name(), to.name())));
+              long cutMillis = sites.simulator.millis();
+              sites.operator.sleep(CALM);
+              assertInstanceOf(
+                  Standby.Reply.Failed.class, once(sites.west, standby -> standby.promote(false)));
+
+              Standby.Reply.Done done =
+                  sites.west.changeRole(sites.operator, standby -> standby.promote(true));
+              sites.operator.sleep(CALM);
+
+              assertTrue(done.completeMillis() > cutMillis - 1_500);
+              sites.checkWrites(sites.west, done.completeMillis());
+              assertTrue(
+                  done.status().revision() > sites.east.first().view().revision() + 1_000_000);
+              assertInstanceOf(WriteReply.Applied.class, submit(sites.east, put("lost", 0)));
+
+              sites.east.network().reconnect();
+              sites.operator.sleep(CALM.multipliedBy(2));
+              assertEquals(
+                  new WriteReply.Refused(Refusal.NOT_PRIMARY), submit(sites.east, put("late", 0)));
+              assertNull(sites.west.first().role().state());
+              assertInstanceOf(
+                  Standby.Reply.Rejected.class,
+                  once(sites.east, standby -> standby.promote(false)));
+              assertInstanceOf(
+                  Standby.Reply.Rejected.class, once(sites.east, standby -> standby.follow(false)));
+
+              var _ = sites.east.changeRole(sites.operator, standby -> standby.follow(true));
+              sites.rest();
+              assertEquals(contents(sites.west), contents(sites.east));
+            });
+  }
+
+  @Test
+  void aLeaseOutlastsAnyOutageAndHasItsFullTimeAfterThePromotion() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              var _ = submit(sites.east, new Command.GrantLease(7, 5_000));
+              var _ = submit(sites.east, put("leased", 7));
+              var _ = once(sites.east, standby -> standby.demote(0, 0));
+              sites.rest();
+
+              sites.switchTo(sites.west);
+              sites.operator.sleep(Duration.ofSeconds(4));
+              assertEquals(contents(sites.east), contents(sites.west));
+              assertEquals(
+                  sites.east.first().view().revision(), sites.west.first().view().revision());
+              assertTrue(sites.west.keys().containsKey(Key.of("leased")));
+              sites.operator.sleep(Duration.ofSeconds(2));
+              assertFalse(sites.west.keys().containsKey(Key.of("leased")));
+            });
+  }
+
+  @Test
+  void aDemotedStoreWithShardsTakesWritesAgainByForceAndItsStandbyGoesOn() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.split();
+              var _ = once(sites.east, standby -> standby.demote(0, 0));
+              sites.operator.sleep(CALM);
+              int before = sites.east.keys().size();
+
+              var _ = once(sites.east, standby -> standby.promote(true));
+              sites.operator.sleep(CALM);
+              sites.rest();
+
+              assertTrue(sites.east.keys().size() > before);
+              sites.checkWrites(sites.west, Long.MAX_VALUE);
+              assertFalse(sites.simulator.counts().containsKey(RareEvent.STANDBY_FELL_BEHIND));
+            });
+  }
+
+  @Test
+  void aStandbyKeepsItsKeysIfAnEmptyStoreReplacesItsPrimary() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.rest();
+              SimulatedCluster empty =
+                  new SimulatedCluster(sites.simulator, sites.east.settings(), sites, "x");
+              empty.start(null);
+              sites.west.connectTo(process -> new SimulatedPeerSite(process, empty));
+              sites.west.nodes().forEach(Node::crash);
+              sites.west.nodes().forEach(Node::start);
+              sites.rest();
+
+              assertEquals(contents(sites.east), contents(sites.west));
+              assertTrue(
+                  sites.west.servers().stream()
+                      .anyMatch(server -> server.standby().status().problem() != null));
+              assertInstanceOf(
+                  Standby.Reply.Rejected.class, once(sites.west, standby -> standby.follow(true)));
+            });
+  }
+}

@@ -1,0 +1,174 @@
+package io.raftkv.domain.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.raftkv.domain.access.AccessChange;
+import io.raftkv.domain.access.NamedRole;
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.changelog.ChangeRecord;
+import io.raftkv.domain.changelog.GroupChanges;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.standby.StandbyCommand;
+import io.raftkv.domain.standby.StandbyState;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class ChangeJournalTest {
+  private static final ChangeCursor START = ChangeCursor.afterEntry(0, 0);
+  private static final StandbyState FOLLOWING =
+      new StandbyState(StandbyState.Role.FOLLOWING, 5, 1, ChangePosition.of(Map.of(0L, START)), 0);
+
+  private final LoggedState primary = new LoggedState();
+  private final LoggedState standby = new LoggedState();
+
+  private static Command.Put put(String key, long lease) {
+    return new Command.Put(Key.of(key), Value.of("v"), 0, Precondition.NONE, lease);
+  }
+
+  private static Command.Delete delete(String key) {
+    return new Command.Delete(Key.of(key), Precondition.NONE);
+  }
+
+  private GroupChanges read(ChangeCursor after, long bytesMax) {
+    return Objects.requireNonNull(primary.machine.changesAfter(0, after, bytesMax));
+  }
+
+  private Outcome replay(long token, List<ChangeRecord> records) {
+    return standby.apply(
+        new Command.StandbyOp(
+            new StandbyCommand.Advance(token, FOLLOWING, new StandbyCommand.Replay(records))));
+  }
+
+  @BeforeEach
+  void follow() {
+    standby.apply(new Command.StandbyOp(new StandbyCommand.Follow(5, 1, false)));
+  }
+
+  @Test
+  void aStandbyGetsTheSameStateAndEventsRecordByRecord() {
+    List<Command> commands =
+        List.of(
+            put("a", 0),
+            new Command.GrantLease(7, 100),
+            new Command.GrantLease(8, 100),
+            put("b", 7),
+            put("c", 8),
+            new Command.Batch(
+                List.of(delete("a"), put("a", 0), put("a", 0), put("brief", 0), delete("brief"))),
+            new Command.SetDeadline(Key.of("a"), 99),
+            new Command.RevokeLease(8),
+            new Command.ChangeAccess(new AccessChange.AddRole(new NamedRole("r", List.of()))));
+    var _ = primary.machine.apply(new LogEntry(1, 1, new CommandBatch(500, commands)));
+
+    ChangeCursor at = START;
+    for (int i = 0; i < commands.size(); i++) {
+      GroupChanges next = read(at, 1);
+      assertEquals(1, next.records().size());
+      replay(1, next.records());
+      at = next.to();
+    }
+
+    assertEquals(List.of(), read(at, 1).records());
+    assertEquals(primary.content(KeyRange.ALL), standby.content(KeyRange.ALL));
+    assertEquals(List.of(7L), standby.machine.leases().all().stream().map(Lease::id).toList());
+    assertEquals(primary.machine.authState().entries(), standby.machine.authState().entries());
+    assertEquals(
+        effects(read(START, 1 << 20)),
+        effects(Objects.requireNonNull(standby.machine.changesAfter(0, START, 1 << 20))));
+    standby.checkImage();
+  }
+
+  private static List<?> effects(GroupChanges changes) {
+    return changes.records().stream()
+        .map(
+            record ->
+                List.of(record.end().revision(), record.atMillis(), record.keys(), record.events()))
+        .toList();
+  }
+
+  @Test
+  void aReaderStillGetsWhatAClientHasJustCompactedOrSkipped() {
+    var _ = read(START, 1);
+    List.of(
+            put("a", 0),
+            put("a", 0),
+            put("a", 0),
+            new Command.Compact(3),
+            put("a", 0),
+            new Command.BumpRevision(9),
+            put("b", 0))
+        .forEach(primary::apply);
+
+    replay(1, read(START, 1 << 20).records());
+
+    assertEquals(primary.content(KeyRange.ALL), standby.content(KeyRange.ALL));
+    assertEquals(3, standby.machine.compacted());
+  }
+
+  @Test
+  void evictedKeysAndEventsAreAGap() {
+    LongStream.rangeClosed(1, 1_001).forEach(id -> primary.apply(new Command.GrantLease(id, 100)));
+    assertNull(primary.machine.changesAfter(0, START, 1));
+
+    ChangeCursor later = read(ChangeCursor.afterEntry(0, 1_001), 1).to();
+    LongStream.rangeClosed(1, 1_001).forEach(_ -> primary.apply(put("a", 0)));
+    assertNull(primary.machine.changesAfter(0, later, 1));
+  }
+
+  @Test
+  void aPrimaryThatHasLostWritesHasAGapEvenAfterItHasUsedTheirRevisionsAgain() {
+    primary.apply(put("lost", 0));
+    ChangeCursor seen = read(START, 1).to();
+    LoggedState rolledBack = new LoggedState();
+    assertNull(rolledBack.machine.changesAfter(0, seen, 1));
+
+    List.of(delete("none"), put("a", 0), put("b", 0)).forEach(rolledBack::apply);
+    assertNull(rolledBack.machine.changesAfter(0, seen, 1));
+  }
+
+  @Test
+  void aStandbyTakesNoWriteAndNoLateStep() {
+    primary.apply(put("a", 0));
+    assertEquals(new Outcome.ShardCommandRejected(), replay(2, read(START, 1).records()));
+    for (Command command :
+        List.of(
+            put("a", 0),
+            new Command.GrantLease(1, 1),
+            new Command.Idempotent(new RequestId("c", 1), put("a", 0)),
+            new Command.ChangeAccess(new AccessChange.DisableAuth()),
+            new Command.ShardOp(new ShardCommand.Add(KeyRange.ALL, Map.of())))) {
+      assertEquals(new Outcome.NotPrimary(), standby.apply(command));
+    }
+    assertNull(standby.machine.recall("c", 1));
+    assertEquals(0, standby.machine.view().revision());
+  }
+
+  @Test
+  void aPrimaryHandsOverToOneSuccessorOnly() {
+    assertInstanceOf(
+        Outcome.ShardCommandApplied.class,
+        primary.apply(new Command.StandbyOp(new StandbyCommand.Demote(5))));
+    assertInstanceOf(
+        Outcome.ShardCommandRejected.class,
+        primary.apply(new Command.StandbyOp(new StandbyCommand.Demote(6))));
+    assertEquals(ChangeBatch.End.FINAL, read(START, 1).end());
+  }
+}
