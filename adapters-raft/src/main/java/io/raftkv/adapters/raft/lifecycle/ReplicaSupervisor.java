@@ -117,7 +117,8 @@ public final class ReplicaSupervisor {
                 options.electionTimeout(),
                 options.entryBytesMax(),
                 options.segmentBytes(),
-                end),
+                end,
+                identity.incarnation().admitted()),
             with,
             new ReplicaNetwork(
                 identity.address(), options.group(), network.groups(), network.connections()),

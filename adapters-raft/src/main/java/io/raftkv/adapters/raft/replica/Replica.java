@@ -102,6 +102,7 @@ public final class Replica implements Closeable {
     if (!network.group().isEmpty()) { // all shards depend on the first group
       Elections.takeTurns(properties);
     }
+    Elections.abstainBefore(properties, options.admitted());
     Parameters parameters = new Parameters();
     InjectedRpcType.use(
         new RaftTransport(

@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param entryBytesMax the largest size of a batch in the log
  * @param segmentBytes the size at which a segment of the log is full
  * @param end the last entry that the node has, in its log or in a snapshot
+ * @param admitted the entry that named the members when a leader admitted the node; -1 for none
  */
 public record ReplicaOptions(
     String nodeId,
@@ -21,4 +22,5 @@ public record ReplicaOptions(
     Duration electionTimeout,
     int entryBytesMax,
     int segmentBytes,
-    LogPosition end) {}
+    LogPosition end,
+    long admitted) {}

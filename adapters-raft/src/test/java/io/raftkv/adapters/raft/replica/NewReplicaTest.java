@@ -1,7 +1,9 @@
 package io.raftkv.adapters.raft.replica;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.RETURNS_MOCKS;
@@ -53,6 +55,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ApplyThreads;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -84,6 +87,7 @@ final class NewReplicaTest {
   private final ReplicatedState state = mock();
   private final BatchCodec codec = mock();
   @TempDir private Path folder;
+  private long admitted = -1;
 
   @AfterEach
   void removeHook() {
@@ -103,7 +107,14 @@ final class NewReplicaTest {
 
     return Replica.open(
         new ReplicaOptions(
-            "n1", folder, timeout, timeout.plus(timeout), 1 << 16, 1 << 16, LogPosition.NONE),
+            "n1",
+            folder,
+            timeout,
+            timeout.plus(timeout),
+            1 << 16,
+            1 << 16,
+            LogPosition.NONE,
+            admitted),
         new ReplicaPorts(
             state,
             mock(),
@@ -531,6 +542,34 @@ final class NewReplicaTest {
               endpoint().requestVote(request.build()).getServerReply().getSuccess());
         }
       }
+    }
+  }
+
+  /** The first entry names an earlier n1, whose data are lost, and n2, which was removed since. */
+  @Test
+  void aReaddedNodeTakesNoPartInElectionsUntilItsLogReachesItsAdmission() throws Exception {
+    admitted = 1;
+    groups.add("shard-1", mock());
+    var vote = RequestVoteRequestProto.newBuilder().setServerRequest(header()).setPreVote(true);
+    vote.setCandidateTerm(2).getCandidateLastEntryBuilder().setTerm(1).setIndex(9);
+    try (Replica replica = open(Duration.ofHours(1), null)) {
+      replica.createGroup(group.getUuid(), Map.of());
+      var prefix = append(1).setInitializing(true).setLeaderCommit(-1).addEntries(first(1));
+      assertEquals(AppendResult.SUCCESS, send(prefix));
+      assertThrows(ServerNotReadyException.class, () -> endpoint().requestVote(vote.build()));
+    }
+    try (Replica replica = open(Duration.ofHours(1), group.getUuid())) {
+      assertAll(
+          () -> assertFalse(endpoint().requestVote(vote.build()).getServerReply().getSuccess()),
+          () -> assertFalse(wouldStand(replica)));
+      replica.campaign(Duration.ZERO);
+      assertTrue(divisionOf(replica).getInfo().isFollower());
+
+      var rest = append(1).setLeaderCommit(-1).addEntries(first(1).setIndex(1));
+      rest.getPreviousLogBuilder().setTerm(1).setIndex(0);
+      assertEquals(AppendResult.SUCCESS, send(rest));
+      assertTrue(endpoint().requestVote(vote.build()).getServerReply().getSuccess());
+      assertTrue(wouldStand(replica));
     }
   }
 }

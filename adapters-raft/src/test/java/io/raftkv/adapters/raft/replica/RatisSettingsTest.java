@@ -29,7 +29,8 @@ final class RatisSettingsTest {
           Duration.ofMillis(2_400),
           ENTRY_BYTES,
           32 << 20,
-          LogPosition.NONE);
+          LogPosition.NONE,
+          -1);
 
   private final RaftProperties properties = RatisSettings.of(OPTIONS, true);
 

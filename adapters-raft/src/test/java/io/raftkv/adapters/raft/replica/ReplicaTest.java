@@ -140,7 +140,7 @@ final class ReplicaTest {
   private Replica open(boolean exists) throws IOException {
     LogPosition end = new LogPosition(1, newest.appliedIndex());
     return Replica.open(
-        new ReplicaOptions("n1", folder, NEVER, NEVER.plus(NEVER), 1 << 16, 1 << 16, end),
+        new ReplicaOptions("n1", folder, NEVER, NEVER.plus(NEVER), 1 << 16, 1 << 16, end, -1),
         new ReplicaPorts(
             state, snapshots, mock(), InvertingCipher.NONE, applied, new VoteLimit(), events),
         new ReplicaNetwork("n1:1", "", groups, connections),

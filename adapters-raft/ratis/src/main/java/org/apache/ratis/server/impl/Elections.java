@@ -3,6 +3,7 @@ package org.apache.ratis.server.impl;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 
 /**
  * Takes the steps of an election timeout earlier or later. Raft is safe whenever a timeout ends.
@@ -11,6 +12,7 @@ import org.apache.ratis.server.RaftServer;
  */
 public final class Elections {
   private static final String IN_TURNS = "raftkv.elections.in-turns";
+  private static final String ADMITTED = "raftkv.elections.admitted";
 
   private Elections() {}
 
@@ -21,6 +23,25 @@ public final class Elections {
 
   static boolean takesTurns(RaftServer.Division division) {
     return division.getRaftServer().getProperties().getBoolean(IN_TURNS, false);
+  }
+
+  /** Keeps a replica out of elections until its log has the entry at which it was admitted. */
+  public static void abstainBefore(RaftProperties properties, long admitted) {
+    properties.setLong(ADMITTED, admitted);
+  }
+
+  /**
+   * Returns whether the replica neither votes nor stands. Entries before its admission may name an
+   * earlier node with its name, whose data are lost. No majority needs such a replica, since a
+   * leader adds a node only once the node has that entry.
+   */
+  static boolean abstains(RaftServerImpl server) {
+    long admitted = server.getRaftServer().getProperties().getLong(ADMITTED, -1L);
+    if (server.getRaftConf().getLogEntryIndex() >= admitted) {
+      return false; // the usual case takes no lock of the log
+    }
+    TermIndex last = server.getState().getLastEntry();
+    return last == null || last.getIndex() < admitted;
   }
 
   /**
@@ -55,6 +76,7 @@ public final class Elections {
           && server.getInfo().isFollower()
           && server.getState().getLeaderId() == null
           && server.getRaftConf().containsInConf(server.getId())
+          && !abstains(server)
           && follower.getOutstandingOp() == 0
           && follower.getLastRpcTime().elapsedTimeMs() >= quietMillis) {
         server.changeToCandidate(false);

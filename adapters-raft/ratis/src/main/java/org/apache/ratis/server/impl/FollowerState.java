@@ -117,6 +117,7 @@ final class FollowerState extends Daemon {
         && !Configurations.isListener(server, server.getId())
         && messagesUnderWay.get() == 0
         && hasPassed(timeout, lastMessage)
+        && !Elections.abstains(server)
         && (!hasLostMajority || hasPassed(server.getLeaderStepDownWaitTime(), created));
   }
 

@@ -35,7 +35,7 @@ final class VoteContext {
             .getRaftConf()
             .getConf()
             .getPeer(candidateId, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
-    return member != null && isOpen(term) ? member : null;
+    return member != null && !Elections.abstains(server) && isOpen(term) ? member : null;
   }
 
   private boolean isOpen(long term) {
