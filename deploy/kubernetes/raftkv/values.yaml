@@ -42,6 +42,9 @@ config:
   # Clients of etcd use this port. An empty address closes it.
   etcd.addr: ":2379"
   observability.log_format: json
+  # These two allow a restore to any moment: see docs/continuous-backup.md.
+  # backup.to: s3://backups/prod
+  # backup.continuous: true
 
 # More environment variables of the container, in the format of Kubernetes. They can take settings from your secrets.
 extraEnv: []

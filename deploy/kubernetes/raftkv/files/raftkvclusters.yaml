@@ -316,6 +316,8 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.trigger == '' || self.to != '' || self.existingClaim != ''
                       message: trigger needs a place for the backup; set to or existingClaim
+                    - rule: "!has(self.continuous) || !self.continuous || self.to != '' || self.existingClaim != ''"
+                      message: continuous needs a place for the backup; set to or existingClaim
                     - rule: >-
                         !self.to.startsWith('/') || (self.existingClaim != '' && (self.to == '/backups' ||
                         self.to.startsWith('/backups/')))
@@ -358,10 +360,24 @@ spec:
                       type: string
                       default: ''
                       maxLength: 200
+                    continuous:
+                      description: Whether each change reaches the place within seconds, for a restore to any moment.
+                      type: boolean
+                      default: false
                 restore:
                   description: The backup from which the data come. A change replaces all data of the cluster.
                   type: object
                   default: {}
+                  x-kubernetes-validations:
+                    - rule: '!has(self.to) || !has(self.toRevision)'
+                      message: set either to or toRevision
+                    - rule: >-
+                        !(has(self.to) || has(self.toRevision)) ||
+                        (self.from != '' && !self.from.endsWith('.rkv') && !self.from.endsWith('.age'))
+                      message: to and toRevision need the folder or bucket in from, without the name of a backup
+                    # The first restored nodes may back up to the same place while another node still restores.
+                    - rule: "!(has(self.to) || has(self.toRevision)) || self.store != ''"
+                      message: to and toRevision need store, the 8 characters after raftkv- in the names of the backups
                   properties:
                     from:
                       description: >-
@@ -377,6 +393,16 @@ spec:
                       type: string
                       default: ''
                       pattern: '^([0-9a-f]{8})?$'
+                    to:
+                      description: The time to restore from a continuous backup, such as 2026-12-17T14:04:59Z.
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    toRevision:
+                      description: The revision to restore from a continuous backup.
+                      type: integer
+                      format: int64
+                      minimum: 1
                     trigger:
                       description: Any text. When it changes, the same source is restored again.
                       type: string
@@ -589,7 +615,7 @@ spec:
                       description: The last value of backup.trigger for which a backup was taken.
                       type: string
                 restoredFrom:
-                  description: The backup from which the served data began.
+                  description: The backup, or the place and moment, from which the served data began.
                   type: string
                 certificateExpiresAt:
                   description: When the nodes' certificate ends.

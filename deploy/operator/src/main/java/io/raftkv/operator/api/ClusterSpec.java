@@ -137,19 +137,47 @@ public record ClusterSpec(
       String rotationGrace) {}
 
   public record Backup(
-      String to, String schedule, String existingSecret, String existingClaim, String trigger) {
+      String to,
+      String schedule,
+      String existingSecret,
+      String existingClaim,
+      String trigger,
+      boolean continuous) {
     /** Returns the folder or bucket; empty if the cluster takes no backups. */
     public String target() {
       return to.isEmpty() && !existingClaim.isEmpty() ? BACKUP_FOLDER : to;
     }
   }
 
-  /** The backup from which the data come. */
+  /**
+   * The backup from which the data come.
+   *
+   * @param to the time to restore from a continuous backup, in RFC 3339; null for none
+   * @param toRevision the revision to restore from a continuous backup; null for none
+   */
   public record Restore(
-      String from, String store, String trigger, String existingSecret, String keepOldClaims) {
+      String from,
+      String store,
+      String trigger,
+      String existingSecret,
+      String keepOldClaims,
+      @Nullable String to,
+      @Nullable Long toRevision) {
     /** Returns a text that changes whenever another restore is wanted; empty if none is. */
     public String request() {
-      return from.isEmpty() ? "" : String.join("\n", from, store, trigger);
+      return from.isEmpty() ? "" : String.join("\n", source(), store, trigger);
+    }
+
+    /** Returns whether the restore ends at a time or revision, instead of at a backup. */
+    public boolean hasMoment() {
+      return to != null || toRevision != null;
+    }
+
+    /** Returns the place, followed by the moment if there is one. */
+    public String source() {
+      return from
+          + (to != null ? " at " + to : "")
+          + (toRevision != null ? " at revision " + toRevision : "");
     }
   }
 

@@ -278,6 +278,9 @@ final class ClusterObserver {
     if (!"Succeeded".equals(pod.getStatus().getPhase())) {
       return new PlannerInput.Check(current, stopping, null, diagnosis.ofPod(pod));
     }
+    if (context.spec().restore().hasMoment()) { // the tool has reached it, and no backup is pinned
+      return new PlannerInput.Check(current, stopping, context.spec().restore().source(), null);
+    }
     String report =
         pod.getStatus().getContainerStatuses().stream()
             .map(container -> container.getState().getTerminated())

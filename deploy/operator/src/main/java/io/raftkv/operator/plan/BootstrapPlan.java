@@ -63,7 +63,7 @@ final class BootstrapPlan {
             request,
             "",
             OperatorState.Stage.NORMAL);
-    String source = request.isEmpty() ? "" : " from " + input.spec().restore().from();
+    String source = request.isEmpty() ? "" : " from " + input.spec().restore().source();
     return Step.saving(
         state.withNext(next),
         reason,
@@ -79,7 +79,7 @@ final class BootstrapPlan {
 
   /** Pins one backup for all nodes. The backup store may get a newer one while they restore. */
   private Step verify(OperatorState.Timeline next, PlannerInput.@Nullable Check check) {
-    String verifying = "verifying the backup in " + input.spec().restore().from();
+    String verifying = "verifying the backup in " + input.spec().restore().source();
     if (check == null) {
       return new Step(new Step.CreateCheck(), reason, verifying);
     }

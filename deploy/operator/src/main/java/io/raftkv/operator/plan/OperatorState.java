@@ -33,7 +33,7 @@ public record OperatorState(
    *
    * @param size the number of nodes, whose ordinals begin with 0
    * @param request the restore that was requested; empty if the timeline began without data
-   * @param backup the one backup that all nodes restore; empty until it is verified
+   * @param backup the one backup or moment that all nodes restore; empty until it is verified
    */
   public record Timeline(int number, int size, String request, String backup, Stage stage) {
     Timeline withSize(int newSize) {

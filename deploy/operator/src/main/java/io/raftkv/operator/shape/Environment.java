@@ -25,7 +25,7 @@ public final class Environment {
       Pattern.compile(
           "raft\\.(enabled|node_id|raft_addr|raft_dir|bootstrap|join_addr|initial_cluster|cluster_token)"
               + "|storage\\.data_dir|server\\.(http|grpc)_addr|tls\\.(enabled|allow_plain|enable_mtls|(cert|key|ca)_file)"
-              + "|auth\\.(enabled|allow_anonymous|jwt_secret|admin_password|reset_admin)|backup\\.(to|every)|encryption\\.(enabled|key)");
+              + "|auth\\.(enabled|allow_anonymous|jwt_secret|admin_password|reset_admin)|backup\\.(to|every|continuous)|encryption\\.(enabled|key)");
 
   private static final String PREFIX = "RAFTKV_";
 
@@ -104,6 +104,9 @@ public final class Environment {
     if (!spec.backup().target().isEmpty()) {
       variables.add(setting("backup.to", spec.backup().target()));
       variables.add(setting("backup.every", spec.backup().schedule()));
+      if (spec.backup().continuous()) { // older versions do not know the setting
+        variables.add(setting("backup.continuous", "true"));
+      }
     }
     return variables;
   }

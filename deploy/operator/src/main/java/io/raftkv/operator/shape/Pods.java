@@ -158,15 +158,15 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
       container(pod).getEnv().add(Environment.setting("auth.reset_admin", "true"));
     }
     if (!timeline.backup().isEmpty()) {
-      Container restore =
-          restorer(
-              pod,
-              "restore",
-              List.of(
-                  "--from=" + timeline.backup(),
-                  "--node-id=" + pod.getMetadata().getName(),
-                  "--initial-cluster=" + initialMembers));
-      pod.getSpec().setInitContainers(List.of(restore));
+      // A moment is the same for all nodes, even if the place gets newer backups meanwhile.
+      List<String> options =
+          new ArrayList<>(
+              spec.restore().hasMoment()
+                  ? sourceOptions()
+                  : List.of("--from=" + timeline.backup()));
+      options.add("--node-id=" + pod.getMetadata().getName());
+      options.add("--initial-cluster=" + initialMembers);
+      pod.getSpec().setInitContainers(List.of(restorer(pod, "restore", options)));
       VaultAgent.runFirst(pod);
     }
     return pod;
@@ -189,11 +189,7 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
    */
   public Pod check(String revision) {
     Pod pod = template(0);
-    List<String> options = new ArrayList<>(List.of("--from=" + spec.restore().from()));
-    if (!spec.restore().store().isEmpty()) {
-      options.add("--store=" + spec.restore().store());
-    }
-    Container restore = restorer(pod, "check", options);
+    Container restore = restorer(pod, "check", sourceOptions());
     restore.getVolumeMounts().removeIf(mount -> mount.getName().equals("data"));
     ObjectMeta own = names.metadata(names.check());
     own.getLabels()
@@ -211,6 +207,21 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
     pod.getSpec().setTopologySpreadConstraints(List.of());
     VaultAgent.omitSidecar(pod);
     return pod;
+  }
+
+  /** Returns the options of the tool that select what the spec wants restored. */
+  private List<String> sourceOptions() {
+    List<String> options = new ArrayList<>(List.of("--from=" + spec.restore().from()));
+    if (!spec.restore().store().isEmpty()) {
+      options.add("--store=" + spec.restore().store());
+    }
+    if (spec.restore().to() != null) {
+      options.add("--to=" + spec.restore().to());
+    }
+    if (spec.restore().toRevision() != null) {
+      options.add("--to-revision=" + spec.restore().toRevision());
+    }
+    return options;
   }
 
   /**

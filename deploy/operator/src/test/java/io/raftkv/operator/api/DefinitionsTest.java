@@ -96,6 +96,8 @@ final class DefinitionsTest {
             "boolean",
             Boolean.class,
             "boolean",
+            Long.class,
+            "integer",
             int.class,
             "integer",
             Integer.class,

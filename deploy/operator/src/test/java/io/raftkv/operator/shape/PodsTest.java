@@ -3,6 +3,7 @@ package io.raftkv.operator.shape;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.raftkv.operator.api.ClusterSpec;
 import io.raftkv.operator.api.Specs;
 import io.raftkv.operator.plan.OperatorState;
 import io.raftkv.operator.plan.PodFingerprint;
@@ -262,5 +264,42 @@ final class PodsTest {
         labels.containsAll(
             supportingResources.clientService(1).getSpec().getSelector().entrySet()));
     assertEquals(4, supportingResources.budget(2, 5).getSpec().getMinAvailable().getIntVal());
+  }
+
+  @Test
+  void continuousBackupIsSetOnlyIfWanted() {
+    String name = "RAFTKV_BACKUP__CONTINUOUS";
+    assertEquals("true", variables(member("backup: {to: 's3://a', continuous: true}")).get(name));
+    assertNull(variables(member("backup: {to: 's3://a'}")).get(name));
+    assertNotNull(Environment.rejectionReason(Specs.cluster("config: {backup.continuous: true}")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "to: \"2026-12-17T14:04:59+01:00\", --to=2026-12-17T14:04:59+01:00",
+    "toRevision: 5000000000, --to-revision=5000000000"
+  })
+  void theCheckAndTheNodesRestoreTheSameMoment(String moment, String option) {
+    String fields = "restore: {from: 's3://a', store: 56e6efa7, " + moment + "}";
+    List<String> source = List.of("--from=s3://a", "--store=56e6efa7", option);
+    assertEquals(source, pods(fields).check("a").getSpec().getContainers().getFirst().getArgs());
+    assertEquals(
+        source,
+        initialMember(fields).getSpec().getInitContainers().getFirst().getArgs().subList(0, 3));
+  }
+
+  /** A request that differs from the stored one replaces all data. */
+  @Test
+  void onlyAMomentChangesTheRequestThatAnOlderOperatorHasStored() {
+    ClusterSpec.Restore stored =
+        Specs.YAML.unmarshal(
+            "{\"from\":\"/a\",\"store\":\"\",\"trigger\":\"t\"}", ClusterSpec.Restore.class);
+    assertEquals("/a\n\nt", stored.request());
+    String fields = "restore: {from: /a, trigger: t, %s}";
+    assertEquals(stored.request(), Specs.cluster(fields.formatted("")).restore().request());
+    for (String moment : List.of("toRevision: 7", "to: '2026-12-17T14:04:59Z'")) {
+      assertNotEquals(
+          stored.request(), Specs.cluster(fields.formatted(moment)).restore().request());
+    }
   }
 }
