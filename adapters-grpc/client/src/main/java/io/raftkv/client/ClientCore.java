@@ -27,6 +27,7 @@ final class ClientCore {
   private final Endpoints endpoints;
   private final LeaseRenewals renewals = new LeaseRenewals(this);
   private final Router router = new Router(this);
+  private final NearestEndpoint nearest = new NearestEndpoint(this);
   private final WriteWindow window = new WriteWindow(WAITING_WRITES_MAX);
   private final String clientId;
   private final @Nullable LoginSession login;
@@ -61,6 +62,10 @@ final class ClientCore {
 
   Router router() {
     return router;
+  }
+
+  NearestEndpoint nearest() {
+    return nearest;
   }
 
   LeaseRenewals renewals() {

@@ -21,6 +21,7 @@ record ClientSettings(
     Duration keepAlive,
     String name,
     boolean directRouting,
+    boolean preferNearest,
     @Nullable Executor executor,
     List<ClientInterceptor> interceptors,
     @Nullable ClientObserver observer) {}

@@ -21,7 +21,7 @@ final class DirectNode {
   private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int DOUBLINGS_MAX = 5;
 
-  /** The standard health check. Only the headers of its response matter. */
+  /** The standard health check. The status in its response is an unknown field here. */
   static final MethodDescriptor<Empty, Empty> CHECK =
       MethodDescriptor.newBuilder(
               ProtoUtils.marshaller(Empty.getDefaultInstance()),

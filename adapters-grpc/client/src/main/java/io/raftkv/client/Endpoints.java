@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All endpoints of a client, and the current one. Any endpoint serves any call, so the client stays
- * with the current one until it fails. Thread-safe.
+ * with the current one until it fails, or {@link NearestEndpoint} finds a better one. Thread-safe.
  */
 final class Endpoints {
   private final List<Endpoint> all;
@@ -46,6 +47,11 @@ final class Endpoints {
   /** Makes the next endpoint the current one, if this one still is. */
   void failed(Endpoint endpoint) {
     current.compareAndSet(endpoint.index(), (endpoint.index() + 1) % all.size());
+  }
+
+  /** Replaces the index of the current endpoint. */
+  void changeCurrent(IntUnaryOperator choice) {
+    current.updateAndGet(choice);
   }
 
   List<Endpoint> all() {

@@ -40,6 +40,7 @@ public final class RaftKvClientBuilder {
   private Duration keepAlive = KEEP_ALIVE_LEAST;
   private String name = "java";
   private boolean directRouting = true;
+  private boolean preferNearest;
   private @Nullable Executor executor;
 
   RaftKvClientBuilder() {}
@@ -168,6 +169,16 @@ public final class RaftKvClientBuilder {
   }
 
   /**
+   * Sets whether the client uses the ready endpoint with the shortest round trip: false by default.
+   * While it makes calls, the client then measures all endpoints every five seconds. Reads go to
+   * that endpoint even with {@link #directRouting}.
+   */
+  public RaftKvClientBuilder preferNearest(boolean enabled) {
+    preferNearest = enabled;
+    return this;
+  }
+
+  /**
    * Adds gRPC interceptors, which see each attempt of a call and each stream of a watch. The first
    * one is the outermost. If one throws, the call fails with {@code interceptor_failed}.
    */
@@ -228,6 +239,7 @@ public final class RaftKvClientBuilder {
             keepAlive,
             name,
             directRouting,
+            preferNearest,
             executor,
             List.copyOf(interceptors),
             observer));

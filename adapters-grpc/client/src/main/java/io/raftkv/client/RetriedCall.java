@@ -114,6 +114,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
 
   private void sendNext() {
     Q message = message();
+    core.nearest().refresh();
     Endpoint direct = core.router().pick(message);
     Endpoint endpoint = null;
     Attempt<Q, R> next = null;

@@ -84,9 +84,9 @@ final class Router {
     return false;
   }
 
-  private static @Nullable ByteString key(MessageLite request) {
+  private @Nullable ByteString key(MessageLite request) {
     if (request instanceof GetRequest get) {
-      return get.getKey();
+      return core.settings().preferNearest() ? null : get.getKey(); // the leader may be far away
     }
     if (request instanceof PutRequest put) {
       return put.getKey();
