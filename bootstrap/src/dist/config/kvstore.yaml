@@ -70,6 +70,7 @@
 #  await_admission: false
 #  learner: false
 #  stop_when_removed: false
+#  leader_preference: neutral
 
 #shards:                           # 0 switches a rule off; see docs/shard-operations.md
 #  replicas: 3

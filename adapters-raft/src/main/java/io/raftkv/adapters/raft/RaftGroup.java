@@ -22,6 +22,7 @@ import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.membership.AddressUpdater;
 import io.raftkv.adapters.raft.membership.MembershipChanger;
 import io.raftkv.adapters.raft.membership.MembershipClient;
+import io.raftkv.adapters.raft.membership.PreferenceHandover;
 import io.raftkv.adapters.raft.membership.RaftClusterAdmin;
 import io.raftkv.adapters.raft.membership.RegisteredNodes;
 import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
@@ -111,6 +112,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final MembershipClient changes;
   private final AddressUpdater addressUpdater;
   private final RegisteredNodes registered;
+  private final PreferenceHandover preference;
   private final RaftClusterAdmin cluster;
 
   /**
@@ -226,6 +228,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             threads,
             (nodeId, address) -> changes.changeOnLeader(ChangeKind.JOIN, nodeId, address));
     registered = new RegisteredNodes(current, gossip, membership, threads);
+    preference =
+        new PreferenceHandover(options, network, current, reports, gossip, membership, threads);
     cluster =
         new RaftClusterAdmin(
             network,
@@ -385,6 +389,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     gossip.pollAll();
     addressUpdater.tick();
     registered.tick();
+    preference.tick();
     clocks.tick();
     metricsPoller.compareFollowers();
     applied.forgetAbandoned();

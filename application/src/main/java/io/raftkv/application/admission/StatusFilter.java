@@ -172,6 +172,16 @@ public final class StatusFilter {
             .map(one -> new Alarm(one.code(), one.code() + "; tell an admin", one.sinceMillis()))
             .toList();
     return new NodeCondition(
-        all.term(), all.uptimeMillis(), 0, 0, -1, all.lastBackupMillis(), 0, "", alarms, List.of());
+        all.term(),
+        all.uptimeMillis(),
+        0,
+        0,
+        -1,
+        all.lastBackupMillis(),
+        0,
+        "",
+        alarms,
+        List.of(),
+        all.leaderPreference());
   }
 }

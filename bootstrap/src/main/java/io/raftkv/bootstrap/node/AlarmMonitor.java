@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.node;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.api.auth.AccessControl;
@@ -13,6 +14,7 @@ import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.shard.routing.ShardedStatistics;
 import io.raftkv.bootstrap.access.SecretFingerprints;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 @Singleton
 final class AlarmMonitor {
   private final List<String> secrets;
+  private final LeaderPreference leaderPreference;
   private final AccessControl access;
   private final LatestCondition condition;
   private final ReplicaHost groups;
@@ -66,6 +69,8 @@ final class AlarmMonitor {
       Optional<BackupMeters> backups,
       InstantSource clock) {
     this.secrets = configuration.value(Settings.JWT_SECRET);
+    this.leaderPreference =
+        LeaderPreference.ofCode(configuration.value(MemberSettings.LEADER_PREFERENCE));
     this.access = access;
     this.condition = condition;
     this.groups = groups;
@@ -110,7 +115,8 @@ final class AlarmMonitor {
             statistics.appliedIndex(),
             statistics.stateHash(),
             alarms.all(),
-            secretFingerprints));
+            secretFingerprints,
+            leaderPreference));
   }
 
   private void compare() {

@@ -110,6 +110,11 @@ public final class MembershipChanger {
     }
   }
 
+  /** Returns whether a change is under way. Does not block. */
+  boolean isChanging() {
+    return changing.isLocked();
+  }
+
   private @Nullable ChangeReply promote(Replica replica, ReplicaInfo info, String nodeId) {
     Members members = info.members();
     String address = members.learners().get(nodeId);

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.membership;
 
 import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.time.Duration;
 import java.util.Comparator;
@@ -8,10 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the member to which a leader transfers its leadership. A process that has just started
- * executes its code slowly, because the JVM has not compiled it yet. So the node that has run for
- * longest is preferred, as long as it has applied nearly all entries. A leader serves only after
- * that.
+ * Chooses the member to which a leader transfers its leadership. The members' {@link
+ * LeaderPreference} counts first. A process that has just started executes its code slowly, because
+ * the JVM has not compiled it yet. So among equals the node that has run for longest is preferred,
+ * as long as it has applied nearly all entries. A leader serves only after that.
  */
 final class TransferTarget {
   /** The time after which the JVM has compiled what a leader needs most. */
@@ -30,7 +31,8 @@ final class TransferTarget {
     return able.stream()
         .filter(report -> report.appliedIndex() >= furthest - BEHIND_MAX)
         .max(
-            Comparator.comparingLong(TransferTarget::warmMillis)
+            Comparator.comparing((PeerStatus report) -> LeaderPreference.of(report.condition()))
+                .thenComparingLong(TransferTarget::warmMillis)
                 .thenComparingLong(PeerStatus::lastLogIndex))
         .map(PeerStatus::nodeId)
         .orElse(null);

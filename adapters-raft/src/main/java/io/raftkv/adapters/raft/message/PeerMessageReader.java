@@ -5,6 +5,7 @@ import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
@@ -163,7 +164,13 @@ final class PeerMessageReader {
             in.getLong(),
             in.hasRemaining() ? in.getLong() : -1, // the first version lacks it
             in.hasRemaining() && in.get() != 0 ? condition() : null); // older versions lack it
-    return in.hasRemaining() ? report.with(report.clients().with(addresses())) : report;
+    if (in.hasRemaining()) {
+      report = report.with(report.clients().with(addresses()));
+    }
+    NodeCondition condition = report.condition();
+    return condition != null && in.hasRemaining()
+        ? report.with(condition.with(LeaderPreference.ofCode(text())))
+        : report;
   }
 
   /** Reads the addresses of further APIs: names and addresses by turns. */

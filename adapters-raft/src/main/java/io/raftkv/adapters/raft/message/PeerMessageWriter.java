@@ -314,6 +314,9 @@ final class PeerMessageWriter {
               others.add(address);
             });
     texts(others);
+    if (condition != null) {
+      text(condition.leaderPreference().code()); // at the end, where older versions skip it
+    }
   }
 
   private void condition(NodeCondition condition) throws IOException {

@@ -36,6 +36,7 @@ public final class PeerNetwork implements AutoCloseable {
 
   private final Semaphore transferMemory =
       SnapshotTransfers.memoryFor(Runtime.getRuntime().maxMemory());
+  private final Semaphore handovers = new Semaphore(4);
   private final NetworkOptions options;
   private final PeerThreads threads = new PeerThreads();
   private final RaftThreads shardThreads = new RaftThreads();
@@ -166,5 +167,10 @@ public final class PeerNetwork implements AutoCloseable {
   /** Returns the memory for the snapshots that this node sends. */
   public Semaphore transferMemory() {
     return transferMemory;
+  }
+
+  /** Returns the permits for handovers to preferred nodes. Hundreds at once would all time out. */
+  public Semaphore handovers() {
+    return handovers;
   }
 }

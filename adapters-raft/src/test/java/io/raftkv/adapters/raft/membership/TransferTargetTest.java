@@ -7,10 +7,12 @@ import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.message.AdvertisedAddresses;
 import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +46,23 @@ final class TransferTargetTest {
             0,
             1)
         .with(new NodeCondition(1, uptime.toMillis(), 0, 0, 0, 0, 0, "", List.of(), List.of()));
+  }
+
+  /** Returns the report of a node in term 1 that has just started. */
+  static PeerStatus report(
+      String name, long index, LeaderPreference preference, String unavailableReason) {
+    PeerStatus report = report(name, index, Duration.ZERO, unavailableReason);
+    return report.with(Objects.requireNonNull(report.condition()).with(preference));
+  }
+
+  @Test
+  void thePreferenceCountsFirstButAnAvoidingNodeIsBetterThanNone() {
+    PeerStatus avoiding = report("n2", 5_001, LeaderPreference.AVOID, "");
+    PeerStatus preferring = report("n3", 5_000, LeaderPreference.PREFER, "");
+    PeerStatus behind = report("n3", 100, LeaderPreference.PREFER, "");
+    assertEquals(
+        "n3", TransferTarget.among(List.of(avoiding, preferring, report("n4", 5_001, DAY, ""))));
+    assertEquals("n2", TransferTarget.among(List.of(avoiding, behind)));
   }
 
   @Test

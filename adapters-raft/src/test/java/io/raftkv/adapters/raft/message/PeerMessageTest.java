@@ -9,6 +9,7 @@ import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -199,5 +201,19 @@ final class PeerMessageTest {
     AdvertisedAddresses clients = REPORT.clients().with(Map.of("other", "[::1]:1234"));
     PeerMessage.Report report = new PeerMessage.Report(REPORT.with(clients));
     assertEquals(report, PeerMessage.of(report.toBytes()));
+  }
+
+  @Test
+  void thePreferenceIsReportedAndIsNeutralForAnOlderVersion() throws MalformedBytesException {
+    NodeCondition avoiding =
+        Objects.requireNonNull(CONDITION.condition()).with(LeaderPreference.AVOID);
+    PeerMessage report = new PeerMessage.Report(REPORT.with(avoiding));
+    byte[] bytes = report.toBytes();
+    assertEquals(report, PeerMessage.of(bytes));
+
+    int missing = Integer.BYTES + "avoid".length();
+    ByteBuffer older = ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length - missing));
+    older.putInt(2, older.getInt(2) - missing);
+    assertEquals(new PeerMessage.Report(CONDITION), PeerMessage.of(older.array()));
   }
 }

@@ -30,9 +30,52 @@ public record NodeCondition(
     long stateIndex,
     String stateHash,
     List<Alarm> alarms,
-    List<String> secretFingerprints) {
+    List<String> secretFingerprints,
+    LeaderPreference leaderPreference) {
   public NodeCondition {
     alarms = List.copyOf(alarms);
     secretFingerprints = List.copyOf(secretFingerprints);
+  }
+
+  /** Creates the condition of a node that neither prefers nor avoids the leadership. */
+  public NodeCondition(
+      long term,
+      long uptimeMillis,
+      long sizeBytes,
+      long quotaBytes,
+      long diskFreeBytes,
+      long lastBackupMillis,
+      long stateIndex,
+      String stateHash,
+      List<Alarm> alarms,
+      List<String> secretFingerprints) {
+    this(
+        term,
+        uptimeMillis,
+        sizeBytes,
+        quotaBytes,
+        diskFreeBytes,
+        lastBackupMillis,
+        stateIndex,
+        stateHash,
+        alarms,
+        secretFingerprints,
+        LeaderPreference.NEUTRAL);
+  }
+
+  /** Returns the same condition with this preference. */
+  public NodeCondition with(LeaderPreference preference) {
+    return new NodeCondition(
+        term,
+        uptimeMillis,
+        sizeBytes,
+        quotaBytes,
+        diskFreeBytes,
+        lastBackupMillis,
+        stateIndex,
+        stateHash,
+        alarms,
+        secretFingerprints,
+        preference);
   }
 }

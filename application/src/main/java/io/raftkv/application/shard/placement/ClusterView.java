@@ -1,5 +1,6 @@
 package io.raftkv.application.shard.placement;
 
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.shard.rpc.StatsResponse.ShardStats;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
@@ -40,7 +41,8 @@ public final class ClusterView {
       boolean answers,
       boolean isWell,
       long quotaBytes,
-      long replicasMax) {}
+      long replicasMax,
+      LeaderPreference leaderPreference) {}
 
   public ClusterView(Collection<Node> nodes, ShardMap map, Map<Long, ShardStats> groups) {
     nodes.forEach(node -> this.nodes.put(node.id(), node));

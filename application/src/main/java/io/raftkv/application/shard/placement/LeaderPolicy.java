@@ -1,5 +1,6 @@
 package io.raftkv.application.shard.placement;
 
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.shard.placement.ClusterView.Node;
 import io.raftkv.application.shard.placement.ReplicaAllocator.ReplicaMove;
 import io.raftkv.domain.shard.Shard;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each transfer lowers the sum of the squares of all nodes' loads and numbers, even if each load
  * is {@linkplain LoadGain slightly wrong}. So the transfers end while the loads vary by no more
  * than that.
+ *
+ * <p>Leaderships move only between nodes with the same {@link LeaderPreference}. Each group hands
+ * over to a preferred node by itself.
  */
 public final class LeaderPolicy {
   /** The load, in keys a second, that weighs as much as leading one more group. */
@@ -79,6 +83,9 @@ public final class LeaderPolicy {
 
   private @Nullable ReplicaMove bestMove(
       ClusterView view, List<Shard> free, String from, Share own, Map<String, Share> others) {
+    Node leader = view.node(from);
+    LeaderPreference preference =
+        leader == null ? LeaderPreference.NEUTRAL : leader.leaderPreference();
     ReplicaMove best = null;
     double bestGain = GAIN_MIN;
     for (Shard shard : free) {
@@ -88,7 +95,7 @@ public final class LeaderPolicy {
       for (String id : shard.replicas().keySet()) {
         Node to = view.node(id);
         double gain = gain(loadOf(shard), own, others.getOrDefault(id, Share.NONE));
-        if (to != null && to.isWell() && gain > bestGain) {
+        if (to != null && to.isWell() && to.leaderPreference() == preference && gain > bestGain) {
           best = new ReplicaMove(shard, from, to);
           bestGain = gain;
         }

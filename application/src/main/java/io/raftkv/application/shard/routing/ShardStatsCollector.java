@@ -3,6 +3,7 @@ package io.raftkv.application.shard.routing;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.StoreStatistics;
@@ -237,7 +238,8 @@ public final class ShardStatsCollector {
                   && member.unavailableReason() == null
                   && (condition == null || condition.alarms().isEmpty()),
               received == null ? Long.MAX_VALUE : received.report.quotaBytes(),
-              received == null ? Long.MAX_VALUE : received.report.replicasMax()));
+              received == null ? Long.MAX_VALUE : received.report.replicasMax(),
+              LeaderPreference.of(condition)));
     }
     return new ClusterView(nodes, groups.map(), descriptions);
   }

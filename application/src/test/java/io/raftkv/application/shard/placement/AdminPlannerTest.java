@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Shards.Reply;
 import io.raftkv.application.shard.rpc.StatsResponse.ShardStats;
@@ -155,7 +156,8 @@ final class AdminPlannerTest {
 
   @Test
   void aNodeGetsNoMoreReplicasThanItsHeapAllows() {
-    cluster.nodes.replaceAll((id, _) -> new ClusterView.Node(id, id, "", true, true, MIB, 1));
+    cluster.nodes.replaceAll(
+        (id, _) -> new ClusterView.Node(id, id, "", true, true, MIB, 1, LeaderPreference.NEUTRAL));
     assertRefused("no_room", planner -> planner.split(range(60, 70), 0, false));
   }
 

@@ -4,6 +4,7 @@ import static io.raftkv.application.shard.placement.SimulatedCluster.withShards;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.shard.placement.BalancerAction.Kind;
 import io.raftkv.application.shard.rpc.StatsResponse.ShardStats;
 import io.raftkv.domain.shard.Shard;
@@ -114,5 +115,17 @@ final class LeaderPolicyTest {
         }
       }
     }
+  }
+
+  @Test
+  void loadSpreadsOnlyOverNodesWithTheSamePreference() {
+    SimulatedCluster cluster = withShards(3, 9);
+    cluster.nodes.put(
+        "n3",
+        new ClusterView.Node("n3", "n3:1", "", true, true, 1L << 35, 80, LeaderPreference.AVOID));
+    setLoads(cluster, ledBy(cluster, "n1"), 1_000);
+    cluster.runMinutes(5);
+    assertTrue(loadOf(cluster, "n2") > 0);
+    assertEquals(0, loadOf(cluster, "n3"));
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.shard.placement.BalancerAction.Kind;
 import io.raftkv.application.shard.rpc.StatsResponse;
 import io.raftkv.application.shard.rpc.StatsResponse.ShardStats;
@@ -121,7 +122,10 @@ public final class SimulatedCluster {
   }
 
   private void put(String id, String zone, boolean answers) {
-    nodes.put(id, new ClusterView.Node(id, id + ":1", zone, answers, answers, 32_000 * MIB, 80));
+    nodes.put(
+        id,
+        new ClusterView.Node(
+            id, id + ":1", zone, answers, answers, 32_000 * MIB, 80, LeaderPreference.NEUTRAL));
   }
 
   String zone(String id) {

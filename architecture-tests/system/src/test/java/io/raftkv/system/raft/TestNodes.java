@@ -10,6 +10,8 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.wal.WalObserver;
+import io.raftkv.application.api.admin.LeaderPreference;
+import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,6 +53,7 @@ final class TestNodes implements AutoCloseable {
   private final Map<String, BatchCodec> codecs = new HashMap<>();
   private final Map<String, Instant> clocks = new ConcurrentHashMap<>();
 
+  private final Map<String, NodeCondition> conditions = new ConcurrentHashMap<>();
   private Duration heartbeatTimeout = Duration.ofMillis(600);
 
   /** A running node and its state. */
@@ -103,6 +107,12 @@ final class TestNodes implements AutoCloseable {
     clocks.put(name, time);
   }
 
+  /** Makes the node report this preference from now on. */
+  void prefers(String name, LeaderPreference preference) {
+    conditions.put(
+        name, new NodeCondition(0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(), preference));
+  }
+
   Path data(String name) {
     return folder.resolve(name);
   }
@@ -118,7 +128,7 @@ final class TestNodes implements AutoCloseable {
             "127.0.0.1",
             Integer.parseInt(address.substring(address.indexOf(':') + 1)),
             null),
-        () -> null);
+        () -> conditions.get(name));
   }
 
   private BatchCodec codec(String name) {

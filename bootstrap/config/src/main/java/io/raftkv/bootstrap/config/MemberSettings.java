@@ -2,7 +2,9 @@ package io.raftkv.bootstrap.config;
 
 import java.util.List;
 
-/** The settings of how a node enters and leaves its cluster, and where it listens to peers. */
+/**
+ * The settings of how a node enters, leads and leaves its cluster, and where it listens to peers.
+ */
 public final class MemberSettings {
   static final SettingTable TABLE = new SettingTable();
 
@@ -38,6 +40,13 @@ public final class MemberSettings {
           SettingType.BOOL,
           "false",
           "end the process once the node is removed from its cluster");
+
+  public static final Setting<String> LEADER_PREFERENCE =
+      TABLE.plain(
+          "raft.leader_preference",
+          SettingType.oneOf("prefer", "neutral", "avoid"),
+          "neutral",
+          "how much this node wants to lead; a leader hands over to a node that wants it more");
 
   private MemberSettings() {}
 

@@ -5,6 +5,7 @@ import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.application.admission.StatusFilter;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatusProvider;
@@ -54,6 +55,10 @@ public final class ClusterRoutes {
     json.writeNumberField("lag", member.lag());
     json.writeNumberField("applied_index", member.appliedIndex());
     json.writeStringField("version", orEmpty(member.version()));
+    LeaderPreference preference = LeaderPreference.of(member.condition());
+    if (preference != LeaderPreference.NEUTRAL) {
+      json.writeStringField("leader_preference", preference.code());
+    }
     if (member.unavailableReason() != null) {
       json.writeStringField("obstacle", member.unavailableReason());
     }

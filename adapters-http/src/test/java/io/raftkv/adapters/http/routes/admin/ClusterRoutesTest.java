@@ -11,6 +11,7 @@ import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.port.log.AppendReply;
@@ -83,6 +84,14 @@ final class ClusterRoutesTest extends HttpTestCase {
       assertTrue(open.contains("\"alarms\":[\"store_full\"]"), open);
       assertFalse(open.contains("delete keys"), open);
     }
+  }
+
+  @Test
+  void aPreferenceForTheLeadershipIsShown() throws IOException {
+    var avoiding = ServedStore.CONDITION.with(LeaderPreference.AVOID);
+    server.cluster.members =
+        List.of(new Member("n1", "", true, "leader", null, "1", 42, 41, 1, null, avoiding));
+    assertTrue(get("/cluster/nodes").text().contains("\"leader_preference\":\"avoid\""));
   }
 
   @Test

@@ -65,7 +65,7 @@ public final class ClusterCommands {
         "Lists the members of the cluster and the state of each.",
         "APPLIED is the index of the last log entry that the node has applied. LAG is"
             + " the number of entries that it still lacks. NOTE says why the node takes no"
-            + " requests."
+            + " requests, or else whether it prefers or avoids leading."
       })
   static final class Nodes implements Runnable {
     private final CliContext cli;
@@ -93,9 +93,17 @@ public final class ClusterCommands {
             orDash(node.path("version").asText()),
             node.path("applied_index").asText(),
             node.path("lag").asText(),
-            node.path("obstacle").asText());
+            node.path("obstacle").asText(preference(node)));
       }
       table.print(cli.out());
+    }
+
+    private static String preference(JsonNode node) {
+      return switch (node.path("leader_preference").asText()) {
+        case "prefer" -> "prefers to lead";
+        case "avoid" -> "avoids leading";
+        default -> "";
+      };
     }
   }
 

@@ -201,4 +201,12 @@ final class ClusterCommandsTest {
     assertEquals(1, ended.err().lines().count(), ended.err());
     assertTrue(ended.err().contains(expected), ended.err());
   }
+
+  @Test
+  void notesAPreferenceUnlessTheNodeHasAnObstacle() throws IOException {
+    String nodes = NODES.replace("\"lag\"", "\"leader_preference\":\"prefer\",\"lag\"");
+    List<String> rows = runWithResponse(nodes, "cluster", "nodes").out().lines().toList();
+    assertTrue(rows.get(1).endsWith("prefers to lead"), rows.get(1));
+    assertTrue(rows.get(2).endsWith("reached"), rows.get(2));
+  }
 }
