@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How much a node wants to lead its groups, in ascending order. It has no effect on votes. */
+/** A node's wish to lead its groups, in ascending order. It has no effect on votes. */
 public enum LeaderPreference {
   AVOID,
   NEUTRAL,
