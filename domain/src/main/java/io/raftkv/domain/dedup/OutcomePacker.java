@@ -85,8 +85,7 @@ final class OutcomePacker {
           Outcome.ShardCommandRejected _ ->
           throw new IllegalArgumentException("clients never retry a command with this outcome");
       case Outcome.RangeDeleted(long revision, long keys, _) -> {
-        tagged(
-            RANGE_DELETED, revision); // only the last outcome is kept, after which no key is left
+        tagged(RANGE_DELETED, revision); // only the last outcome is kept, which leaves no key
         number(keys);
       }
       case Outcome.TooManyKeys _ -> write(TOO_MANY_KEYS);

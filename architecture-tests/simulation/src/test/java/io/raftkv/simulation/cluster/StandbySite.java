@@ -1,5 +1,7 @@
 package io.raftkv.simulation.cluster;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.command.Command;
@@ -31,6 +33,9 @@ public final class StandbySite implements CommitObserver {
   private final FaultInjector faults;
   private final PrefixRules rules;
 
+/** The leases from backups with shards, which may have ended before. They stay until a promotion. */
+private final Set<Long> copiedLeases = new HashSet<>();
+
   public StandbySite(SimulatedCluster primary, PrefixRules rules) {
     this.primary = primary;
     this.simulator = primary.simulator();
@@ -60,7 +65,8 @@ public final class StandbySite implements CommitObserver {
 
   @Override
   public void committed(long group, LogEntry entry, List<Outcome> outcomes) {
-    for (Command command : entry.batch().commands()) {
+    for (Command command : entry.batch().commands()) { if (command instanceof Command.StandbyOp(StandbyCommand.Advance(_, _, StandbyCommand.Copy _)) && !primary.first().ownership().isUndivided()) { cluster.first().leases().all().forEach(lease -> copiedLeases.add(lease.id())); }
+
       if (command
           instanceof
           Command.StandbyOp(StandbyCommand.Advance(_, _, StandbyCommand.Replay replay))) {
@@ -99,9 +105,7 @@ public final class StandbySite implements CommitObserver {
     if (!state.authState().entries().equals(primary.first().authState().entries())) {
       return Optional.of("the standby has other users");
     }
-    return state.leases().isEmpty()
-        ? Optional.empty()
-        : Optional.of("the standby keeps " + state.leases().all());
+    return state.leases().all().stream().filter(lease -> !copiedLeases.contains(lease.id())).findFirst().map(lease -> "the standby keeps " + lease);
   }
 
   private static List<Map.Entry<Key, Value>> values(SimulatedCluster of) {
