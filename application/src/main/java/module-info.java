@@ -36,6 +36,10 @@ module io.raftkv.application {
       io.raftkv.benchmarks,
       io.raftkv.bootstrap,
       io.raftkv.testkit;
+  exports io.raftkv.application.archive to
+      io.raftkv.bootstrap,
+      io.raftkv.bootstrap.tools,
+      io.raftkv.testkit;
   exports io.raftkv.application.backup to
       io.raftkv.bootstrap,
       io.raftkv.bootstrap.tools,

@@ -1,5 +1,7 @@
 package io.raftkv.application.backup;
 
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Snapshots;
@@ -35,7 +37,7 @@ public final class StoreBackups {
   private final RetentionPolicy policy;
   private final InstantSource clock;
   private final StoreIdentity identity;
-  private final RandomGenerator random;
+  private final RandomGenerator random; private final @Nullable BackupCatalog catalog;
 
   /**
    * The names of failed backups that may exist all the same, because a backup store can carry out a
@@ -73,7 +75,14 @@ public final class StoreBackups {
       Snapshots snapshots,
       RetentionPolicy policy,
       Environment environment,
-      StoreIdentity identity) {
+      StoreIdentity identity) { this(target, format, snapshots, policy, environment, identity, null); }
+
+/**
+ * Works as the other constructor.
+ *
+ * @param catalog null if there is no continuous backup
+ */
+public StoreBackups(BackupStore target, BackupFormat format, Snapshots snapshots, RetentionPolicy policy, Environment environment, StoreIdentity identity, @Nullable BackupCatalog catalog) { this.catalog = catalog;
     this.target = target;
     this.format = format;
     this.snapshots = snapshots;
@@ -132,7 +141,7 @@ public final class StoreBackups {
     return switch (snapshots.backup(Runnable::run).join()) {
       case BackupReply.Refused(Refusal why) -> refused(why);
       case BackupReply.Failed(String reason) -> new Result.Refused(reason);
-      case BackupReply.Opened(var snapshot, InputStream contents, Refusal doubt, _) -> {
+      case BackupReply.Opened(var snapshot, InputStream contents, Refusal doubt, var position) -> {
         String mark = HexFormat.of().toHexDigits((short) random.nextInt());
         BackupName name =
             new BackupName(
@@ -149,7 +158,9 @@ public final class StoreBackups {
           if (doubt != null && list().stream().anyMatch(old -> old.revision() >= name.revision())) {
             yield new Result.Unneeded();
           }
-          yield new Result.Kept(name, keep(name.text(), contents, progress));
+          long bytes = keep(name.text(), contents, progress);
+if (catalog != null && position != null) { catalog.add(identity.id(), name, position); }
+yield new Result.Kept(name, bytes);
         } catch (Damaged damage) {
           yield new Result.Refused(
               "the snapshot "
@@ -234,10 +245,9 @@ public final class StoreBackups {
   public Cleared removeObsolete(BackupName taken) throws IOException {
     List<BackupName> backups = list();
     List<BackupName> obsolete =
-        policy.obsolete(
+        new ArrayList<>(policy.obsolete(
             backups.stream()
-                .filter(backup -> BackupName.BY_AGE.compare(backup, taken) <= 0)
-                .toList());
+                .filter(backup -> BackupName.BY_AGE.compare(backup, taken) <= 0).toList())); if (catalog != null && !obsolete.isEmpty()) { obsolete.removeAll(catalog.needed(taken.store())); }
     for (BackupName backup : obsolete) {
       target.remove(backup.text());
     }

@@ -48,7 +48,9 @@ public final class StoreIdentity {
     return name(known.getAsLong());
   }
 
-  /** Returns the first digits of an identity, or empty for {@link Command#NO_STORE_ID}. */
+  long id() { return known.getAsLong(); }
+
+/** Returns the first digits of an identity, or empty for {@link Command#NO_STORE_ID}. */
   public static Optional<String> name(long id) {
     return id == Command.NO_STORE_ID
         ? Optional.empty()

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.backup;
 
+import io.raftkv.application.port.backup.Encryptor;
 import io.raftkv.adapters.backup.AgeRecipients;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
@@ -14,7 +15,7 @@ import java.io.OutputStream;
  * encrypted with the master key, if the node encrypts its files. The snapshot is verified while it
  * is written, as a restore would verify it.
  */
-public record VerifiedFormat(AgeRecipients recipients, DataKeys keys) implements BackupFormat {
+public record VerifiedFormat(AgeRecipients recipients, DataKeys keys) implements BackupFormat, Encryptor {
   @Override
   public Encryption encryption() {
     if (!recipients.keys().isEmpty()) {
@@ -27,12 +28,14 @@ public record VerifiedFormat(AgeRecipients recipients, DataKeys keys) implements
   public void write(InputStream snapshot, OutputStream out)
       throws IOException, MalformedBytesException {
     try (OutputStream stored =
-        encryption() == Encryption.AGE ? recipients.encrypt(out) : keys.encryptBackup(out)) {
+        encrypt(out)) {
       verify(snapshot, stored);
     }
   }
 
-  private static void verify(InputStream snapshot, OutputStream copy)
+  @Override public OutputStream encrypt(OutputStream out) throws IOException { return encryption() == Encryption.AGE ? recipients.encrypt(out) : keys.encryptBackup(out); }
+
+private static void verify(InputStream snapshot, OutputStream copy)
       throws IOException, MalformedBytesException {
     var _ = SnapshotContents.read(snapshot, copy, (_, _, _, _) -> {});
   }

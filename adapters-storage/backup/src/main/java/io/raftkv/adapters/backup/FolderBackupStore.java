@@ -1,5 +1,10 @@
 package io.raftkv.adapters.backup;
 
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.util.Objects;
 import io.raftkv.application.port.backup.BackupStore;
 import java.io.BufferedOutputStream;
 import java.io.FileNotFoundException;
@@ -37,8 +42,11 @@ final class FolderBackupStore implements BackupStore {
   private static final Duration ABANDONED = Duration.ofDays(1);
 
   private final Path folder;
+private final @Nullable FolderBackupStore parent;
 
-  FolderBackupStore(Path folder) {
+FolderBackupStore(Path folder) { this(folder, null); }
+
+private FolderBackupStore(Path folder, @Nullable FolderBackupStore parent) { this.parent = parent;
     this.folder = folder;
   }
 
@@ -49,7 +57,7 @@ final class FolderBackupStore implements BackupStore {
 
   @Override
   public List<Stored> list() throws IOException {
-    List<Stored> found = new ArrayList<>();
+    List<Stored> found = new ArrayList<>(); if (isUncreated()) { return found; }
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
       for (Path entry : entries) {
         String name = entry.getFileName().toString();
@@ -66,13 +74,37 @@ final class FolderBackupStore implements BackupStore {
     return found;
   }
 
-  private static BasicFileAttributes attributes(Path file) throws IOException {
+  @Override
+public BackupStore folder(String name) { return new FolderBackupStore(folder.resolve(name), this); }
+
+@Override
+public List<String> names(String after) throws IOException {
+ if (isUncreated()) { return List.of(); }
+ try (Stream<Path> entries = Files.list(folder)) {
+  return entries.map(entry -> entry.getFileName().toString()).filter(name -> name.compareTo(after) > 0 && !name.endsWith(UNFINISHED)).sorted().toList();
+ } catch (UncheckedIOException e) { throw Objects.requireNonNull(e.getCause()); }
+}
+
+/** Returns whether this is an inner folder that does not exist yet, while the outermost one does. */
+private boolean isUncreated() {
+ return parent != null && Files.notExists(folder) && (Files.isDirectory(parent.folder) || parent.isUncreated());
+}
+
+private void create() throws IOException {
+ if (parent != null && isUncreated()) {
+  parent.create();
+  Files.createDirectories(folder);
+  parent.syncFolder();
+ }
+}
+
+private static BasicFileAttributes attributes(Path file) throws IOException {
     return Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
   }
 
   @Override
   public void write(String name, Content content) throws IOException {
-    removeAbandoned();
+    if (parent == null) { removeAbandoned(); } create();
     Path part = at(name + UNFINISHED);
     Files.deleteIfExists(part); // deletes a link itself, never its target
     try {
@@ -132,7 +164,15 @@ final class FolderBackupStore implements BackupStore {
 
   @Override
   public void remove(String name) throws IOException {
-    Files.deleteIfExists(at(name));
+    Path entry = at(name);
+if (parent != null && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+ try (DirectoryStream<Path> parts = Files.newDirectoryStream(entry, "*" + UNFINISHED)) {
+  for (Path part : parts) { Files.deleteIfExists(part); }
+ }
+}
+try { Files.deleteIfExists(entry); } catch (DirectoryNotEmptyException e) {
+ // Files that others have put there stay, and so does their folder.
+}
   }
 
   /** Returns the path of a file directly in the folder; other names are refused. */

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.backup;
 
+import java.util.Arrays;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;
@@ -22,13 +23,13 @@ final class MultipartUpload extends OutputStream {
   private static final int PART_BYTES = 8 << 20;
 
   /** The end of the name of each S3 Express bucket. Such buckets have neither MD5 nor locks. */
-  private static final String EXPRESS = "--x-s3";
+  static final String EXPRESS = "--x-s3";
 
   private final S3Client s3;
   private final String bucket;
   private final String key;
   private final List<CompletedPart> parts = new ArrayList<>();
-  private final byte[] part = new byte[PART_BYTES];
+  private byte[] part = new byte[0]; // grows, because most objects are small
   private int filled;
   private @Nullable String id;
   private boolean complete;
@@ -52,7 +53,8 @@ final class MultipartUpload extends OutputStream {
         sendPart();
       }
       int count = Math.min(length - done, PART_BYTES - filled);
-      System.arraycopy(from, offset + done, part, filled, count);
+      if (filled + count > part.length) { part = Arrays.copyOf(part, Math.clamp(2L * part.length, filled + count, PART_BYTES)); }
+System.arraycopy(from, offset + done, part, filled, count);
       filled += count;
       done += count;
     }

@@ -1,0 +1,96 @@
+package io.raftkv.application.archive;
+
+import java.time.Duration;
+import java.util.List;
+import io.raftkv.application.backup.BackupName;
+import java.io.IOException;
+import io.raftkv.application.port.backup.BackupStore;
+import io.raftkv.application.backup.BackupCatalog;
+import java.util.ArrayList;
+import java.util.Set;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.application.port.changelog.ChangeCodec;
+import java.util.HashSet;
+import java.time.InstantSource;
+/**
+ * Notes the positions of backups, and decides which backups and changes are kept. Thread-safe; every method blocks.
+ *
+ * @param window for how long each moment stays reachable
+ * @param clock the cluster's clock
+ */
+public record ArchiveCatalog(BackupStore backupStore, ChangeCodec codec, Duration window, InstantSource clock) implements BackupCatalog {
+  /** One backup stays for each such part of the window, so that the window's beginning can move on. */
+  private static final int WINDOW_PARTS = 7;
+
+  Archive archive(long storeId) {
+    return Archive.of(backupStore, codec, storeId);
+  }
+
+  @Override
+  public void add(long storeId, BackupName name, ChangePosition position) throws IOException {
+    archive(storeId).chains().getLast().add(new BaseBackup(name, storeId, position, clock.millis()));
+  }
+
+  @Override
+  public List<BackupName> needed(String store) throws IOException {
+    Archive archive = new Archive(backupStore, codec, store);
+    List<Chain> chains = archive.chains();
+    List<BackupName> needed = new ArrayList<>();
+    for (Chain chain : chains) {
+      if (chain.equals(chains.getLast()) || !hasExpired(chain)) {
+        Set<Long> parts = new HashSet<>();
+        for (BaseBackup backup : inWindow(archive, chain)) {
+          if (parts.add(backup.storedMillis() / Math.max(1, window.toMillis() / WINDOW_PARTS))) {
+            needed.add(backup.name());
+          }
+        }
+      }
+    }
+    return needed;
+  }
+
+  private long windowStart() {
+    return clock.millis() - window.toMillis();
+  }
+
+  private boolean hasExpired(Chain chain) throws IOException {
+    ChangeFile last = chain.last();
+    return last == null || last.millis() < windowStart();
+  }
+
+  /** Returns the last backup before the window and all later ones, from the first that the chain's files continue. */
+  private List<BaseBackup> inWindow(Archive archive, Chain chain) throws IOException {
+    List<BaseBackup> backups = new ArrayList<>(archive.backups(chain));
+    while (backups.size() > 1 && (backups.get(1).storedMillis() <= windowStart() || chain.seek(backups.getFirst().position()) == null)) {
+      backups.removeFirst();
+    }
+    return backups;
+  }
+
+  /** Returns some of the files that no moment of the window needs, in the order of their removal. */
+  List<Chain.Removal> obsolete(Archive archive) throws IOException {
+    List<Chain> chains = archive.chains();
+    List<Chain.Removal> removals = new ArrayList<>();
+    for (Chain chain : chains) {
+      if (chain.equals(chains.getLast()) || !hasExpired(chain)) {
+        List<BaseBackup> kept = inWindow(archive, chain);
+        ChangeFile first = kept.isEmpty() ? null : chain.seek(kept.getFirst().position());
+        if (first != null) {
+          BaseBackup oldest = kept.getFirst();
+          removals.addAll(chain.removalsOf(name -> name.takenAt().isBefore(oldest.name().takenAt()) && kept.stream().noneMatch(backup -> backup.name().equals(name))));
+          // An idle store has many files with one position, and the earlier ones prove the earlier times.
+          removals.addAll(chain.removalsBelow(first.number() - 1, oldest.storedMillis()));
+        }
+        break;
+      }
+      removals.addAll(chain.removalsOf(_ -> true));
+      removals.addAll(chain.removalsBelow(Long.MAX_VALUE, Long.MAX_VALUE));
+      if (chain.last() != null) {
+        break;
+      }
+      removals.add(chain.removalOfReason());
+      removals.add(new Chain.Removal(archive.folder(), Archive.chainName(chain.number())));
+    }
+    return removals;
+  }
+}

@@ -1,0 +1,110 @@
+package io.raftkv.application.archive;
+
+import java.io.FileNotFoundException;
+import java.util.List;
+import java.util.zip.CRC32C;
+import io.raftkv.application.port.backup.Encryptor;
+import java.io.IOException;
+import io.raftkv.application.port.MalformedBytesException;
+import java.io.InputStream;
+import io.raftkv.application.port.backup.BackupStore;
+import org.jspecify.annotations.Nullable;
+import java.io.OutputStream;
+import io.raftkv.application.port.backup.Decryptor;
+import java.nio.ByteBuffer;
+import io.raftkv.domain.changelog.ChangeBatch;
+import java.io.ByteArrayOutputStream;
+import io.raftkv.application.port.changelog.ChangeCodec;
+import io.raftkv.application.port.NewerFormatException;
+import java.io.ByteArrayInputStream;
+/**
+ * The bytes of the continuous backup's files, as docs/continuous-backup.md specifies them. The header is a batch
+ * without its records, and is never encrypted. The checksums cover the stored bytes, so they tell damage from a wrong key.
+ */
+record ArchiveFormat(ChangeCodec codec) {
+  private static final int MAGIC = 0x524B5643; // RKVC
+  private static final int SECTION_BYTES_MAX = 1 << 30;
+
+  /** Returns a file that has only a header. */
+  byte[] encodeHeader(ChangeBatch batch) {
+    return file(header(batch), new byte[0]);
+  }
+
+  byte[] encode(ChangeBatch batch, Encryptor encryptor) throws IOException {
+    byte[] plain = codec.encode(batch);
+    ByteArrayOutputStream body = new ByteArrayOutputStream(plain.length + plain.length / 256 + 1024);
+    try (OutputStream out = encryptor.encrypt(body)) {
+      out.write(plain);
+    }
+    return file(header(batch), body.toByteArray());
+  }
+
+  private byte[] header(ChangeBatch batch) {
+    return codec.encode(new ChangeBatch(batch.storeId(), batch.from(), batch.to(), batch.completeMillis(), batch.end(), List.of()));
+  }
+
+  private static byte[] file(byte[] header, byte[] body) {
+    ByteBuffer out = ByteBuffer.allocate(5 * Integer.BYTES + header.length + body.length).putInt(MAGIC);
+    out.putInt(header.length).putInt(checksum(header)).put(header);
+    return out.putInt(body.length).putInt(checksum(body)).put(body).array();
+  }
+
+  /**
+   * Reads a file.
+   *
+   * @param decryptor null to read only the header
+   */
+  ChangeBatch read(BackupStore folder, String name, @Nullable Decryptor decryptor) throws IOException {
+    String path = folder.describe() + "/" + name;
+    try (InputStream in = folder.read(name)) {
+      if (readInt(in) != MAGIC) {
+        throw new MalformedBytesException("it is no file of a continuous backup");
+      }
+      ChangeBatch header = codec.decodeBatch(ByteBuffer.wrap(section(in)));
+      if (decryptor == null) {
+        return header;
+      }
+      byte[] body = section(in);
+      if (in.readNBytes(1).length > 0) {
+        throw new MalformedBytesException("it has bytes behind its end");
+      }
+      try (InputStream plain = decryptor.decrypt(new ByteArrayInputStream(body), path)) {
+        return codec.decodeBatch(ByteBuffer.wrap(plain.readAllBytes()));
+      }
+    } catch (FileNotFoundException e) {
+      throw new BrokenChainException(path + " is missing");
+    } catch (NewerFormatException e) {
+      throw new IOException(e.in(path).getMessage(), e);
+    } catch (MalformedBytesException e) {
+      throw new BrokenChainException(path + " is damaged: " + e.getMessage());
+    }
+  }
+
+  private static byte[] section(InputStream in) throws IOException, MalformedBytesException {
+    int length = readInt(in);
+    int expected = readInt(in);
+    byte[] bytes = readBytes(in, length);
+    if (checksum(bytes) != expected) {
+      throw new MalformedBytesException("its checksum is wrong");
+    }
+    return bytes;
+  }
+
+  private static int readInt(InputStream in) throws IOException, MalformedBytesException {
+    return ByteBuffer.wrap(readBytes(in, Integer.BYTES)).getInt();
+  }
+
+  private static byte[] readBytes(InputStream in, int length) throws IOException, MalformedBytesException {
+    byte[] bytes = in.readNBytes(Math.clamp(length, 0, SECTION_BYTES_MAX));
+    if (bytes.length != length) {
+      throw new MalformedBytesException("it ends too early");
+    }
+    return bytes;
+  }
+
+  private static int checksum(byte[] bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes);
+    return (int) crc.getValue();
+  }
+}

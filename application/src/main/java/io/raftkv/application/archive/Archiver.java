@@ -1,0 +1,248 @@
+package io.raftkv.application.archive;
+
+import java.time.Duration;
+import io.raftkv.application.port.ServerLog;
+import java.util.List;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import io.raftkv.application.api.admin.Backups;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import io.raftkv.application.port.Environment;
+import org.jspecify.annotations.Nullable;
+import java.util.Collections;
+import io.raftkv.application.port.backup.Encryptor;
+import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.domain.command.Command;
+import java.util.function.Function;
+import io.raftkv.domain.changelog.ChangeBatch;
+import java.util.concurrent.CompletableFuture;
+/**
+ * Copies the change log to the backup store while this node leads. It only reads the store's history, so no write waits
+ * for it. One thread calls {@link #run} once in a {@link #PERIOD}; any thread may call the methods of {@link Backups}.
+ */
+public final class Archiver implements Backups {
+  public static final Duration PERIOD = Duration.ofMillis(400);
+
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration MAINTENANCE = Duration.ofMinutes(1);
+  private static final Duration BACKUP_PAUSE_MIN = Duration.ofSeconds(5);
+  private static final Duration BACKUP_PAUSE_MAX = Duration.ofMinutes(30);
+  private static final int READS_IN_RUN = 8;
+  private static final int REMOVALS_IN_RUN = 16;
+
+  private final ArchiveCatalog catalog;
+  private final ChangeLog changes;
+  private final Encryptor encryptor;
+  private final Backups backups;
+  private final Supplier<OptionalLong> leaderTerm;
+  private final Environment environment;
+  private final ServerLog log;
+  private final Function<IOException, String> reasons;
+  private final Deque<Chain.Removal> removals = new ArrayDeque<>();
+  private OptionalLong term = OptionalLong.empty();
+  private long storeId;
+  private @Nullable ChainWriter writer;
+  private @Nullable CompletableFuture<State> backup;
+  private Duration backupPause = BACKUP_PAUSE_MIN;
+  private long backupNanos;
+  private long retryNanos;
+  private long maintenanceNanos;
+  private volatile long leadsSinceMillis;
+  private volatile long storedMillis;
+  private volatile @Nullable String failure;
+
+  /**
+   * Creates the archiver of a node.
+   *
+   * @param backups takes full backups, and adds them to the catalog
+   * @param leaderTerm returns the term in which this node leads the first group; empty if it does not lead
+   * @param reasons describes an error of the backup store for people
+   */
+  public Archiver(ArchiveCatalog catalog, ChangeLog changes, Encryptor encryptor, Backups backups, Supplier<OptionalLong> leaderTerm, Environment environment, ServerLog log, Function<IOException, String> reasons) {
+    this.catalog = catalog;
+    this.changes = changes;
+    this.encryptor = encryptor;
+    this.backups = backups;
+    this.leaderTerm = leaderTerm;
+    this.environment = environment;
+    this.log = log;
+    this.reasons = reasons;
+    backupNanos = environment.scheduler().nanoTime();
+    retryNanos = backupNanos;
+  }
+
+  @Override
+  public State state() {
+    return backups.state().with(progress());
+  }
+
+  @Override
+  public CompletableFuture<State> takeNow() {
+    return backups.takeNow().thenApply(state -> state.with(progress()));
+  }
+
+  /** Returns how far the continuous backup is. Thread-safe. */
+  public Continuous progress() {
+    long stored = storedMillis;
+    long since = leadsSinceMillis;
+    return since == 0 ? new Continuous(false, 0, 0, null) : new Continuous(true, stored, Math.max(0, catalog.clock().millis() - (stored == 0 ? since : stored)), failure);
+  }
+
+  /** Does what is due. Blocks. */
+  public void run() {
+    step(false);
+    if (writer != null && failure == null) {
+      maintain(writer.chain());
+    }
+  }
+
+  /** Stores all changes so far, before the node stops. Blocks. */
+  public void flush() {
+    step(true);
+  }
+
+  private void step(boolean force) {
+    OptionalLong current = leaderTerm.get();
+    if (!current.equals(term)) {
+      term = current;
+      writer = null;
+      failure = null;
+      storedMillis = 0;
+      leadsSinceMillis = term.isPresent() ? catalog.clock().millis() : 0;
+      removals.clear();
+      maintenanceNanos = after(MAINTENANCE);
+    }
+    try {
+      if (writer == null && term.isPresent() && isPast(retryNanos)) {
+        writer = resume();
+      }
+      for (int i = 0; i < READS_IN_RUN && writer != null; i++) {
+        if (!copy(writer, force)) {
+          break;
+        }
+      }
+    } catch (IOException e) {
+      failed(reasons.apply(e));
+    }
+  }
+
+  /** Returns a writer at the end of the newest chain; null if the chain needs a backup first. */
+  private @Nullable ChainWriter resume() throws IOException {
+    storeId = changes.storeId();
+    if (storeId == Command.NO_STORE_ID) {
+      failed("the store has no identity yet");
+      return null;
+    }
+    Archive archive = catalog.archive(storeId);
+    Chain chain = archive.chains().getLast();
+    ChangeFile last = chain.last();
+    if (last != null) {
+      try {
+        return new ChainWriter(chain, last, chain.header(last), encryptor, environment);
+      } catch (BrokenChainException e) {
+        beginChainAfter(chain, String.valueOf(e.getMessage()));
+        return null;
+      }
+    }
+    List<BaseBackup> bases = archive.backups(chain);
+    if (bases.isEmpty()) {
+      requestBackup();
+      return null;
+    }
+    BaseBackup base = bases.getLast();
+    ChangeBatch start = new ChangeBatch(storeId, base.position(), base.position(), base.name().takenAt().toEpochMilli(), ChangeBatch.End.PARTIAL, List.of());
+    return new ChainWriter(chain, null, start, encryptor, environment);
+  }
+
+  /** Reads one batch, and stores a file if one is due. Returns whether more records are waiting. */
+  private boolean copy(ChainWriter to, boolean force) throws IOException {
+    ChangeLog.Reply reply = to.isFull() ? null : changes.read(storeId, to.position());
+    boolean hasMore = reply == null;
+    if (reply instanceof ChangeLog.Reply.Read(ChangeBatch batch)) {
+      to.add(batch);
+      hasMore = batch.end() == ChangeBatch.End.PARTIAL && !batch.records().isEmpty();
+    }
+    if (!leaderTerm.get().equals(term) || !(force || isPast(retryNanos))) {
+      return false;
+    }
+    to.store(force || reply instanceof ChangeLog.Reply.Gap);
+    storedMillis = to.storedMillis();
+    if (reply instanceof ChangeLog.Reply.Gap(String why)) {
+      writer = null;
+      if (to.hasFiles()) {
+        beginChainAfter(to.chain(), why);
+      } else {
+        requestBackup();
+      }
+    } else if (reply instanceof ChangeLog.Reply.Unavailable(String why)) {
+      failed(why);
+    } else if (failure != null) {
+      failure = null;
+      log.info(Archiver.class, "The continuous backup writes to " + to.chain().folder().describe());
+    }
+    return hasMore;
+  }
+
+  private void beginChainAfter(Chain ended, String why) throws IOException {
+    catalog.archive(storeId).chain(ended.number() + 1).create(why);
+    log.warn(Archiver.class, "The continuous backup has a gap, and continues after a new full backup: " + why);
+    requestBackup();
+  }
+
+  /** Requests a full backup. The pause doubles while requests follow each other closely. */
+  private void requestBackup() {
+    failure = "it waits for a full backup";
+    retryNanos = after(RETRY);
+    if ((backup == null || backup.isDone()) && isPast(backupNanos)) {
+      if (isPast(backupNanos + BACKUP_PAUSE_MAX.toNanos())) {
+        backupPause = BACKUP_PAUSE_MIN;
+      }
+      backup = backups.takeNow();
+      backupNanos = after(backupPause);
+      backupPause = Collections.min(List.of(backupPause.multipliedBy(2), BACKUP_PAUSE_MAX));
+    }
+  }
+
+  /** Checks that the chain is still of use, and removes a few old files. */
+  private void maintain(Chain chain) {
+    try {
+      if (removals.isEmpty() && isPast(maintenanceNanos)) {
+        maintenanceNanos = after(MAINTENANCE);
+        Archive archive = catalog.archive(storeId);
+        if (archive.chains().getLast().number() != chain.number()) {
+          writer = null; // a deposed leader has begun another chain, which gets the next backups
+        } else if (archive.backups(chain).isEmpty()) {
+          requestBackup();
+        } else {
+          removals.addAll(catalog.obsolete(archive));
+        }
+      }
+      long endNanos = after(PERIOD);
+      for (int i = 0; i < REMOVALS_IN_RUN && !removals.isEmpty() && !isPast(endNanos); i++) {
+        Chain.Removal removal = removals.remove();
+        removal.folder().remove(removal.name());
+      }
+    } catch (IOException e) {
+      removals.clear();
+      log.warn(Archiver.class, "Old files of the continuous backup cannot be removed: " + reasons.apply(e));
+    }
+  }
+
+  private void failed(String why) {
+    if (failure == null) {
+      log.warn(Archiver.class, "The continuous backup falls behind, and tries again: " + why);
+    }
+    failure = why;
+    retryNanos = after(RETRY);
+  }
+
+  private long after(Duration pause) {
+    return environment.scheduler().nanoTime() + pause.toNanos();
+  }
+
+  private boolean isPast(long nanos) {
+    return environment.scheduler().nanoTime() - nanos >= 0;
+  }
+}

@@ -1,0 +1,10 @@
+package io.raftkv.application.archive;
+
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.application.backup.BackupName;
+/**
+ * A full backup whose place in the change log is known.
+ *
+ * @param storedMillis the time after the backup was stored; the backup has no later write
+ */
+public record BaseBackup(BackupName name, long storeId, ChangePosition position, long storedMillis) {}

@@ -1,0 +1,219 @@
+package io.raftkv.application.archive;
+
+import java.io.FileNotFoundException;
+import java.util.List;
+import io.raftkv.application.backup.BackupName;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.Set;
+import java.nio.charset.StandardCharsets;
+import io.raftkv.application.port.backup.Decryptor;
+import org.jspecify.annotations.Nullable;
+import java.io.InputStream;
+import io.raftkv.application.port.backup.BackupStore;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.Comparator;
+import java.util.regex.Pattern;
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangePosition;
+import java.util.HashSet;
+/**
+ * A folder with an unbroken part of the change log, and with the positions of the backups from that time. The files lie
+ * in blocks, which are folders, so that no listing is long. Thread-safe; every method blocks.
+ *
+ * @param number the chain's place among those of its store, from 1
+ */
+record Chain(long number, BackupStore folder, ArchiveFormat format) {
+  private static final int BLOCK_FILES = 1_000;
+  private static final Pattern BLOCK = Pattern.compile("[0-9]{12}");
+  private static final String POSITION = ".position";
+  private static final String REASON = "reason.txt";
+  private static final int REASON_BYTES_MAX = 1_000;
+
+  /** The removal of a file, or of an empty folder. */
+  record Removal(BackupStore folder, String name) {}
+
+  /** A test that reads the backup store. */
+interface Probe<T> {
+    boolean test(T element) throws IOException;
+  }
+
+  /** Creates the chain, and notes why the previous one has ended. */
+  void create(String reason) throws IOException {
+    folder.write(REASON, out -> out.write(reason.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  String reason() throws IOException {
+    try (InputStream in = folder.read(REASON)) {
+      return new String(in.readNBytes(REASON_BYTES_MAX), StandardCharsets.UTF_8).replaceAll("\\p{Cc}", " ");
+    } catch (FileNotFoundException e) {
+      return "the reason is not known";
+    }
+  }
+
+  void add(BaseBackup backup) throws IOException {
+    byte[] bytes = format.encodeHeader(new ChangeBatch(backup.storeId(), backup.position(), backup.position(), backup.storedMillis(), ChangeBatch.End.CURRENT, List.of()));
+    folder.write(backup.name().text() + POSITION, out -> out.write(bytes));
+  }
+
+  /** Returns those of the existing backups that belong to this chain, oldest first. */
+  List<BaseBackup> backups(List<BackupName> existing, Consumer<String> damage) throws IOException {
+    Set<String> names = new HashSet<>(folder.names(""));
+    List<BaseBackup> backups = new ArrayList<>();
+    for (BackupName name : existing) {
+      if (names.contains(name.text() + POSITION)) {
+        try {
+          ChangeBatch header = format.read(folder, name.text() + POSITION, null);
+          backups.add(new BaseBackup(name, header.storeId(), header.to(), header.completeMillis()));
+        } catch (BrokenChainException e) {
+          damage.accept(String.valueOf(e.getMessage()));
+        }
+      }
+    }
+    backups.sort(Comparator.comparingLong((BaseBackup backup) -> backup.position().first().index()).thenComparingLong(backup -> backup.position().revision()).thenComparingLong(BaseBackup::storedMillis));
+    return backups;
+  }
+
+  void write(ChangeFile file, byte[] bytes) throws IOException {
+    block(file.number()).write(file.text(), out -> out.write(bytes));
+  }
+
+  ChangeBatch header(ChangeFile file) throws IOException {
+    return format.read(block(file.number()), file.text(), null);
+  }
+
+  ChangeBatch read(ChangeFile file, Decryptor decryptor) throws IOException {
+    return format.read(block(file.number()), file.text(), decryptor);
+  }
+
+  /** Returns the message for a file whose parent is gone. */
+  String missingBefore(ChangeFile file) {
+    return "the file before " + block(file.number()).describe() + "/" + file.text() + " is missing";
+  }
+
+  private BackupStore block(long fileNumber) {
+    return folder.folder(ChangeFile.prefix(fileNumber - fileNumber % BLOCK_FILES));
+  }
+
+  private List<Long> blocks() throws IOException {
+    return folder.names("").stream().filter(BLOCK.asMatchPredicate()).map(Long::valueOf).toList();
+  }
+
+  /** Returns the files from this number to the end of its block, with one request. */
+  List<ChangeFile> filesFrom(long first) throws IOException {
+    return block(first).names(ChangeFile.prefix(first)).stream().map(ChangeFile::parse).flatMap(Optional::stream).toList();
+  }
+
+  /** Returns the next files after this one, from one block; none if the file is the last. */
+  List<ChangeFile> filesAfter(ChangeFile file) throws IOException {
+    List<ChangeFile> files = filesFrom(file.number() + 1);
+    if (files.isEmpty()) {
+      for (long block : blocks()) {
+        if (files.isEmpty() && block > file.number()) {
+          files = filesFrom(block);
+        }
+      }
+    }
+    return files;
+  }
+
+  ChangeFile parent(ChangeFile file) throws IOException {
+    return filesFrom(Math.max(0, file.number() - 1)).stream().filter(file::continues).findFirst().orElseThrow(() -> new BrokenChainException(missingBefore(file)));
+  }
+
+  @Nullable ChangeFile last() throws IOException {
+    for (long block : blocks().reversed()) {
+      List<ChangeFile> files = filesFrom(block);
+      if (!files.isEmpty()) {
+        return files.getLast();
+      }
+    }
+    return null;
+  }
+
+  /** Returns all files in order, except those of deposed leaders that nobody has continued. */
+  List<ChangeFile> files() throws IOException {
+    List<ChangeFile> newestFirst = new ArrayList<>();
+    for (long block : blocks().reversed()) {
+      for (ChangeFile file : filesFrom(block).reversed()) {
+        int size = newestFirst.size();
+        if (size == 0 || newestFirst.getLast().number() != file.number()) {
+          newestFirst.add(file);
+        } else if (size > 1 && newestFirst.get(size - 2).continues(file)) {
+          newestFirst.set(size - 1, file);
+        }
+      }
+    }
+    return List.copyOf(newestFirst.reversed());
+  }
+
+  /** Returns the last file that a reader at this position may take; null if there is none. */
+  @Nullable ChangeFile seek(ChangePosition position) throws IOException {
+    Long block = lastMatch(blocks(), number -> position.covers(firstHeader(number).from()));
+    return block == null ? null : seek(filesFrom(block), position);
+  }
+
+  /** Works as the other method, among the given files. */
+  @Nullable ChangeFile seek(List<ChangeFile> files, ChangePosition position) throws IOException {
+    return lastMatch(files, file -> position.covers(header(file).from()));
+  }
+
+  private ChangeBatch firstHeader(long block) throws IOException {
+    for (ChangeFile file : filesFrom(block)) {
+      try {
+        return header(file);
+      } catch (BrokenChainException e) {
+        // The next file serves as well. A reader that needs this one reports the damage.
+      }
+    }
+    throw new BrokenChainException(block(block).describe() + " has no sound file");
+  }
+
+  /** Does a binary search that leaves out damaged elements. */
+  static <T> @Nullable T lastMatch(List<T> sorted, Probe<T> probe) throws IOException {
+    List<T> left = new ArrayList<>(sorted);
+    T match = null;
+    while (!left.isEmpty()) {
+      int middle = left.size() / 2;
+      try {
+        if (probe.test(left.get(middle))) {
+          match = left.get(middle);
+          left = left.subList(middle + 1, left.size());
+        } else {
+          left = left.subList(0, middle);
+        }
+      } catch (BrokenChainException e) {
+        left.remove(middle);
+      }
+    }
+    return match;
+  }
+
+  /** Returns the removals of the files before a number and a time, for the oldest block only. */
+  List<Removal> removalsBelow(long end, long endMillis) throws IOException {
+    List<Removal> removals = new ArrayList<>();
+    for (long block : blocks()) {
+      List<ChangeFile> files = filesFrom(block);
+      long lastOld = files.stream().filter(file -> file.number() < end && file.millis() < endMillis).mapToLong(ChangeFile::number).max().orElse(-1);
+      files.stream().filter(file -> file.number() <= lastOld).forEach(file -> removals.add(new Removal(block(block), file.text())));
+      if (!files.isEmpty() || block >= end) {
+        break;
+      }
+      removals.add(new Removal(folder, ChangeFile.prefix(block)));
+    }
+    return removals;
+  }
+
+  /** Returns the removals of the positions of these backups. */
+  List<Removal> removalsOf(Predicate<BackupName> isObsolete) throws IOException {
+    return folder.names("").stream()
+        .filter(name -> name.endsWith(POSITION) && BackupName.parse(name.replace(POSITION, "")).filter(isObsolete).isPresent())
+        .map(name -> new Removal(folder, name)).toList();
+  }
+
+  Removal removalOfReason() {
+    return new Removal(folder, REASON);
+  }
+}

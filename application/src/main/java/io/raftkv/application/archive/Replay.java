@@ -1,0 +1,69 @@
+package io.raftkv.application.archive;
+
+import java.util.List;
+import java.io.IOException;
+import io.raftkv.application.port.backup.Decryptor;
+import io.raftkv.domain.changelog.PositionTracker;
+import io.raftkv.domain.changelog.ChangeBatch;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import io.raftkv.domain.changelog.ChangeRecord;
+/** The way from a full backup to a later state. {@link RestorePoints} finds it. */
+public final class Replay {
+  private final Chain chain;
+  private final BaseBackup base;
+  private final List<ChangeFile> files;
+  private final Predicate<ChangeRecord> isWanted;
+  private final int recordsOfLast;
+  private final long millis;
+
+  /**
+   * Creates a replay of the wanted records of these files.
+   *
+   * @param recordsOfLast the number of records that count in the last file
+   */
+  Replay(Chain chain, BaseBackup base, List<ChangeFile> files, int recordsOfLast, Predicate<ChangeRecord> isWanted, long millis) {
+    this.chain = chain;
+    this.base = base;
+    this.files = files;
+    this.recordsOfLast = recordsOfLast;
+    this.isWanted = isWanted;
+    this.millis = millis;
+  }
+
+  public BaseBackup base() {
+    return base;
+  }
+
+  /** Returns the time of the resulting state, in milliseconds since the epoch. */
+  public long millis() {
+    return millis;
+  }
+
+  /** Returns whether no file follows those of this replay, so that a running store may still change its result. Blocks. */
+  public boolean endsWithNewestFile() throws IOException {
+    return files.isEmpty() ? chain.last() == null : chain.filesAfter(files.getLast()).isEmpty();
+  }
+
+  /**
+   * Passes the records that the backup lacks to the consumer, in order. Holds one file in memory. Blocks.
+   *
+   * @throws IOException if a file is damaged or missing; the message names it
+   */
+  public void run(Decryptor decryptor, Consumer<ChangeRecord> consumer) throws IOException {
+    PositionTracker tracker = new PositionTracker(base.position());
+    for (ChangeFile file : files) {
+      ChangeBatch batch = chain.read(file, decryptor);
+      if (batch.storeId() != base.storeId() || !tracker.position().covers(batch.from())) {
+        throw new BrokenChainException(chain.missingBefore(file));
+      }
+      int count = file.equals(files.getLast()) ? Math.min(recordsOfLast, batch.records().size()) : batch.records().size();
+      for (ChangeRecord record : batch.records().subList(0, count)) {
+        if (tracker.advance(record) && isWanted.test(record)) {
+          consumer.accept(record);
+        }
+      }
+      tracker.finish(batch);
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package io.raftkv.application.backup;
+
+import io.raftkv.domain.changelog.ChangePosition;
+import java.util.List;
+import java.io.IOException;
+/** The continuous backup's record of the full backups. Thread-safe; every method blocks. */
+public interface BackupCatalog {
+  /** Notes the place of a verified backup in the change log. */
+  void add(long storeId, BackupName name, ChangePosition position) throws IOException;
+
+  /** Returns the backups that must stay, whatever the {@link RetentionPolicy} says. */
+  List<BackupName> needed(String store) throws IOException;
+}

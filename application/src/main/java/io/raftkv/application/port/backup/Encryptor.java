@@ -1,0 +1,10 @@
+package io.raftkv.application.port.backup;
+
+import java.io.OutputStream;
+import java.io.IOException;
+/** Encrypts files as backups are encrypted, if they are. Thread-safe. */
+@FunctionalInterface
+public interface Encryptor {
+  /** Returns a stream that writes to {@code out}. The caller closes that stream. */
+  OutputStream encrypt(OutputStream out) throws IOException;
+}
