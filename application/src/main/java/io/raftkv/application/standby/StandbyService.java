@@ -35,7 +35,10 @@ public final class StandbyService implements Standby {
    */
   private static final Duration SWITCH_LAG_MAX = Duration.ofSeconds(10);
 
-  private static final Duration POLL = Duration.ofMillis(50);
+  /** The greatest age of the news that the primary is demoted. An idle continuous backup renews it every 10 s. */
+private static final Duration DEMOTION_AGE_MAX = Duration.ofSeconds(15);
+
+private static final Duration POLL = Duration.ofMillis(50);
 
   private final LocalReplicas groups;
   private final Group group;
@@ -182,12 +185,16 @@ public final class StandbyService implements Standby {
       return "the other site is not the primary any more, or has handed over to another standby";
     }
     long endNanos = groups.nanoTime() + SWITCH_TIMEOUT.toNanos();
-    String why = "its last writes have not arrived";
+    String why = "its last writes have not arrived"; long firstMillis = Long.MAX_VALUE;
     while (groups.nanoTime() - endNanos < 0) {
       try {
-        if (hasLastWrites(state.peer())) {
-          return null;
-        }
+        ChangeBatch batch = missing(state.peer());
+if (hasLastWrites(batch)) {
+ // A stalled backup may end with a demotion that was undone. Progress disproves that even if the clocks differ.
+ if (batch.completeMillis() > firstMillis || group.environment().clock().millis() - batch.completeMillis() < DEMOTION_AGE_MAX.toMillis()) { return null; }
+ firstMillis = batch.completeMillis();
+ why = "its continuous backup has stopped";
+}
       } catch (IOException e) {
         why = String.valueOf(e.getMessage());
       }
@@ -203,9 +210,7 @@ public final class StandbyService implements Standby {
                 + "; run kvcli standby demote there first");
   }
 
-  private boolean hasLastWrites(long primary) throws IOException {
-    ChangeBatch batch = missing(primary);
-    PositionTracker tracker = new PositionTracker(position(primary));
+  private boolean hasLastWrites(ChangeBatch batch) throws IOException { PositionTracker tracker = new PositionTracker(position(batch.storeId()));
     return batch.end() == ChangeBatch.End.FINAL
         && batch.records().stream().noneMatch(tracker::advance);
   }

@@ -1,5 +1,6 @@
 package io.raftkv.simulation;
 
+import io.raftkv.simulation.cluster.ContinuousBackup;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.snapshot.MergedState;
 import io.raftkv.simulation.clients.Workload;
@@ -122,7 +123,7 @@ final class Simulation {
     Workload workload =
         new Workload(clients, settings, cluster, judge, backup == null ? 0 : 1_000_000);
 
-    cluster.start(backup);
+    PrefixRules prefixes = new PrefixRules(simulator, judge.timeline(), settings.clockErrorMillis()); ContinuousBackup continuous = new ContinuousBackup(cluster, prefixes); cluster.start(backup);
     if (backup != null) {
       workload.checkRestoredFrom(backup);
     }
@@ -130,15 +131,14 @@ final class Simulation {
     simulator.every(Duration.ofMillis(20), rules::checkMemoryIfSuspect);
     workload.start();
     faults.start();
-    PrefixRules prefixes =
-        new PrefixRules(simulator, judge.timeline(), settings.clockErrorMillis());
+    
     Optional<StandbySite> standby =
         simulator.random().chance(0.6)
-            ? Optional.of(new StandbySite(cluster, prefixes))
+            ? Optional.of(new StandbySite(cluster, prefixes, continuous))
             : Optional.empty();
     standby.ifPresent(site -> site.start(clients));
     clients.sleep(backup == null ? WITH_FAULTS : AFTER_RESTORE);
-    faults.stop();
+    faults.stop(); continuous.stopFaults();
     standby.ifPresent(StandbySite::stopFaults);
     clients.sleep(Duration.ofSeconds(3));
     workload.stop();
@@ -150,7 +150,7 @@ final class Simulation {
         rules::lingering);
     workload.checkService();
     awaitEnd(LINGERING_MAX, workload::missing);
-    awaitEnd(SETTLING_MAX, () -> standby.flatMap(StandbySite::missing));
+    awaitEnd(SETTLING_MAX, () -> standby.flatMap(StandbySite::missing).or(continuous::missing));
     judge.finish();
     lastBackup = workload.lastBackup();
   }

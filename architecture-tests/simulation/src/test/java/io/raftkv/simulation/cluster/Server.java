@@ -193,7 +193,7 @@ public final class Server implements ReplicaFactory {
     return cluster.group(shard).removalCheck(process);
   }
 
-  private void log(
+  void log(
       ServerLog.Level level, Class<?> source, String message, @Nullable Throwable cause) {
     note(level + " " + source.getSimpleName() + ": " + message);
     if (cause != null) {
@@ -218,7 +218,7 @@ public final class Server implements ReplicaFactory {
     first.watches().start();
     startGroupTasks();
     startShardTasks();
-    process.start(this::joinWhileNoMember);
+    process.start(this::joinWhileNoMember); cluster.started(this);
     if (cluster.otherSite(process) != null) {
       repeat(StandbyFollower.PERIOD, follower::run);
     }
@@ -298,7 +298,7 @@ public final class Server implements ReplicaFactory {
   }
 
   /** Runs a task that may block again and again. */
-  private void repeat(Duration pause, Runnable task) {
+  void repeat(Duration pause, Runnable task) {
     process.start(
         () -> {
           while (process.isAlive()) {

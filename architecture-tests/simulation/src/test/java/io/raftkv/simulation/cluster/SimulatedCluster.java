@@ -1,5 +1,6 @@
 package io.raftkv.simulation.cluster;
 
+import java.util.function.Consumer;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.domain.key.Key;
@@ -32,7 +33,7 @@ public final class SimulatedCluster {
   private final Network network;
   private final SortedMap<String, Node> nodes = new TreeMap<>();
   private final SortedMap<Long, SimulatedGroup> groups = new TreeMap<>();
-  private final CommitObserver observer;
+  private final CommitObserver observer; private Consumer<Server> onStart = _ -> {};
   private @Nullable Function<SimulatedProcess, ChangeSource> otherSite;
 
   /** Creates nodes with empty disks, which are down. */
@@ -139,7 +140,12 @@ public final class SimulatedCluster {
     return keys;
   }
 
-  /** Names the other site for the servers that start from now on. */
+  /** Gives further tasks to the servers that start from now on. */
+void onStart(Consumer<Server> tasks) { onStart = tasks; }
+
+void started(Server server) { onStart.accept(server); }
+
+/** Names the other site for the servers that start from now on. */
   void connectTo(Function<SimulatedProcess, ChangeSource> site) {
     otherSite = site;
   }

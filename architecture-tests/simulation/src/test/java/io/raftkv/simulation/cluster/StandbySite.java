@@ -36,13 +36,13 @@ public final class StandbySite implements CommitObserver {
 /** The leases from backups with shards, which may have ended before. They stay until a promotion. */
 private final Set<Long> copiedLeases = new HashSet<>();
 
-  public StandbySite(SimulatedCluster primary, PrefixRules rules) {
+  public StandbySite(SimulatedCluster primary, PrefixRules rules, ContinuousBackup backup) {
     this.primary = primary;
     this.simulator = primary.simulator();
     this.rules = rules;
     this.cluster = new SimulatedCluster(simulator, primary.settings().ofStandby(), this, "s");
     this.faults = new FaultInjector(cluster);
-    cluster.connectTo(process -> new SimulatedPeerSite(process, primary));
+    cluster.connectTo(simulator.random().chance(0.3) ? backup::source : process -> new SimulatedPeerSite(process, primary));
   }
 
   /** Starts the cluster, and tells it to follow after a while. Does not block. */
