@@ -39,6 +39,9 @@ public final class StandbyFollower {
   /** The pause after a failed copy. Each attempt costs the primary a backup. */
   private static final Duration RETRY_COPY = Duration.ofSeconds(10);
 
+  static final String NO_SOURCE =
+      "the other site is not known; give all nodes of this cluster standby.peer or standby.from";
+
   private final LocalReplicas groups;
   private final Group group;
   private final @Nullable ChangeSource source;
@@ -64,10 +67,14 @@ public final class StandbyFollower {
     return problem;
   }
 
+  boolean hasSource() {
+    return source != null;
+  }
+
   /** Returns the other site. Thread-safe. */
   ChangeSource source() throws IOException {
     if (source == null) {
-      throw new IOException("standby.peer is not set; give it to all nodes of this cluster");
+      throw new IOException(NO_SOURCE);
     }
     return source;
   }

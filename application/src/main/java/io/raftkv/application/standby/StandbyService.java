@@ -108,6 +108,9 @@ private static final Duration POLL = Duration.ofMillis(50);
   }
 
   private @Nullable String beginToFollow(boolean discard) throws IOException {
+    if (!follower.hasSource()) {
+      return StandbyFollower.NO_SOURCE;
+    }
     if (!groups.map().live().isEmpty()) {
       return "a standby has no shards; start this cluster with empty folders";
     }
@@ -171,6 +174,9 @@ private static final Duration POLL = Duration.ofMillis(50);
 
   /** Demotes the primary, and waits until the leader has applied its last writes. */
   private @Nullable String takeLastWrites(StandbyState state) throws IOException {
+    if (!follower.hasSource()) {
+      return StandbyFollower.NO_SOURCE;
+    }
     ChangeBatch missing = missing(state.peer());
     if (!missing.records().isEmpty()
         && missing.end() == ChangeBatch.End.PARTIAL
