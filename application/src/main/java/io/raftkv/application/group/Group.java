@@ -205,11 +205,7 @@ public final class Group {
     GroupChanges changes =
         state.<@Nullable GroupChanges>betweenEntries(
             () -> stateMachine.changesAfter(id, place, bytesMax));
-    try {
-      return changes == null ? null : changes.inMemory();
-    } catch (UnreadableValueException e) {
-      return null; // it is damaged, or has left the history meanwhile
-    }
+    return changes == null ? null : changes.inMemory();
   }
 
   public Environment environment() {

@@ -1,5 +1,7 @@
 package io.raftkv.application.standby;
 
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.changelog.ChangeEvent;
@@ -37,8 +39,11 @@ import org.jspecify.annotations.Nullable;
 final class BaseCopy implements StateSink {
   private static final int SCAN_KEYS = 1_000;
 
+/** The steps that wait in memory. If they hold all differences, the standby stays usable until it has the whole backup. */
+private static final int WAITING_STEPS_MAX = 32;
+
   private final StateMachine own;
-  private final StandbySteps steps;
+  private final StandbySteps steps; private final ChangePosition position; private final long revision; private final Deque<StandbyCommand.Copy> waiting = new ArrayDeque<>();
   private final StateCheck check = new StateCheck();
   private final Set<Long> wantedLeases = new HashSet<>();
   private final List<ChangeEvent> leases = new ArrayList<>();
@@ -46,23 +51,22 @@ final class BaseCopy implements StateSink {
   private final Deque<KeyEntry> ownKeys =
       new ArrayDeque<>(); // the next ones after the backup's last key
   private @Nullable KeyRange unscanned = KeyRange.ALL;
-  private long bytes;
+  private long bytes; private boolean hasBegun;
 
-  private BaseCopy(StateMachine own, StandbySteps steps) {
+  private BaseCopy(StateMachine own, StandbySteps steps, ChangePosition position) { this.position = position;
+// The standby of a store with shards is ahead of it, and needs a new revision so that its watches end.
+long present = own.view().revision();
+this.revision = position.hasShards() || present > position.revision() ? Math.max(present + 1, position.revision()) : position.revision();
     this.own = own;
     this.steps = steps;
   }
 
   /** Copies the backup, and lets the standby follow from its position. */
   static void run(ChangeSource.Base base, StateMachine own, StandbySteps steps) throws IOException {
-    steps.take(
-        new StandbyCommand.BeginCopy(base.position().revision()),
-        StandbyState.Role.COPYING,
-        base.position(),
-        steps.state().completeMillis());
-    BaseCopy copy = new BaseCopy(own, steps);
+    BaseCopy copy = new BaseCopy(own, steps, base.position());
     try {
-      base.load(copy);
+if (steps.state().role() == StandbyState.Role.COPYING && !steps.hasRoom()) { copy.removeAllKeys(); }
+base.load(copy);
       copy.finish();
     } catch (UncheckedIOException e) {
       throw e.getCause();
@@ -95,11 +99,11 @@ final class BaseCopy implements StateSink {
         new TransferredKey.Content(
             value, version, createRevision, modRevision, deadlineMillis, lease);
     KeyEntry next = removeOwnKeysBefore(key);
-    if (next == null
-        || !next.key().equals(key)
-        || !ownKeys.remove().versioned().content().equals(content)) {
-      write(new TransferredKey(key, content));
-    }
+    VersionedValue known = next != null && next.key().equals(key) ? ownKeys.remove().versioned() : null;
+if (known == null || !known.content().equals(content)) {
+ boolean wouldGoBack = known != null && known.modRevision() >= modRevision && revision > position.revision();
+ write(new TransferredKey(key, wouldGoBack ? new TransferredKey.Content(value, version, createRevision, revision, deadlineMillis, lease) : content));
+}
   }
 
   @Override
@@ -145,7 +149,10 @@ final class BaseCopy implements StateSink {
     return next;
   }
 
-  private @Nullable KeyEntry nextOwnKey() {
+  /** Makes room after an attempt that has added the new keys before it has reached the old ones. */
+private void removeAllKeys() throws IOException { var _ = removeOwnKeysBefore(null); endStep(); takeWaiting(); }
+
+private @Nullable KeyEntry nextOwnKey() {
     if (ownKeys.isEmpty() && unscanned != null) {
       own.keySpace()
           .scan(
@@ -160,12 +167,12 @@ final class BaseCopy implements StateSink {
   }
 
   private void finish() throws IOException {
-    var _ = removeOwnKeysBefore(null);
-    flush();
+    if (steps.state().completeMillis() == 0 && own.authState().hasAdmin() && !check.authState().hasAdmin()) {
+ throw new IOException("the primary has no admin, so nobody could manage its standby; give both sites the same auth settings"); }
+var _ = removeOwnKeysBefore(null); endStep();
     own.leases().all().stream()
         .filter(lease -> !wantedLeases.contains(lease.id()))
-        .forEach(lease -> write(new ChangeEvent.LeaseEnded(lease.id())));
-    flush();
+        .forEach(lease -> write(new ChangeEvent.LeaseEnded(lease.id()))); endStep(); takeWaiting();
     for (var step = nextAmendment();
         !step.added().isEmpty() || !step.removed().isEmpty();
         step = nextAmendment()) {
@@ -194,22 +201,22 @@ final class BaseCopy implements StateSink {
   }
 
   private void makeRoom(int size) {
-    if (bytes + size > steps.bytesMax()) {
-      flush();
-    }
+    if (bytes + size > steps.bytesMax()) { endStep();
+try { if (hasBegun || waiting.size() >= WAITING_STEPS_MAX) { takeWaiting(); } } catch (IOException e) {
+ throw new UncheckedIOException(e); // passes through the reader of the backup
+} }
     bytes += size;
   }
 
-  private void flush() {
-    try {
-      if (bytes > 0) {
-        steps.take(new StandbyCommand.Copy(leases, keys));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e); // passes through the reader of the backup
-    }
-    leases.clear();
-    keys.clear();
-    bytes = 0;
-  }
+  private void endStep() {
+ if (bytes > 0) { waiting.add(new StandbyCommand.Copy(leases, keys)); }
+ leases.clear(); keys.clear(); bytes = 0; }
+
+private void takeWaiting() throws IOException {
+ if (!hasBegun) { begin(); }
+ while (!waiting.isEmpty()) { steps.take(waiting.remove()); } }
+
+private void begin() throws IOException {
+ steps.take(new StandbyCommand.BeginCopy(revision), StandbyState.Role.COPYING, position, steps.state().completeMillis());
+ hasBegun = true; }
 }

@@ -33,7 +33,7 @@ public final class StandbyService implements Standby {
   /**
    * A standby that is further behind does not stop its primary, because the outage would be long.
    */
-  private static final Duration SWITCH_LAG_MAX = Duration.ofSeconds(10);
+  private static final Duration SWITCH_LAG_MAX = Duration.ofSeconds(15);
 
   /** The greatest age of the news that the primary is demoted. An idle continuous backup renews it every 10 s. */
 private static final Duration DEMOTION_AGE_MAX = Duration.ofSeconds(15);
@@ -133,7 +133,8 @@ private static final Duration POLL = Duration.ofMillis(50);
             + base.position().revision()
             + "; take a newer backup there, or start this cluster with empty folders";
       }
-      return submit(
+      if (group.stateMachine().view().keys() > 0 && refusesWrites(base)) { return "the other site is a standby or demoted, so this cluster may have the newer keys; run this at the other site"; }
+return submit(
               0,
               new StandbyCommand.Follow(
                   base.storeId(), group.environment().secureRandom().nextLong(), discard))
@@ -142,7 +143,19 @@ private static final Duration POLL = Duration.ofMillis(50);
     }
   }
 
-  @Override
+  /** Reads to the end of the other site's changes. A site with too many for that counts as a primary. */
+private boolean refusesWrites(ChangeSource.Base base) throws IOException {
+ ChangePosition at = base.position();
+ long endNanos = groups.nanoTime() + SWITCH_TIMEOUT.toNanos() / 4;
+ while (groups.nanoTime() - endNanos < 0) {
+  ChangeBatch batch = read(base.storeId(), at);
+  if (batch.end() != ChangeBatch.End.PARTIAL) { return batch.end() != ChangeBatch.End.CURRENT; }
+  if (batch.records().isEmpty()) { var _ = group.environment().scheduler().after(POLL).join(); }
+  at = batch.to();
+ }
+ return false; }
+
+@Override
   public Reply promote(boolean force) {
     return run("This cluster is the primary", () -> becomePrimary(force));
   }
@@ -166,7 +179,7 @@ private static final Duration POLL = Duration.ofMillis(50);
         throw new IOException("the role of this cluster has changed meanwhile");
       }
     }
-    for (Shard shard : force ? groups.map().live() : List.<Shard>of()) {
+    for (Shard shard : groups.map().live()) {
       var _ = submit(shard.id(), new StandbyCommand.EndRole(StandbyState.Role.DEMOTED));
     }
     return null;
@@ -179,7 +192,7 @@ private static final Duration POLL = Duration.ofMillis(50);
     }
     ChangeBatch missing = missing(state.peer());
     if (!missing.records().isEmpty()
-        && missing.end() == ChangeBatch.End.PARTIAL
+        
         && group.environment().clock().millis() - state.completeMillis()
             > SWITCH_LAG_MAX.toMillis()) {
       return "this standby is over "
@@ -223,7 +236,9 @@ if (hasLastWrites(batch)) {
 
   private ChangeBatch missing(long primary) throws IOException {
     awaitCurrent();
-    return switch (follower.source().read(primary, position(primary))) {
+    return read(primary, position(primary)); }
+
+private ChangeBatch read(long primary, ChangePosition after) throws IOException { return switch (follower.source().read(primary, after)) {
       case ChangeLog.Reply.Read(ChangeBatch batch) -> batch;
       case ChangeLog.Reply.Gap(String why) -> throw new IOException(why);
       case ChangeLog.Reply.Unavailable(String why) -> throw new IOException(why);

@@ -23,8 +23,9 @@ public record ChangeBatch(
     /** The batch has all that the store had when it was asked. */
     CURRENT,
     /** The store is demoted, and the batch has its last writes. */
-    FINAL
-  }
+    FINAL,
+/** The store is a standby itself, and the batch has all that it had. */
+RELAYED }
 
   public ChangeBatch {
     records = List.copyOf(records);

@@ -1,5 +1,6 @@
 package io.raftkv.domain.mvcc;
 
+import java.util.function.Consumer;
 import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ public final class ChangeHistory {
   private long count; // of the kept revisions
   private final AtomicLong bytes = new AtomicLong(); // other threads only read it
   private final AtomicLong evicted = new AtomicLong();
-  private volatile long evictedAtMillis;
+  private volatile long evictedAtMillis; private Consumer<Changes> onEviction = _ -> {};
   private final CompactedChanges compacted = new CompactedChanges();
 
   /**
@@ -277,7 +278,10 @@ public final class ChangeHistory {
     }
   }
 
-  /** Drops the changes that exceed the limits. Apply thread only. */
+  /** Sets the listener for the changes that {@link #trim} drops. Apply thread only. */
+@DomainOnly public void onEviction(Consumer<Changes> listener) { onEviction = listener; }
+
+/** Drops the changes that exceed the limits. Apply thread only. */
   public void trim() {
     Retention retention = limits.get();
     while (floor + 1 < newest
@@ -285,7 +289,7 @@ public final class ChangeHistory {
       Changes oldest = at(floor + 1);
       if (oldest != null) {
         evictedAtMillis = oldest.atMillis();
-        evicted.incrementAndGet();
+        evicted.incrementAndGet(); onEviction.accept(oldest);
       }
       dropOldest();
     }

@@ -30,7 +30,7 @@ final class ChangeJournal {
   private static final int HISTORY_SHARE = 8;
   private static final int ENTRY_BYTES = 160;
 
-  /** The time for which readers still get a change that a client has compacted. */
+  /** The time for which readers still get a change that has left the history, if another eighth holds it. */
   private static final long GRACE_MILLIS = 10_000;
 
   /** The largest record. A message between nodes has 64 MiB at most. */
@@ -38,15 +38,14 @@ final class ChangeJournal {
 
   private final ChangeHistory history;
   private final NavigableMap<ChangeCursor, Entry> entries = new TreeMap<>(ChangeCursor.BY_ENTRY);
-  private final NavigableMap<Long, Changes> compacted = new TreeMap<>();
+  private final NavigableMap<Long, ChangeRecord> dropped = new TreeMap<>();
   private final Map<UUID, Long> prepared = new HashMap<>();
   private final List<ChangeEvent> events = new ArrayList<>(); // of the current command
   private ChangeCursor floor;
   private long revision;
   private long lastMillis;
   private long bytes;
-  private long compactedBytes;
-  private boolean hasReaders;
+  private long droppedBytes;
 
   /** A command that had events, or skipped revisions. */
   private record Entry(
@@ -98,36 +97,33 @@ final class ChangeJournal {
     }
     revision = revisionAfter;
     lastMillis = atMillis;
-    while (!compacted.isEmpty() && !isRecent(compacted.firstEntry().getValue())) {
-      compactedBytes -= bytesOf(compacted.pollFirstEntry().getValue());
-    }
-  }
+    trimDropped(); }
 
-  /** Keeps the recent changes up to this revision, before a command drops them from the history. */
-  void keepRecent(long upTo) {
-    Changes next = hasReaders ? history.at(upTo) : null;
-    while (next != null
-        && isRecent(next)
-        && compactedBytes < history.limitBytes() / HISTORY_SHARE) {
-      compactedBytes += compacted.put(next.revision(), next) == null ? bytesOf(next) : 0;
-      next = history.at(next.revision() - 1);
-    }
-  }
+/** Keeps the recent changes up to this revision, before a command drops them from the history. */
+void keepRecent(long upTo) {
+ for (Changes next = history.at(upTo); next != null; next = history.at(next.revision() - 1)) {
+  keepIfRecent(next);
+  if (!dropped.containsKey(next.revision())) { return; }
+ } }
 
-  private boolean isRecent(Changes changes) {
-    return Math.abs(lastMillis - changes.atMillis()) <= GRACE_MILLIS;
-  }
+/** A record lacks the replaced values, so a deletion that overflows the history takes little room here. */
+private void keepIfRecent(Changes changes) {
+ if (isRecent(changes.atMillis())) {
+  ChangeRecord record = record(changes);
+  droppedBytes += dropped.put(changes.revision(), record) == null ? record.approximateBytes() : 0;
+  trimDropped();
+ } }
 
-  private static long bytesOf(Changes changes) {
-    return changes.changes().stream().mapToLong(KeyChange::approximateBytes).sum();
-  }
+private void trimDropped() {
+ while (!dropped.isEmpty() && (droppedBytes > history.limitBytes() / HISTORY_SHARE || !isRecent(dropped.firstEntry().getValue().atMillis()))) { droppedBytes -= dropped.pollFirstEntry().getValue().approximateBytes(); } }
+
+private boolean isRecent(long millis) { return Math.abs(lastMillis - millis) <= GRACE_MILLIS; }
 
   /** Lets the journal begin after this entry, which has changed the state without records. */
   void restart(long index, long revisionAfter) {
     events.clear();
     entries.clear();
-    compacted.clear();
-    compactedBytes = 0;
+    dropped.clear(); droppedBytes = 0;
     bytes = 0;
     revision = revisionAfter;
     floor = ChangeCursor.afterEntry(revisionAfter, index);
@@ -159,17 +155,13 @@ final class ChangeJournal {
    */
   @Nullable GroupChanges read(
       long group, ChangeCursor from, long bytesMax, ChangeCursor now, ChangeBatch.End atEnd) {
-    hasReaders = true;
-    Changes last = changesAt(from.revision());
-    if (!from.covers(floor)
-        || !now.covers(from)
-        || (last != null
-            && from.revisionMillis() != 0
-            && last.atMillis() != from.revisionMillis())) {
+    history.onEviction(this::keepIfRecent); // a replica without readers saves that work
+long lastAt = millisOf(from.revision());
+if (!from.covers(floor) || !now.covers(from) || (lastAt != 0 && from.revisionMillis() != 0 && lastAt != from.revisionMillis())) {
       return null;
     }
     List<ChangeRecord> records = new ArrayList<>();
-    ChangeCursor at = from;
+    ChangeCursor at = from.max(new ChangeCursor(from.revision(), lastAt, 0, 0));
     long size = 0;
     for (Entry next = after(at); next != null || at.revision() < revision; next = after(at)) {
       if (size >= bytesMax) {
@@ -227,22 +219,14 @@ final class ChangeJournal {
   }
 
   private @Nullable ChangeRecord record(long group, long ofRevision) {
-    Changes changes = changesAt(ofRevision);
-    return changes == null
-        ? null
-        : new ChangeRecord(
-            group,
-            new ChangeCursor(ofRevision, changes.atMillis(), changes.index(), 0),
-            changes.atMillis(),
-            changes.author(),
-            changes.changes().stream().map(ChangeJournal::write).toList(),
-            List.of());
-  }
+    Changes changes = history.at(ofRevision);
+ChangeRecord found = changes == null ? dropped.get(ofRevision) : record(changes);
+return found == null || group == 0 ? found : new ChangeRecord(group, found.end(), found.atMillis(), found.author(), found.keys(), List.of()); }
 
-  private @Nullable Changes changesAt(long ofRevision) {
-    Changes kept = history.at(ofRevision);
-    return kept == null ? compacted.get(ofRevision) : kept;
-  }
+private static ChangeRecord record(Changes changes) { return new ChangeRecord(0, new ChangeCursor(changes.revision(), changes.atMillis(), changes.index(), 0), changes.atMillis(), changes.author(), changes.changes().stream().map(ChangeJournal::write).toList(), List.of()); }
+
+/** Returns the time of a revision; 0 if the history lacks it. */
+private long millisOf(long ofRevision) { Changes changes = history.at(ofRevision); return changes == null ? 0 : changes.atMillis(); }
 
   private static KeyWrite write(KeyChange change) {
     KeyWrite.Kind kind =

@@ -1,5 +1,6 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangePosition;
@@ -49,7 +50,9 @@ public final class StandbyRole {
     }
   }
 
-  void set(@Nullable StandbyState next) {
+  ChangeBatch.End endOfChanges() { if (is(StandbyState.Role.DEMOTED)) { return ChangeBatch.End.FINAL; } return refusesWrites() ? ChangeBatch.End.RELAYED : ChangeBatch.End.CURRENT; }
+
+void set(@Nullable StandbyState next) {
     state = next;
   }
 

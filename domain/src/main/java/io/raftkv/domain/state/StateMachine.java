@@ -244,7 +244,7 @@ public final class StateMachine {
   public @Nullable GroupChanges changesAfter(long group, ChangeCursor place, long bytesMax) {
     checkWhole();
     ChangeBatch.End end =
-        role.is(StandbyState.Role.DEMOTED) ? ChangeBatch.End.FINAL : ChangeBatch.End.CURRENT;
+        role.endOfChanges();
     ChangeCursor from =
         place.equals(ChangeCursor.NEW_GROUP) ? keys.journal().beginningOfGroup() : place;
     if (from == null) {

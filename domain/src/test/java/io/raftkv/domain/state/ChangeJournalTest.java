@@ -1,5 +1,6 @@
 package io.raftkv.domain.state;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -106,7 +107,6 @@ final class ChangeJournalTest {
 
   @Test
   void aReaderStillGetsWhatAClientHasJustCompactedOrSkipped() {
-    var _ = read(START, 1);
     List.of(
             put("a", 0),
             put("a", 0),
@@ -129,14 +129,14 @@ final class ChangeJournalTest {
     assertNull(primary.machine.changesAfter(0, START, 1));
 
     ChangeCursor later = read(ChangeCursor.afterEntry(0, 1_001), 1).to();
-    LongStream.rangeClosed(1, 1_001).forEach(_ -> primary.apply(put("a", 0)));
+    LongStream.rangeClosed(1, 2_000).forEach(_ -> primary.apply(put("a", 0)));
     assertNull(primary.machine.changesAfter(0, later, 1));
   }
 
   @Test
   void aPrimaryThatHasLostWritesHasAGapEvenAfterItHasUsedTheirRevisionsAgain() {
     primary.apply(put("lost", 0));
-    ChangeCursor seen = read(START, 1).to();
+    ChangeCursor seen = read(ChangeCursor.afterEntry(1, 1), 1).to(); // as after a backup
     LoggedState rolledBack = new LoggedState();
     assertNull(rolledBack.machine.changesAfter(0, seen, 1));
 
@@ -171,4 +171,14 @@ final class ChangeJournalTest {
         primary.apply(new Command.StandbyOp(new StandbyCommand.Demote(6))));
     assertEquals(ChangeBatch.End.FINAL, read(START, 1).end());
   }
+
+@Test void aDeletionThatOverflowsTheHistoryIsNoGap() {
+ Value large = Value.wrap(new byte[20_000]);
+ LongStream.range(0, 200).forEach(i -> primary.apply(new Command.Put(Key.of("k" + i), large, 0, Precondition.NONE)));
+ ChangeCursor before = read(START, 1 << 30).to();
+ primary.apply(put("last", 0));
+ LongStream.range(0, 200).forEach(i -> primary.apply(delete("k" + i)));
+
+ assertTrue(primary.machine.history().floor() > before.revision());
+ assertEquals(201, read(before, 1 << 30).records().size()); }
 }

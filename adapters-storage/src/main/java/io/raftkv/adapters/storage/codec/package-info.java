@@ -145,7 +145,7 @@
  * role     := roleKind:u8 (0 copying, 1 following, 2 demoted, 3 promoted)  peer:u64  token:u64
  *             (0 | 1 position)  completeMillis:i64
  * changeBatch := format:u8 (1)  storeId:u64  position (from)  position (to)  completeMillis:i64
- *             end:u8 (0 partial, 1 current, 2 final)  count:u32 record*
+ *             end:u8 (0 partial, 1 current, 2 final, 3 relayed)  count:u32 record*
  * position := count:u32 (group:u64 cursor)*  count:u32 (shard:u64 back:u8)*
  *             count:u32 (group:u64 transaction:u128)*     on its own, after format:u8 (1)
  * cursor   := revision:u64  revisionMillis:i64  index:u64  ordinal:u32

@@ -1,5 +1,8 @@
 package io.raftkv.application.shard.backup;
 
+import io.raftkv.application.api.admin.Cluster;
+import java.time.Duration;
+import java.util.Objects;
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.backup.StoreIdentity;
@@ -31,7 +34,9 @@ public final class MergedChangeLog implements ChangeLog {
   /** A batch has the size of this many of the entries that every group takes. */
   private static final int ENTRIES_IN_BATCH = 4;
 
-  private final LocalReplicas groups;
+  private static final Duration OTHER_NODE_TIMEOUT = Duration.ofSeconds(2);
+
+private final LocalReplicas groups;
 
   public MergedChangeLog(LocalReplicas groups) {
     this.groups = groups;
@@ -94,7 +99,7 @@ public final class MergedChangeLog implements ChangeLog {
                 group,
                 ShardLocator.byId(group, groups)
                     .readChanges(new ShardRequest.ReadChanges(cursor, bytesMax))));
-    unread.clear();
+    
     for (Map.Entry<Long, CompletableFuture<ShardResponse.Changed>> one : asked.entrySet()) {
       long group = one.getKey();
       ShardResponse.Changed response = one.getValue().join();
@@ -104,7 +109,7 @@ public final class MergedChangeLog implements ChangeLog {
         return new Reply.Unavailable(
             name + " cannot be read: " + Problems.of(response.refusal()).message());
       }
-      GroupChanges changes = response.changes();
+      ChangeCursor cursor = Objects.requireNonNull(unread.remove(group)); GroupChanges changes = response.changes() != null ? response.changes() : readElsewhere(new ShardRequest(group, new ShardRequest.ReadChanges(cursor, bytesMax)));
       if (changes == null) {
         return new Reply.Gap("the history of " + name + " no longer has all changes");
       }
@@ -115,4 +120,11 @@ public final class MergedChangeLog implements ChangeLog {
     }
     return null;
   }
+
+/** Asks all other nodes. A gap is costly, and a replica that has just loaded a snapshot has less than its peers. */
+private @Nullable GroupChanges readElsewhere(ShardRequest request) {
+ for (Cluster.Member member : groups.first().replication().cluster().lastReported()) {
+  if (member.responds() && !member.id().equals(groups.shardClient().nodeId()) && groups.shardClient().sendToNode(member.address(), request, OTHER_NODE_TIMEOUT).join() instanceof ShardResponse.Changed(GroupChanges changes, _) && changes != null) { return changes; }
+ }
+ return null; }
 }

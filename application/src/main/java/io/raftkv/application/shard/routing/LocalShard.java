@@ -1,5 +1,6 @@
 package io.raftkv.application.shard.routing;
 
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.KeyValueStore;
@@ -276,9 +277,13 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
             () ->
                 CompletableFuture.supplyAsync(
                     () ->
-                        new ShardResponse.Changed(
-                            group.changesAfter(id, request.after(), request.bytesMax()), null),
+                        changes(request),
                     groups.environment().scheduler().disk()),
             why -> new ShardResponse.Changed(null, why));
   }
+
+private ShardResponse.Changed changes(ShardRequest.ReadChanges request) {
+ try { return new ShardResponse.Changed(group.changesAfter(id, request.after(), request.bytesMax()), null); }
+ catch (UnreadableValueException e) { // otherwise the value is damaged, or has left the history
+ return new ShardResponse.Changed(null, e.isPassing() ? Refusal.OVERLOADED : null); } }
 }

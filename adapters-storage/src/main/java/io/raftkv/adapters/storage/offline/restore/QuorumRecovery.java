@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.offline.restore;
 
+import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
@@ -169,7 +170,9 @@ public final class QuorumRecovery {
           yield refused(
               "the store has shards, and one node may lack some: run raftkv recover --to-backup FILE with the data folders of all nodes that are left, and restore that file");
         }
-        Report report =
+        if (state.role().is(StandbyState.Role.COPYING)) { yield refused("this standby was copying its primary, so its keys are incomplete: let a new cluster follow"); }
+if (state.role().refusesWrites()) { notes.add("this was a standby or demoted; the recovered store takes writes, so demote the other site"); }
+Report report =
             new Report(
                 identity,
                 covered,

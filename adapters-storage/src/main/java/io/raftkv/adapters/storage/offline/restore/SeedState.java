@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.offline.restore;
 
+import io.raftkv.domain.state.StandbyRole;
 import io.raftkv.adapters.storage.recovery.RecoveryTarget;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
@@ -45,7 +46,9 @@ final class SeedState {
     return machine.ownership();
   }
 
-  AppliedState view() {
+  StandbyRole role() { return machine.role(); }
+
+AppliedState view() {
     return machine.view();
   }
 
