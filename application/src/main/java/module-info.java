@@ -17,6 +17,7 @@ module io.raftkv.application {
   exports io.raftkv.application.budget;
   exports io.raftkv.application.admission;
   exports io.raftkv.application.folder;
+  exports io.raftkv.application.undo;
   exports io.raftkv.application.syntax;
   exports io.raftkv.application.port;
   exports io.raftkv.application.port.auth;

@@ -4,6 +4,7 @@ import io.raftkv.application.admission.CallerShards;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
@@ -14,7 +15,6 @@ import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadFailure;
-import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.api.kv.Transaction;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.domain.access.AccessPolicy;
@@ -70,6 +70,7 @@ final class AuthorizingStore implements KeyValueStore {
   private @Nullable Denial authorize(KvRequest<?> request) {
     return switch (request) {
       case KvRequest.Get get -> denial(caller, Action.READ_KEYS, get.key());
+      case KvRequest.History history -> denial(caller, Action.READ_KEYS, history.key());
       case KvRequest.Scan _ -> roleDenial(Action.READ_KEYS);
       case KvRequest.Put put -> changeDenial(put.put().key(), put.put().precondition());
       case KvRequest.Delete delete -> changeDenial(delete.key(), delete.precondition());
@@ -87,7 +88,14 @@ final class AuthorizingStore implements KeyValueStore {
   private <R> CompletableFuture<R> forward(KvRequest<R> request) {
     return switch (request) {
       case KvRequest.Get get ->
-          request.futureOf(get, store.execute(get).thenApply(reply -> rechecked(get.key(), reply)));
+          request.futureOf(
+              get, store.execute(get).thenApply(reply -> rechecked(get, get.key(), reply)));
+      case KvRequest.History history ->
+          request.futureOf(
+              history,
+              store
+                  .execute(history)
+                  .thenApply(reply -> rechecked(history, history.key(), named(reply))));
       case KvRequest.Scan scan -> request.futureOf(scan, scanReadable(scan.query()));
       case KvRequest.Put put -> request.futureOf(put, forwardPut(put));
       case KvRequest.Delete delete ->
@@ -240,7 +248,13 @@ final class AuthorizingStore implements KeyValueStore {
     return parts;
   }
 
-  private ReadReply rechecked(Key key, ReadReply reply) {
+  private HistoryReply named(HistoryReply reply) {
+    return reply instanceof HistoryReply.Events events
+        ? events.named(id -> access.visibleName(caller, id))
+        : reply;
+  }
+
+  private <R> R rechecked(KvRequest.Read<R> read, Key key, R reply) {
     if (access.callers().isCurrent(caller)) {
       return reply;
     }
@@ -250,7 +264,7 @@ final class AuthorizingStore implements KeyValueStore {
               denied(Action.READ_KEYS, key, gone);
           case CallerRevalidator.Refreshed.Valid(Caller now) -> denial(now, Action.READ_KEYS, key);
         };
-    return why == null ? reply : new ReadFailure.Denied(why);
+    return why == null ? reply : read.denied(why);
   }
 
   /** Scans again if the auth state has changed, because the first result may show too much. */

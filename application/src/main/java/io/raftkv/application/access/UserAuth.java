@@ -33,6 +33,7 @@ import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.User;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.ShardMap;
@@ -41,6 +42,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Access control with users: authenticates and authorizes callers by the auth state that this node
@@ -367,6 +369,16 @@ public final class UserAuth implements AccessControl {
     return action == Action.COMPACT && new CallerShards(caller, shards()).mayCompact()
         ? Decision.ALLOWED
         : AccessPolicy.decide(caller.rights(), action);
+  }
+
+  /** Returns a user's name; null if the user is deleted, or outside the caller's root. */
+  @Nullable String visibleName(Caller caller, UUID id) {
+    AuthState state = authState.get();
+    User user = state.user(id);
+    Key own = caller.root();
+    Key root = state.rootOf(id);
+    boolean isVisible = own == null || (root != null && root.startsWith(own.toByteArray()));
+    return user != null && isVisible ? user.name() : null;
   }
 
   /** Returns the authorizing store, whose keys still include the caller's root prefix. */

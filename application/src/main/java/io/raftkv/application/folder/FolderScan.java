@@ -82,7 +82,8 @@ public final class FolderScan {
       List<KeyRange> ranges, long revision, ReadConsistency consistency, int keys, boolean counts) {
     scans++;
     return store.scan(
-        new PageQuery(ranges, revision, query.reverse(), keys, SCAN_BYTES, consistency, counts));
+        new PageQuery(ranges, revision, query.reverse(), keys, SCAN_BYTES, consistency, counts)
+            .at(query.atMillis()));
   }
 
   private CompletableFuture<PageReply> add(PageReply.Page page, PageReply.Page first) {

@@ -125,7 +125,10 @@ public final class KeyLocks implements Locks {
         switch (why) {
           case ReadFailure.Denied(Denial denial) -> new WriteReply.Denied(denial);
           case ReadFailure.Refused(Refusal refusal) -> new WriteReply.Refused(refusal);
-          case ReadFailure.Compacted _, ReadFailure.NotYet _ ->
+          case ReadFailure.Compacted _,
+              ReadFailure.NotYet _,
+              ReadFailure.TimeCompacted _,
+              ReadFailure.FutureTime _ ->
               new WriteReply.Refused(Refusal.TIMED_OUT); // compacted between two pages
         });
   }

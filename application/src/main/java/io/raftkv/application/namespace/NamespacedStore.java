@@ -44,7 +44,18 @@ final class NamespacedStore implements KeyValueStore {
               get,
               store.execute(
                   new KvRequest.Get(
-                      namespace.toStore(get.key()), get.revision(), get.consistency())));
+                      namespace.toStore(get.key()),
+                      get.revision(),
+                      get.consistency(),
+                      get.atMillis())));
+      case KvRequest.History history when namespace.hasRoomFor(history.key()) ->
+          request.futureOf(
+              history,
+              store.history(
+                  namespace.toStore(history.key()),
+                  history.before(),
+                  history.limit(),
+                  history.consistency()));
       case KvRequest.Put put when namespace.hasRoomFor(put.put().key()) ->
           request.futureOf(put, store.put(commands.put(put.put()), put.id()));
       case KvRequest.Delete delete when namespace.hasRoomFor(delete.key()) ->
@@ -62,6 +73,7 @@ final class NamespacedStore implements KeyValueStore {
           request.futureOf(txn, forward(txn));
       // One of the keys is too long with the root in front of it.
       case KvRequest.Get _,
+          KvRequest.History _,
           KvRequest.Put _,
           KvRequest.Delete _,
           KvRequest.SetTimeToLive _,

@@ -12,6 +12,7 @@ import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.command.Outcome;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 
@@ -141,6 +142,29 @@ public final class Problems {
     return switch (failure) {
       case ReadFailure.Compacted(long oldestRevision) -> compacted(oldestRevision);
       case ReadFailure.NotYet(long storeRevision) -> futureRevision(storeRevision);
+      case ReadFailure.TimeCompacted(long oldestMillis, long oldestRevision) ->
+          new Problem(
+              Kind.COMPACTED,
+              "compacted",
+              "the history does not reach back to that time; the oldest time that can be read is "
+                  + Instant.ofEpochMilli(oldestMillis)
+                  + ", and the oldest revision "
+                  + oldestRevision,
+              Map.of(
+                  "oldest_millis",
+                  Long.toString(oldestMillis),
+                  "oldest_revision",
+                  Long.toString(oldestRevision)));
+      case ReadFailure.FutureTime(long nowMillis) ->
+          new Problem(
+              Kind.FUTURE_REVISION,
+              "future_time",
+              "that time has not come yet; the store's clock shows "
+                  + Instant.ofEpochMilli(nowMillis));
+      case ReadFailure.Refused(Refusal why) when why == Refusal.UPGRADING ->
+          unavailable(
+              "upgrading",
+              "the keys are on a node whose version does not know this read; upgrade all, then retry");
       case ReadFailure.Denied(Denial why) -> of(why);
       case ReadFailure.Refused(Refusal why) -> of(why);
     };

@@ -94,7 +94,8 @@ final class MultiShardScan {
             Math.max(0, query.valueBytes() - bytes),
             query.consistency(),
             query.counts());
-    return new ReadRouter(groups, context).read(span.shard(), new KvRequest.Scan(here));
+    return new ReadRouter(groups, context)
+        .read(span.shard(), new KvRequest.Scan(here.at(query.atMillis())));
   }
 
   /** Returns the revision of the shard in which the next page begins. */

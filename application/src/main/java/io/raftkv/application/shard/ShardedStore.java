@@ -7,13 +7,13 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
-import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.ReadRouter;
 import io.raftkv.application.shard.routing.RetryBudget;
 import io.raftkv.application.shard.routing.ShardSpan;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.txn.TransactionCounts;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import java.util.concurrent.CompletableFuture;
 
@@ -38,7 +38,8 @@ final class ShardedStore implements KeyValueStore {
   @Override
   public <R> CompletableFuture<R> execute(KvRequest<R> request) {
     return switch (request) {
-      case KvRequest.Get get -> request.futureOf(get, readKey(get));
+      case KvRequest.Get get -> request.futureOf(get, readKey(get.key(), get));
+      case KvRequest.History history -> request.futureOf(history, readKey(history.key(), history));
       case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan));
       case KvRequest.DeleteRange delete when delete.deletion().atOnceKeys() == 0 ->
           request.futureOf(delete, new MultiShardDelete(router, delete).run());
@@ -50,10 +51,10 @@ final class ShardedStore implements KeyValueStore {
     };
   }
 
-  private CompletableFuture<ReadReply> readKey(KvRequest.Get get) {
+  private <R> CompletableFuture<R> readKey(Key key, KvRequest.Read<R> read) {
     return new RetryBudget(groups)
         .repeatWhileMoved(
-            get, () -> new ReadRouter(groups, context).read(groups.map().shardOf(get.key()), get));
+            read, () -> new ReadRouter(groups, context).read(groups.map().shardOf(key), read));
   }
 
   /** Reads the page, and begins anew if the shards change meanwhile. */

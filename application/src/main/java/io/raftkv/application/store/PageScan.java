@@ -26,11 +26,16 @@ final class PageScan {
 
   /** Reads the page. Needs no lock, and no write waits for it. */
   static PageReply run(StateMachine stateMachine, PageQuery query) {
+    return run(stateMachine, query, query.revision());
+  }
+
+  /** Works as the method above. A query that is not for the present is read at this revision. */
+  static PageReply run(StateMachine stateMachine, PageQuery query, long past) {
     while (true) {
       AppliedState view = stateMachine.view();
       KeyCounter counter = stateMachine.counter(); // read after the view: an install may replace it
       KeySpace keySpace = counter.keySpace();
-      long revision = query.revision() == 0 ? view.revision() : query.revision();
+      long revision = query.revision() == 0 ? view.revision() : past;
       if (revision > view.revision()) {
         return stateMachine.ownership().owns(query.ranges())
             ? new ReadFailure.NotYet(view.revision())

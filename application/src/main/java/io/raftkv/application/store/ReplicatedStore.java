@@ -5,6 +5,7 @@ import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
@@ -357,6 +358,7 @@ public final class ReplicatedStore implements KeyValueStore {
     return switch (request) {
       case KvRequest.Get get -> request.futureOf(get, readKey(get));
       case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan.query()));
+      case KvRequest.History history -> request.futureOf(history, readHistory(history));
       case KvRequest.Put put -> {
         counts.puts.increment();
         yield request.futureOf(put, submit(put.put(), put.id()));
@@ -467,6 +469,10 @@ public final class ReplicatedStore implements KeyValueStore {
 
   private CompletableFuture<ReadReply> readKey(KvRequest.Get get) {
     counts.gets.increment();
+    if (get.atMillis() != 0) {
+      return timedReads()
+          .read(get, List.of(KeyRange.of(get.key())), past -> versionAt(get.key(), past));
+    }
     boolean isNow = get.revision() == KvRequest.Get.NOW;
     CompletableFuture<ReadBarrier.Reached> barrier =
         isNow
@@ -519,7 +525,28 @@ public final class ReplicatedStore implements KeyValueStore {
         : new ReadReply.Found(versioned, view.revision());
   }
 
+  private TimedReads timedReads() {
+    return new TimedReads(this, stateMachine, groupCommit, environment);
+  }
+
+  private CompletableFuture<HistoryReply> readHistory(KvRequest.History request) {
+    return whenIntentsResolved(request.consistency(), List.of(KeyRange.of(request.key())))
+        .thenApplyAsync(
+            reached ->
+                reached.refusal() == null
+                    ? HistoryScan.run(stateMachine, request)
+                    : request.refused(reached.refusal()),
+            pool());
+  }
+
   private CompletableFuture<PageReply> readPage(PageQuery query) {
+    if (query.atMillis() != 0) {
+      return timedReads()
+          .read(
+              new KvRequest.Scan(query),
+              query.ranges(),
+              past -> PageScan.run(stateMachine, query, past));
+    }
     return whenIntentsResolved(
             query.consistency(), query.revision() == 0 ? query.ranges() : List.of())
         .thenApply(

@@ -2,6 +2,7 @@ package io.raftkv.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTransaction;
@@ -10,6 +11,8 @@ import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.Transaction;
+import io.raftkv.application.undo.Obstacle;
+import io.raftkv.application.undo.Revert;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
@@ -35,6 +38,9 @@ final class RequestAuthorizationTest {
       new Command.Put(KEY, Value.of("v"), Command.NO_DEADLINE, Precondition.NONE);
   private static final KvRequest.Scan SCAN =
       new KvRequest.Scan(new PageQuery(KeyRange.ALL, false, 9, 99, ReadConsistency.LINEARIZABLE));
+
+  private static final KvRequest.History HISTORY =
+      new KvRequest.History(KEY, Long.MAX_VALUE, 9, ReadConsistency.LINEARIZABLE);
 
   /** The requests that a reader of "own/" may not make, with the audit event of each. */
   private static final Map<KvRequest<?>, String> DENIED =
@@ -65,8 +71,9 @@ final class RequestAuthorizationTest {
 
   private final TestStore live =
       new TestStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system());
+  private final ScopedCallers callers = new ScopedCallers(live);
   private final KeyValueStore reader =
-      new ScopedCallers(live).store("reader", Role.READ, Scope.of(List.of(Key.of("own/"))));
+      callers.store("reader", Role.READ, Scope.of(List.of(Key.of("own/"))));
 
   @AfterEach
   void close() {
@@ -93,10 +100,41 @@ final class RequestAuthorizationTest {
   }
 
   @Test
+  void aHistoryNeedsTheRightToReadAndNamesOnlyUsersOfTheRoot() {
+    KeyValueStore outsider = callers.store("outsider", Role.WRITE, Scope.ALL);
+    KeyValueStore tenant = callers.store("tenant", Role.WRITE, Scope.rootedAt(Key.of("other/")));
+    var _ = outsider.put(PUT, null).join();
+    var _ = tenant.delete(Key.of("k"), Precondition.NONE, null).join();
+
+    assertEquals(HISTORY.denied(Denial.SCOPE), reader.execute(HISTORY).join());
+    assertEquals(List.of("DELETE tenant", "PUT outsider"), authors(outsider, KEY));
+    assertEquals(List.of("DELETE tenant", "PUT null"), authors(tenant, Key.of("k")));
+    assertEquals(List.of(), authors(tenant, KEY));
+  }
+
+  private static List<String> authors(KeyValueStore store, Key key) {
+    HistoryReply reply = store.history(key, Long.MAX_VALUE, 9, ReadConsistency.STALE).join();
+    return ((HistoryReply.Events) reply)
+        .events().stream().map(event -> event.kind() + " " + event.author()).toList();
+  }
+
+  @Test
+  void aRevertSkipsTheKeysOfOthers() {
+    KeyValueStore writer = callers.store("writer", Role.WRITE, Scope.of(List.of(Key.of("own/"))));
+    Command.Put own =
+        new Command.Put(Key.of("own/k"), Value.of("v"), Command.NO_DEADLINE, Precondition.NONE);
+
+    assertEquals(
+        new Revert.Result(Map.of(KEY, Obstacle.FORBIDDEN), null),
+        new Revert(writer, Runnable::run).run(List.of(PUT, own), _ -> 0).join());
+    assertEquals(List.of("PUT writer"), authors(reader, own.key()));
+  }
+
+  @Test
   void theTestsAboveCoverEachKindOfRequest() {
     assertEquals(
         records(KvRequest.class).collect(Collectors.toSet()),
-        Stream.concat(DENIED.keySet().stream(), Stream.of(SCAN))
+        Stream.concat(DENIED.keySet().stream(), Stream.of(SCAN, HISTORY))
             .map(Object::getClass)
             .collect(Collectors.toSet()));
   }

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
@@ -189,11 +190,17 @@ public final class MeteredStore implements KeyValueStore {
       case WriteReply write -> ofWrite(write);
       case ReadReply.Found _,
           PageReply.Page _,
+          HistoryReply.Events _,
           TxnReply.Done _,
           OrderedTxnReply.Done _,
           RangeDeletionReply.Done _ ->
           Status.SUCCESS;
-      case ReadReply.NotFound _, ReadFailure.Compacted _, ReadFailure.NotYet _ -> Status.NOT_FOUND;
+      case ReadReply.NotFound _,
+          ReadFailure.Compacted _,
+          ReadFailure.NotYet _,
+          ReadFailure.TimeCompacted _,
+          ReadFailure.FutureTime _ ->
+          Status.NOT_FOUND;
       case ReadFailure.Denied _ -> Status.DENIED;
       case ReadFailure.Refused _, OrderedTxnReply.Invalid _ -> Status.REFUSED;
       case TxnReply.Unread _, OrderedTxnReply.Unread _ -> Status.UNKNOWN;
@@ -206,7 +213,7 @@ public final class MeteredStore implements KeyValueStore {
 
   private static Operation operation(KvRequest<?> request) {
     return switch (request) {
-      case KvRequest.Get _ -> Operation.GET;
+      case KvRequest.Get _, KvRequest.History _ -> Operation.GET;
       case KvRequest.Scan _ -> Operation.SCAN;
       case KvRequest.Put _ -> Operation.PUT;
       case KvRequest.Delete _ -> Operation.DELETE;

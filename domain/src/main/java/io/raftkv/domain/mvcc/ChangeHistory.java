@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * in bytes, but the newest revision is always kept.
  */
 public final class ChangeHistory {
+  /** Stands for the time of a revision if nothing records it. It is later than all times. */
+  static final long UNDATED = Long.MAX_VALUE;
+
   private static final int CHUNK_BITS = 10;
   private static final int CHUNK = 1 << CHUNK_BITS;
 
@@ -28,6 +31,7 @@ public final class ChangeHistory {
 
   private volatile Kept all = new Kept(List.of(), 0, new Window(0, List.of()));
   private volatile long floor;
+  private volatile long floorMillis; // written before the floor, so never too early for a reader
   private long newest;
   private long count; // of the kept revisions
   private final AtomicLong bytes = new AtomicLong(); // other threads only read it
@@ -69,6 +73,7 @@ public final class ChangeHistory {
   /** Drops all changes. The next revision to add is {@code revision + 1}. Apply thread only. */
   @DomainOnly
   public void beginAt(long revision) {
+    floorMillis = revision == 0 ? 0 : UNDATED;
     floor = revision; // first, so that a reader that misses a revision sees the floor
     newest = revision;
     bytes.set(0);
@@ -182,6 +187,15 @@ public final class ChangeHistory {
       }
     }
     return found;
+  }
+
+  /** Returns the time of a kept revision or of the floor, and otherwise {@link #UNDATED}. */
+  long millisOf(long revision) {
+    Changes changes = at(revision);
+    if (changes != null) {
+      return changes.atMillis();
+    }
+    return revision == floor ? floorMillis : UNDATED;
   }
 
   /**
@@ -320,6 +334,7 @@ public final class ChangeHistory {
     List<Span> spans = now.earlier();
     Span span = spans.isEmpty() ? null : spans.getFirst();
     if (span != null && oldest > span.last()) {
+      floorMillis = UNDATED;
       floor = spans.size() > 1 ? spans.get(1).first() - 1 : now.begun();
       all = new Kept(List.copyOf(spans.subList(1, spans.size())), now.begun(), now.window());
       return;
@@ -327,6 +342,7 @@ public final class ChangeHistory {
     AtomicReferenceArray<@Nullable Changes> chunk =
         (span == null ? now.window() : span.window()).of(oldest);
     Changes dropped = chunk == null ? null : chunk.get(slot(oldest));
+    floorMillis = dropped == null ? UNDATED : dropped.atMillis();
     floor = oldest; // first, so that a reader that misses the changes sees the floor
     if (chunk != null && dropped != null) {
       Long moved = movedBytes.isEmpty() ? null : movedBytes.remove(oldest);

@@ -56,6 +56,11 @@ public final class KeySpace {
   private volatile long dropped;
   private volatile Counted counted = new Counted(TreeNode.Leaf.EMPTY, 0);
 
+  private volatile Start start = new Start(0, 0);
+
+  /** The revision at which the history last began anew, and a time by which it was reached. */
+  record Start(long revision, long millis) {}
+
   /** The keys as of a revision, for counts only: their versions may be newer. */
   record Counted(TreeNode root, long revision) {
     long count(KeyRange range) {
@@ -275,6 +280,23 @@ public final class KeySpace {
   @DomainOnly
   public void beginHistoryAt(long revision) {
     floor = revision;
+    start = new Start(revision, ChangeHistory.UNDATED);
+  }
+
+  /**
+   * Notes the replicated time if the history has just begun anew. No change records the time of
+   * that revision. Apply thread only.
+   */
+  @DomainOnly
+  public void dateHistory(long nowMillis) {
+    Start known = start;
+    if (known.millis() == ChangeHistory.UNDATED) {
+      start = new Start(known.revision(), nowMillis);
+    }
+  }
+
+  Start start() {
+    return start;
   }
 
   /** Refuses reads of earlier revisions, and lets {@link #compact} drop them. Apply thread only. */

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.wire;
 import static java.util.Map.entry;
 
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.OrderedTxnReply;
@@ -177,6 +178,9 @@ final class WireNames {
           entry(RangeDeletionReply.Stopped.class, "Stopped"),
           entry(ReadFailure.Compacted.class, "Compacted"),
           entry(ReadFailure.Denied.class, "Denied"),
+          entry(ReadFailure.FutureTime.class, "FutureTime"),
+          entry(ReadFailure.TimeCompacted.class, "TimeCompacted"),
+          entry(HistoryReply.Events.class, "Events"),
           entry(ReadFailure.NotYet.class, "NotYet"),
           entry(ReadFailure.Refused.class, "Refused"),
           entry(ReadReply.Found.class, "Found"),
@@ -208,6 +212,7 @@ final class WireNames {
           entry(KvRequest.Delete.class, "Delete"),
           entry(KvRequest.DeleteRange.class, "DeleteRange"),
           entry(KvRequest.Get.class, "Get"),
+          entry(KvRequest.History.class, "History"),
           entry(KvRequest.BumpRevision.class, "LeapAhead"),
           entry(KvRequest.Put.class, "Put"),
           entry(KvRequest.Txn.class, "Run"),
@@ -241,6 +246,7 @@ final class WireNames {
           entry(ShardResponse.Found.class, "Found"),
           entry(ShardResponse.Ownership.class, "Holds"),
           entry(ShardResponse.Keys.class, "Keys"),
+          entry(ShardResponse.History.class, "History"),
           entry(ShardResponse.Listed.class, "Listed"),
           entry(ShardResponse.NoResponse.class, "Lost"),
           entry(ShardResponse.Ran.class, "Ran"),

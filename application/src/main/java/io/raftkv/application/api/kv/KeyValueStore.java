@@ -131,6 +131,23 @@ public interface KeyValueStore {
     return execute(new KvRequest.Get(key, revision, consistency));
   }
 
+  /** Reads the value that the key had at a time, in milliseconds after the epoch. */
+  default CompletableFuture<ReadReply> getAtTime(
+      Key key, long atMillis, ReadConsistency consistency) {
+    return execute(new KvRequest.Get(key, KvRequest.Get.NOW, consistency, atMillis));
+  }
+
+  /**
+   * Reads the kept changes of the key, the newest first.
+   *
+   * @param before only changes below this revision are returned
+   * @param limit the greatest number of changes, at least 1
+   */
+  default CompletableFuture<HistoryReply> history(
+      Key key, long before, int limit, ReadConsistency consistency) {
+    return execute(new KvRequest.History(key, before, limit, consistency));
+  }
+
   /**
    * Reads a page of keys, all at one revision. The thread that completes the future does the scan.
    */

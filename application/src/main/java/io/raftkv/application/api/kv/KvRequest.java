@@ -52,6 +52,11 @@ public sealed interface KvRequest<R> {
     /** Returns how fresh the reply has to be. */
     ReadConsistency consistency();
 
+    /** Returns the time at which the keys are read, as in {@link PageQuery}; 0 for none. */
+    default long atMillis() {
+      return 0;
+    }
+
     /** Returns the same read as a linearizable one. */
     Read<R> linearizable();
 
@@ -121,16 +126,30 @@ public sealed interface KvRequest<R> {
     }
   }
 
-  /** Reads a key at a revision. */
-  record Get(Key key, long revision, ReadConsistency consistency) implements Read<ReadReply> {
+  /**
+   * Reads a key at a revision, or at a time.
+   *
+   * @param atMillis as in {@link PageQuery}
+   */
+  record Get(Key key, long revision, ReadConsistency consistency, long atMillis)
+      implements Read<ReadReply> {
     /** Stands for the current revision. */
     public static final long NOW = -1;
+
+    public Get {
+      revision = atMillis == 0 ? revision : PageQuery.BY_TIME;
+    }
+
+    /** Creates a read at a revision. */
+    public Get(Key key, long revision, ReadConsistency consistency) {
+      this(key, revision, consistency, 0);
+    }
 
     @Override
     public Get linearizable() {
       return consistency == ReadConsistency.LINEARIZABLE
           ? this
-          : new Get(key, revision, ReadConsistency.LINEARIZABLE);
+          : new Get(key, revision, ReadConsistency.LINEARIZABLE, atMillis);
     }
 
     @Override
@@ -147,12 +166,31 @@ public sealed interface KvRequest<R> {
     }
 
     @Override
+    public long atMillis() {
+      return query.atMillis();
+    }
+
+    @Override
     public Scan linearizable() {
       return new Scan(query.withConsistency(ReadConsistency.LINEARIZABLE));
     }
 
     @Override
     public PageReply failed(ReadFailure why) {
+      return why;
+    }
+  }
+
+  /** Reads the changes of a key. */
+  record History(Key key, long before, int limit, ReadConsistency consistency)
+      implements Read<HistoryReply> {
+    @Override
+    public History linearizable() {
+      return new History(key, before, limit, ReadConsistency.LINEARIZABLE);
+    }
+
+    @Override
+    public HistoryReply failed(ReadFailure why) {
       return why;
     }
   }

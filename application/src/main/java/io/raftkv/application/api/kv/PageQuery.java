@@ -13,6 +13,8 @@ import java.util.List;
  * @param valueBytes the greatest total size of the values, in bytes. The first key is returned
  *     whatever its size. This limit is for scans whose values are sent.
  * @param counts whether to count all keys of the ranges, even those beyond the limits
+ * @param atMillis the time at which to read the keys, in milliseconds since the epoch; 0 for none.
+ *     It replaces the revision: each group finds its own
  */
 public record PageQuery(
     List<KeyRange> ranges,
@@ -21,9 +23,29 @@ public record PageQuery(
     int limit,
     long valueBytes,
     ReadConsistency consistency,
-    boolean counts) {
+    boolean counts,
+    long atMillis) {
+  /**
+   * The revision of every read at a time. An older node does not see the time. It refuses this
+   * revision as a future one, and so cannot respond with the wrong state.
+   */
+  static final long BY_TIME = Long.MAX_VALUE;
+
   public PageQuery {
     ranges = List.copyOf(ranges);
+    revision = atMillis == 0 ? revision : BY_TIME;
+  }
+
+  /** Creates a query without a time. */
+  public PageQuery(
+      List<KeyRange> ranges,
+      long revision,
+      boolean reverse,
+      int limit,
+      long valueBytes,
+      ReadConsistency consistency,
+      boolean counts) {
+    this(ranges, revision, reverse, limit, valueBytes, consistency, counts, 0);
   }
 
   /** Creates a query that does not count. */
@@ -45,12 +67,20 @@ public record PageQuery(
 
   /** Returns the same query for other ranges. */
   public PageQuery withRanges(List<KeyRange> others) {
-    return new PageQuery(others, revision, reverse, limit, valueBytes, consistency, counts);
+    return new PageQuery(
+        others, revision, reverse, limit, valueBytes, consistency, counts, atMillis);
   }
 
   /** Returns the same query with another consistency. */
   public PageQuery withConsistency(ReadConsistency other) {
-    return new PageQuery(ranges, revision, reverse, limit, valueBytes, other, counts);
+    return new PageQuery(ranges, revision, reverse, limit, valueBytes, other, counts, atMillis);
+  }
+
+  /** Returns the same query at a time, or this query for the time 0. */
+  public PageQuery at(long millis) {
+    return millis == 0
+        ? this
+        : new PageQuery(ranges, revision, reverse, limit, valueBytes, consistency, counts, millis);
   }
 
   /** Returns the ranges that are left to scan after this key. */

@@ -2,6 +2,7 @@ package io.raftkv.application.shard.routing;
 
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.application.api.kv.PageReply;
@@ -188,6 +189,7 @@ public final class RevisionWatermarks {
       case ReadReply.Found found -> found.storeRevision();
       case ReadReply.NotFound absent -> absent.storeRevision();
       case PageReply.Page page -> page.currentRevision();
+      case HistoryReply.Events events -> events.storeRevision();
       case ReadFailure.NotYet(long reached) -> reached;
       case TxnReply.Done done -> done.revision();
       case OrderedTxnReply.Done done -> done.revision();

@@ -2,6 +2,7 @@ package io.raftkv.application.shard.rpc;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.application.api.kv.PageReply;
@@ -24,6 +25,7 @@ public sealed interface ShardResponse
         ShardResponse.RangeDeleted,
         ShardResponse.Found,
         ShardResponse.Listed,
+        ShardResponse.History,
         ShardResponse.Ownership,
         ShardResponse.Keys,
         ShardResponse.CopyEnded,
@@ -49,6 +51,7 @@ public sealed interface ShardResponse
   static <R> ShardResponse of(KvRequest.Read<R> request, R reply, long authRevision) {
     return switch (request) {
       case KvRequest.Get _ -> new Found((ReadReply) reply, authRevision);
+      case KvRequest.History _ -> new History((HistoryReply) reply, authRevision);
       case KvRequest.Scan _ -> new Listed((PageReply) reply, authRevision);
     };
   }
@@ -57,6 +60,7 @@ public sealed interface ShardResponse
   default <R> R replyTo(KvRequest<R> request) {
     return switch (request) {
       case KvRequest.Get get -> request.replyOf(get, ((Found) this).reply());
+      case KvRequest.History history -> request.replyOf(history, ((History) this).reply());
       case KvRequest.Scan scan -> request.replyOf(scan, ((Listed) this).reply());
       case KvRequest.PlainWrite write -> request.replyOf(write, ((Written) this).reply());
       case KvRequest.Txn txn -> request.replyOf(txn, ((Ran) this).reply());
@@ -81,6 +85,7 @@ public sealed interface ShardResponse
     return switch (this) {
       case Found(ReadFailure.Refused(Refusal why), long _) -> why;
       case Listed(ReadFailure.Refused(Refusal why), long _) -> why;
+      case History(ReadFailure.Refused(Refusal why), long _) -> why;
       case NoReplica _ -> Refusal.MOVED;
       case NoResponse(boolean mayBeDone, String _) when !mayBeDone -> Refusal.NO_LEADER;
       default -> failure() instanceof WriteReply.Refused(Refusal why) ? why : null;
@@ -112,6 +117,13 @@ public sealed interface ShardResponse
    * @param authRevision as in {@link Found}
    */
   record Listed(PageReply reply, long authRevision) implements ShardResponse {}
+
+  /**
+   * Answers the read of a key's history.
+   *
+   * @param authRevision as in {@link Found}
+   */
+  record History(HistoryReply reply, long authRevision) implements ShardResponse {}
 
   /** Says whether the group serves the keys; or why it cannot say it now. */
   record Ownership(boolean all, @Nullable Refusal refusal) implements ShardResponse {}

@@ -1,0 +1,107 @@
+package io.raftkv.application.store;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.log.GroupCommit;
+import io.raftkv.application.port.Environment;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.RevisionTimes;
+import io.raftkv.domain.state.StateMachine;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+
+/**
+ * The reads of one group at a time.
+ *
+ * <p>A write can still get any time that the group's replicated time has not passed. So a
+ * linearizable read first advances the time of an idle group with an empty command. All
+ * linearizable reads at one time then see the same state, such as the pages of a list.
+ */
+record TimedReads(
+    ReplicatedStore store, StateMachine state, GroupCommit log, Environment environment) {
+  /** How far a time may be ahead of the clocks. The read waits for such a time. */
+  private static final long AHEAD_MILLIS_MAX = 1_000;
+
+  private static final int PROPOSALS_MAX = 3;
+
+  /** Finds the revision of the request's time, and passes it to the read of these ranges. */
+  <R> CompletableFuture<R> read(
+      KvRequest.Read<R> request, List<KeyRange> ranges, LongFunction<R> read) {
+    return whenPassed(request, 0)
+        .thenApply(
+            failure ->
+                failure.isPresent()
+                    ? request.failed(failure.get())
+                    : readPassed(request, ranges, read));
+  }
+
+  private <R> R readPassed(KvRequest.Read<R> request, List<KeyRange> ranges, LongFunction<R> read) {
+    long revision = times().revisionAt(request.atMillis());
+    if (revision != RevisionTimes.GONE) {
+      R reply = read.apply(revision);
+      if (!(reply instanceof ReadFailure.Compacted)) {
+        return reply;
+      }
+    }
+    return state.ownership().owns(ranges)
+        ? request.failed(
+            new ReadFailure.TimeCompacted(times().oldestMillis(), state.keySpace().floor()))
+        : request.refused(Refusal.MOVED);
+  }
+
+  private RevisionTimes times() {
+    AppliedState view = state.view();
+    return new RevisionTimes(
+        state.keySpace(), state.history(), view.revision(), view.clockMillis());
+  }
+
+  private CompletableFuture<Optional<ReadFailure>> whenPassed(
+      KvRequest.Read<?> request, int proposals) {
+    return store
+        .whenReadable(request.consistency())
+        .thenCompose(
+            reached ->
+                reached.refusal() == null
+                    ? advance(request, proposals)
+                    : failed(new ReadFailure.Refused(reached.refusal())));
+  }
+
+  private CompletableFuture<Optional<ReadFailure>> advance(
+      KvRequest.Read<?> request, int proposals) {
+    long replicated = state.view().clockMillis();
+    long now = proposals == 0 ? Math.max(replicated, environment.clock().millis()) : replicated;
+    long ahead = request.atMillis() - now;
+    boolean isStale = request.consistency() == ReadConsistency.STALE;
+    if (request.atMillis() < replicated || (isStale && ahead <= AHEAD_MILLIS_MAX)) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    if (ahead > AHEAD_MILLIS_MAX || proposals == PROPOSALS_MAX) {
+      return failed(new ReadFailure.FutureTime(now));
+    }
+    return environment
+        .scheduler()
+        .after(Duration.ofMillis(Math.max(0, ahead + 1)))
+        .thenComposeAsync(_ -> log.submit(new Command.Expire(List.of())), store.pool())
+        .thenComposeAsync(
+            reply ->
+                switch (reply) {
+                  case WriteReply.Applied _ -> whenPassed(request, proposals + 1);
+                  case WriteReply.Refused(Refusal why) -> failed(new ReadFailure.Refused(why));
+                  case WriteReply.Unknown _, WriteReply.Denied _ ->
+                      failed(new ReadFailure.Refused(Refusal.NO_LEADER));
+                },
+            store.pool());
+  }
+
+  private static CompletableFuture<Optional<ReadFailure>> failed(ReadFailure why) {
+    return CompletableFuture.completedFuture(Optional.of(why));
+  }
+}

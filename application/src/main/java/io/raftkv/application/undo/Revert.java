@@ -1,0 +1,147 @@
+package io.raftkv.application.undo;
+
+import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.mvcc.VersionedValue;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The conditional writes that undo one page of a {@link Diff}. Each key succeeds or fails by
+ * itself. The same changes may be sent again: a key that has the wanted state counts as reverted.
+ */
+public final class Revert {
+  private final KeyValueStore store;
+  private final Executor worker;
+  private final Map<Key, Obstacle> skipped = new ConcurrentSkipListMap<>();
+  private volatile @Nullable WriteReply failure;
+
+  /**
+   * The end of the writes.
+   *
+   * @param skipped the keys that were left as they are
+   * @param failure why other keys may not have been written either; null if all were
+   */
+  public record Result(Map<Key, Obstacle> skipped, @Nullable WriteReply failure) {}
+
+  /** Creates a revert. The worker may have to wait for values on disk. */
+  public Revert(KeyValueStore store, Executor worker) {
+    this.store = store;
+    this.worker = worker;
+  }
+
+  static boolean isOver(long deadlineMillis, Deadlines deadlines) {
+    return deadlineMillis != Command.NO_DEADLINE && deadlines.remaining(deadlineMillis).isZero();
+  }
+
+  /**
+   * Applies changes of distinct keys. Call this method once.
+   *
+   * @param groupOf returns the group of a key. Each group gets its own batch, because a transaction
+   *     over shards would record no author
+   */
+  public CompletableFuture<Result> run(List<Command.Change> changes, ToLongFunction<Key> groupOf) {
+    Map<Long, List<Command.Change>> batches = new TreeMap<>();
+    for (Command.Change change : changes) {
+      if (change instanceof Command.Put put && isOver(put.deadlineMillis(), store.deadlines())) {
+        skipped.put(put.key(), Obstacle.EXPIRED);
+      } else {
+        batches
+            .computeIfAbsent(groupOf.applyAsLong(change.key()), _ -> new ArrayList<>())
+            .add(change);
+      }
+    }
+    return writeAll(batches.values())
+        .thenCompose(_ -> recheckAll(changes))
+        .thenApply(_ -> new Result(skipped, failure));
+  }
+
+  private CompletableFuture<Void> writeAll(Collection<List<Command.Change>> batches) {
+    return CompletableFuture.allOf(
+        batches.stream().map(this::write).toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Writes a batch. If a key prevents that, halves the batch until the key is alone. */
+  private CompletableFuture<Void> write(List<Command.Change> batch) {
+    return store
+        .batch(batch, null)
+        .thenComposeAsync(
+            reply -> {
+              Obstacle obstacle = obstacle(reply);
+              if (obstacle != null && batch.size() > 1) {
+                int half = batch.size() / 2;
+                return writeAll(List.of(batch.subList(0, half), batch.subList(half, batch.size())));
+              }
+              if (obstacle != null) {
+                skipped.put(batch.getFirst().key(), obstacle);
+              } else if (!(reply instanceof WriteReply.Applied(Outcome.BatchApplied _))) {
+                failure = reply;
+              }
+              return CompletableFuture.completedFuture(null);
+            },
+            worker);
+  }
+
+  private static @Nullable Obstacle obstacle(WriteReply reply) {
+    return switch (reply) {
+      case WriteReply.Applied(Outcome.PreconditionFailed _) -> Obstacle.CHANGED;
+      case WriteReply.Applied(Outcome.LeaseNotFound _) -> Obstacle.LEASE_ENDED;
+      case WriteReply.Denied(Denial why) when why == Denial.SCOPE -> Obstacle.FORBIDDEN;
+      case WriteReply.Refused(Refusal why) when why == Refusal.TOO_LARGE -> Obstacle.TOO_LARGE;
+      default -> null;
+    };
+  }
+
+  /** Reads the changed keys one after the other, since their values may have any size. */
+  private CompletableFuture<Void> recheckAll(List<Command.Change> changes) {
+    CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+    for (Command.Change change : changes) {
+      if (skipped.get(change.key()) == Obstacle.CHANGED) {
+        done =
+            done.thenCompose(
+                _ -> failure == null ? recheck(change) : CompletableFuture.completedFuture(null));
+      }
+    }
+    return done;
+  }
+
+  private CompletableFuture<Void> recheck(Command.Change change) {
+    return store
+        .get(change.key(), ReadConsistency.LINEARIZABLE)
+        .thenAcceptAsync(
+            reply -> {
+              if (reply instanceof ReadFailure.Refused(Refusal why)) {
+                failure = new WriteReply.Refused(why);
+              } else if (isInEffect(change, reply)) {
+                skipped.remove(change.key());
+              }
+            },
+            worker);
+  }
+
+  private static boolean isInEffect(Command.Change change, ReadReply reply) {
+    return change instanceof Command.Put put
+        ? reply instanceof ReadReply.Found(VersionedValue now, long _)
+            && now.lease() == put.lease()
+            && now.deadlineMillis() == put.deadlineMillis()
+            && now.value().equals(put.value())
+        : reply instanceof ReadReply.NotFound;
+  }
+}
