@@ -86,6 +86,7 @@ public final class AsyncKv {
         GetRequest.newBuilder()
             .setKey(Messages.bytes(key))
             .setRevision(options.revision())
+            .setAtMillis(options.atMillis())
             .setConsistency(Messages.consistency(options.consistency()))
             .build();
     return RetriedCall.start(
@@ -93,10 +94,12 @@ public final class AsyncKv {
         CallSpec.read(
             KVGrpc.getGetMethod(),
             request,
-            response ->
-                response.hasKv()
-                    ? Optional.of(Messages.entry(response.getKv()))
-                    : Optional.empty()),
+            response -> {
+              Messages.checkTime(options, response.getAtMillis());
+              return response.hasKv()
+                  ? Optional.of(Messages.entry(response.getKv()))
+                  : Optional.empty();
+            }),
         deadline);
   }
 

@@ -67,6 +67,7 @@ final class Messages {
     return RangeRequest.newBuilder()
         .setRange(range(query.range()))
         .setRevision(query.reading().revision())
+        .setAtMillis(query.reading().atMillis())
         .setConsistency(consistency(query.reading().consistency()))
         .setLimit(query.pageSize())
         .setReverse(query.isDescending())
@@ -75,7 +76,20 @@ final class Messages {
         .build();
   }
 
+  /** Fails if the server has ignored the time of a read, and has sent the present keys. */
+  static void checkTime(ReadOptions options, long confirmedMillis) {
+    if (options.atMillis() != confirmedMillis) {
+      throw new RaftKvException(
+          "upgrading",
+          Outcome.NOT_DONE,
+          "the server's version cannot read at a time; upgrade it",
+          RaftKvException.Facts.NONE,
+          null);
+    }
+  }
+
   static Page page(RangeQuery query, RangeResponse response) {
+    checkTime(query.reading(), response.getAtMillis());
     List<Entry> entries = entries(response.getKvsList());
     Optional<RangeQuery> next =
         response.getMore() && !entries.isEmpty()

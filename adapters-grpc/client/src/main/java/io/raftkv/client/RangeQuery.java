@@ -85,7 +85,8 @@ public final class RangeQuery {
         reverse
             ? KeyRange.between(range.start(), last)
             : KeyRange.between(new KeyRange.Single(last).end(), range.end());
-    return new RangeQuery(rest, pageSize, reverse, keysOnly, false, reading.atRevision(revision));
+    ReadOptions same = reading.atMillis() == 0 ? reading.atRevision(revision) : reading;
+    return new RangeQuery(rest, pageSize, reverse, keysOnly, false, same);
   }
 
   /** Returns the range of keys. */

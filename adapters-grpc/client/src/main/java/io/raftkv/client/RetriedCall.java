@@ -217,6 +217,9 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     T value;
     try {
       value = spec.toResult().apply(response);
+    } catch (RaftKvException unusable) {
+      abandon(unusable.code(), unusable.getMessage());
+      return;
     } catch (RuntimeException unreadable) {
       lock.lock();
       try {

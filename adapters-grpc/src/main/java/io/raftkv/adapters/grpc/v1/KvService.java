@@ -9,6 +9,7 @@ import io.raftkv.adapters.grpc.call.WatchStream;
 import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
@@ -90,24 +91,30 @@ public final class KvService extends KVGrpc.KVImplBase {
           Key key = messages.key(request.getKey());
           ReadConsistency consistency = KvMessages.consistency(request.getConsistency());
           long revision = KvMessages.revision(request.getRevision());
+          long atMillis = time(request.getAtMillis(), revision);
+          KvRequest.Get get =
+              new KvRequest.Get(
+                  key, revision == 0 ? KvRequest.Get.NOW : revision, consistency, atMillis);
           responder.read(
-              () ->
-                  revision == 0
-                      ? store.get(key, consistency)
-                      : store.getAt(key, revision, consistency),
-              reply -> getResponse(key, reply));
+              () -> store.execute(get),
+              reply -> getResponse(key, reply).setAtMillis(atMillis).build());
         });
   }
 
-  private GetResponse getResponse(Key key, ReadReply reply) {
+  private static long time(long atMillis, long revision) {
+    if (atMillis < 0 || (atMillis > 0 && revision != 0)) {
+      throw new CallException(
+          Problems.invalid(
+              "invalid_time", "at_millis is positive, and does not go with a revision"));
+    }
+    return atMillis;
+  }
+
+  private GetResponse.Builder getResponse(Key key, ReadReply reply) {
     return switch (reply) {
       case ReadReply.Found(var versioned, long revision) ->
-          GetResponse.newBuilder()
-              .setRevision(revision)
-              .setKv(messages.message(key, versioned))
-              .build();
-      case ReadReply.NotFound(long revision) ->
-          GetResponse.newBuilder().setRevision(revision).build();
+          GetResponse.newBuilder().setRevision(revision).setKv(messages.message(key, versioned));
+      case ReadReply.NotFound(long revision) -> GetResponse.newBuilder().setRevision(revision);
       case ReadFailure failure -> throw new CallException(Problems.of(failure));
     };
   }
@@ -126,7 +133,8 @@ public final class KvService extends KVGrpc.KVImplBase {
                   KvMessages.limit(request.getLimit()),
                   request.getKeysOnly() ? Long.MAX_VALUE : PAGE_BYTES_MAX,
                   KvMessages.consistency(request.getConsistency()),
-                  request.getCount());
+                  request.getCount(),
+                  time(request.getAtMillis(), request.getRevision()));
           responder.respond(store, scans, query, page -> rangeResponse(page, request));
         });
   }
@@ -149,6 +157,7 @@ public final class KvService extends KVGrpc.KVImplBase {
               : messages.message(entry));
     }
     return response
+        .setAtMillis(request.getAtMillis())
         .setMore(page.hasMore() || response.getKvsCount() < page.entries().size())
         .build();
   }

@@ -19,6 +19,7 @@ import io.raftkv.adapters.http.routes.kv.KeyRoutes;
 import io.raftkv.adapters.http.routes.kv.ListRoute;
 import io.raftkv.adapters.http.routes.kv.PrefixDeletionRoute;
 import io.raftkv.adapters.http.routes.kv.TxnRoute;
+import io.raftkv.adapters.http.routes.kv.UndoRoutes;
 import io.raftkv.adapters.http.routes.lease.LeaseRoutes;
 import io.raftkv.adapters.http.routes.lease.LockRoutes;
 import io.raftkv.adapters.http.routes.watch.WatchRoute;
@@ -43,6 +44,7 @@ public final class AllRoutes {
     addKeys(routes, new KeyRoutes(useCases.node()), new KeyDetailRoutes(useCases.deadlines()));
     addStore(routes, useCases.deadlines());
     new ImportRoutes(useCases).addTo(routes);
+    UndoRoutes.addTo(routes);
     addLeases(routes);
     addLocks(routes);
     addNode(routes, options, useCases, new NodeRoutes(useCases, metrics));
@@ -68,7 +70,8 @@ public final class AllRoutes {
                     "read a value",
                     keys::get,
                     "consistency",
-                    "revision")
+                    "revision",
+                    "at")
                 .on(Methods.PUT, Rule.WRITE_KEYS, "write a value", keys::put, "ttl", "lease")
                 .on(Methods.DELETE, Rule.WRITE_KEYS, "delete a key", keys::delete))
         .add(
@@ -98,7 +101,8 @@ public final class AllRoutes {
                     "read a value with its version",
                     details::version,
                     "consistency",
-                    "revision"));
+                    "revision",
+                    "at"));
   }
 
   private static void addStore(Routes routes, Deadlines deadlines) {

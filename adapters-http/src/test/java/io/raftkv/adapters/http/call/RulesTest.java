@@ -46,6 +46,9 @@ final class RulesTest extends LockedTestCase {
       WRITE  POST /txn
       WRITE  GET /import
       WRITE  POST /import
+      READ   GET /history/{key}
+      READ   GET /diff
+      WRITE  POST /revert
       READ   GET /leases
       WRITE  POST /leases
       READ   GET /leases/{id}

@@ -35,6 +35,7 @@ final class FakeKeys {
   private List<WatchResponse.Event> events = new ArrayList<>();
   private long revision;
   private long floor;
+  private long floorMillis;
   private long nowMillis = 1_700_000_000_000L;
 
   long revision() {
@@ -86,6 +87,9 @@ final class FakeKeys {
 
   void compact(long upTo) {
     floor = Math.max(floor, Math.min(upTo, revision));
+    if (history.containsKey(floor)) {
+      floorMillis = changes(floor).getTimestampMillis();
+    }
     history.headMap(floor, true).clear();
     keys.values()
         .forEach(
@@ -126,6 +130,24 @@ final class FakeKeys {
       throw FakeRefusal.compacted(floor);
     }
     return requested == 0 ? revision : requested;
+  }
+
+  /** Works as the method above, unless there is a time. */
+  long readable(long requested, long atMillis) {
+    if (atMillis == 0) {
+      return readable(requested);
+    }
+    if (atMillis > nowMillis) {
+      throw FakeRefusal.invalid("future_time", "that time has not come yet; see FakeRaftKv.now");
+    }
+    if (atMillis < floorMillis) {
+      throw FakeRefusal.compacted(floor);
+    }
+    long found = revision;
+    while (found > floor && changes(found).getTimestampMillis() > atMillis) {
+      found--;
+    }
+    return found;
   }
 
   /** Returns a key as a message, or null if the key does not exist. */

@@ -7,6 +7,7 @@ import io.raftkv.client.RaftKvClientBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -149,6 +150,11 @@ public final class FakeRaftKv implements AutoCloseable {
       throw new IllegalArgumentException("time: it must not be negative: " + time);
     }
     services.advance(time.toMillis());
+  }
+
+  /** Returns the time of the store, which only {@link #advance} changes. */
+  public Instant now() {
+    return Instant.ofEpochMilli(services.with(FakeKeys::nowMillis));
   }
 
   /** Returns the revision of the store. Each write counts once, however often it was sent. */

@@ -57,16 +57,18 @@ final class FakeStore {
   }
 
   GetResponse get(GetRequest request) {
-    long at = keys.readable(request.getRevision());
+    long at = keys.readable(request.getRevision(), request.getAtMillis());
     KeyValue kv = keys.read(key(request.getKey()), at, true);
-    GetResponse.Builder response = GetResponse.newBuilder().setRevision(keys.revision());
+    GetResponse.Builder response =
+        GetResponse.newBuilder().setAtMillis(request.getAtMillis()).setRevision(keys.revision());
     return kv == null ? response.build() : response.setKv(kv).build();
   }
 
   RangeResponse range(RangeRequest request) {
     int limit = limit(request.getLimit());
-    long at = keys.readable(request.getRevision());
-    RangeResponse.Builder response = RangeResponse.newBuilder().setRevision(at);
+    long at = keys.readable(request.getRevision(), request.getAtMillis());
+    RangeResponse.Builder response =
+        RangeResponse.newBuilder().setAtMillis(request.getAtMillis()).setRevision(at);
     long total = 0;
     for (ByteString key : keys.keysIn(request.getRange(), request.getReverse())) {
       KeyValue kv = keys.read(key, at, !request.getKeysOnly());

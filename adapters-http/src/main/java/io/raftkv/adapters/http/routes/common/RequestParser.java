@@ -14,6 +14,8 @@ import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.Set;
 import java.util.TreeSet;
@@ -95,7 +97,12 @@ public final class RequestParser {
 
   /** Returns the revision at which to read, or 0 for the current one. */
   public static long revision(Query query) {
-    String text = query.get("revision");
+    return revision(query, "revision");
+  }
+
+  /** Returns the revision in a parameter, or 0 if it is missing. */
+  public static long revision(Query query, String name) {
+    String text = query.get(name);
     if (text == null) {
       return 0;
     }
@@ -107,7 +114,29 @@ public final class RequestParser {
     } catch (NumberFormatException _) {
       // answered below, like a number that is not positive
     }
-    throw RequestException.badRequest("invalid_revision", "revision is a positive number");
+    throw RequestException.badRequest("invalid_revision", name + " is a positive number");
+  }
+
+  /** Returns the time in a parameter, in milliseconds since the epoch, or 0 if it is missing. */
+  public static long time(Query query, String name) {
+    String text = query.get(name);
+    if (text == null) {
+      return 0;
+    }
+    if (query.get("revision") != null) {
+      throw RequestException.badRequest("invalid_time", "give one of " + name + " and revision");
+    }
+    try {
+      // The plus sign of an offset arrives as a space unless the client escapes it.
+      long millis = Instant.parse(text.replace(' ', '+')).toEpochMilli();
+      if (millis > 0) {
+        return millis;
+      }
+    } catch (DateTimeParseException | ArithmeticException _) {
+      // answered below, like a time that is too early
+    }
+    throw RequestException.badRequest(
+        "invalid_time", name + " is a time after 1970 in RFC 3339, such as 2026-03-01T14:05:00Z");
   }
 
   /** Parses a time to live; returns null for null. */

@@ -66,12 +66,19 @@ public final class ImportRoutes {
   }
 
   /** Returns how large a key and its value may be together because etcd's API takes them. */
-  private static int etcdBytes(HttpCall call) {
+  static int etcdBytes(HttpCall call) {
     HttpOptions options = call.options();
     int entryBytes = Math.max(SHARD_BATCH_BYTES, options.maxRequestBytes()) + SHARD_BATCH_BYTES;
     return call.admission().callerShards().map().live().isEmpty()
         ? options.etcdRequestBytes()
         : Math.min(options.etcdRequestBytes(), entryBytes - FRAME_BYTES - rootBytes(call));
+  }
+
+  /** Returns the longest value that some API takes for the key; negative if none takes the key. */
+  static int valueBytesMax(HttpCall call, Key key) {
+    HttpOptions options = call.options();
+    int usual = key.size() <= options.maxKeyBytes() ? options.maxRequestBytes() : -1;
+    return Math.max(usual, etcdBytes(call) - key.size());
   }
 
   private static int rootBytes(HttpCall call) {
@@ -121,8 +128,7 @@ public final class ImportRoutes {
     }
     RequestParser.refuseUnknown(body, OperationParser.PUT_FIELDS);
     Command.Put put = operations.put(key, body);
-    int usual = key.size() <= keyBytes ? call.options().maxRequestBytes() : 0;
-    int most = Math.max(usual, etcdBytes(call) - key.size());
+    int most = valueBytesMax(call, key);
     if (put.value().size() > most) {
       throw new RequestException(
           413,

@@ -26,6 +26,7 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyRoutes {
   static final HttpString VERSION = new HttpString("X-Raft-Version");
   public static final HttpString REVISION = new HttpString("X-Raft-Revision");
+  private static final HttpString AT = new HttpString("X-Raft-At");
   private static final HttpString LEASE = new HttpString("X-Raft-Lease");
   private static final HttpString LEADER = new HttpString("X-Raft-Leader");
   private static final HttpString STATE = new HttpString("X-Raft-State");
@@ -130,13 +132,26 @@ public final class KeyRoutes {
     }
   }
 
-  /** Reads the key with the request's consistency, at its revision if it names one. */
+  /** Reads the key with the request's consistency, at its revision or time if it names one. */
   static CompletableFuture<ReadReply> read(HttpCall call, Key key) {
     ReadConsistency consistency = RequestParser.consistency(call.query());
+    long atMillis = time(call);
+    if (atMillis != 0) {
+      return call.store().getAtTime(key, atMillis, consistency);
+    }
     long revision = RequestParser.revision(call.query());
     return revision == 0
         ? call.store().get(key, consistency)
         : call.store().getAt(key, revision, consistency);
+  }
+
+  /** Returns the time of a read, or 0. A header confirms it, since old versions ignore it. */
+  static long time(HttpCall call) {
+    long millis = RequestParser.time(call.query(), "at");
+    if (millis != 0) {
+      call.header(AT, Instant.ofEpochMilli(millis).toString());
+    }
+    return millis;
   }
 
   /** Returns the value that was read, or null if the call has been answered with an error. */

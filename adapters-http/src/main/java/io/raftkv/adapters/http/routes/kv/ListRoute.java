@@ -44,6 +44,7 @@ public final class ListRoute {
           "cursor",
           "consistency",
           "revision",
+          "at",
           "count");
 
   static final int LIMIT_DEFAULT = 100;
@@ -79,8 +80,9 @@ public final class ListRoute {
             limit,
             values || byFolder ? PAGE_BYTES_MAX : Long.MAX_VALUE,
             RequestParser.consistency(query),
-            query.flag("count"));
-    if (byFolder && page.revision() > 0 && !call.watches().isInOneShard(range)) {
+            query.flag("count"),
+            KeyRoutes.time(call));
+    if (byFolder && query.get("revision") != null && !call.watches().isInOneShard(range)) {
       throw new RequestException(
           409,
           "several_shards",
