@@ -13,9 +13,12 @@ import io.raftkv.client.cli.command.data.ExportCommand;
 import io.raftkv.client.cli.command.data.ImportCommand;
 import io.raftkv.client.cli.command.data.RestoreCommand;
 import io.raftkv.client.cli.command.kv.CasAndTtlCommands;
+import io.raftkv.client.cli.command.kv.DiffCommand;
 import io.raftkv.client.cli.command.kv.GetCommand;
+import io.raftkv.client.cli.command.kv.HistoryCommand;
 import io.raftkv.client.cli.command.kv.KeyCommands;
 import io.raftkv.client.cli.command.kv.ListCommand;
+import io.raftkv.client.cli.command.kv.RevertCommand;
 import io.raftkv.client.cli.command.kv.TxnCommand;
 import io.raftkv.client.cli.command.kv.WatchCommand;
 import io.raftkv.client.cli.command.lock.ElectCommand;
@@ -48,6 +51,9 @@ final class Subcommands {
           command("list", cli -> new ListCommand(cli).spec()),
           command("cas", CasAndTtlCommands.Cas::new),
           command("ttl", CasAndTtlCommands.Ttl::new),
+          command("history", HistoryCommand::new),
+          command("diff", DiffCommand::new),
+          command("revert", RevertCommand::new),
           command("stats", NodeCommands.Stats::new),
           command("health", NodeCommands.Health::new),
           command("ready", NodeCommands.Ready::new),

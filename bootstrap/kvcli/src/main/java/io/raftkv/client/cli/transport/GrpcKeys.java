@@ -16,6 +16,7 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.GoDuration;
 import io.raftkv.client.cli.io.PlainJson;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class GrpcKeys implements KvTransport {
 
   private final RaftKvClient client;
   private final GrpcErrors errors;
+  private @Nullable Instant at;
 
   /** Creates access through a client, which {@link #close} closes as well. */
   public GrpcKeys(RaftKvClient client, GrpcErrors errors) {
@@ -52,6 +54,11 @@ public final class GrpcKeys implements KvTransport {
   }
 
   @Override
+  public void readAt(Instant time) {
+    at = time;
+  }
+
+  @Override
   public @Nullable Found get(String key, boolean stale, long revision) {
     ReadOptions current = reading(stale);
     ReadOptions options = revision > 0 ? current.atRevision(revision) : current;
@@ -64,8 +71,9 @@ public final class GrpcKeys implements KvTransport {
     return new Found(entry.value(), entry.version(), entry.modRevision());
   }
 
-  private static ReadOptions reading(boolean stale) {
-    return stale ? ReadOptions.DEFAULT.consistency(Consistency.STALE) : ReadOptions.DEFAULT;
+  private ReadOptions reading(boolean stale) {
+    ReadOptions options = at == null ? ReadOptions.DEFAULT : ReadOptions.DEFAULT.atTime(at);
+    return stale ? options.consistency(Consistency.STALE) : options;
   }
 
   @Override

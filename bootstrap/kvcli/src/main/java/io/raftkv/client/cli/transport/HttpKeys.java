@@ -7,6 +7,7 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.JsonText;
 import io.raftkv.client.cli.io.PlainJson;
 import java.net.http.HttpHeaders;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -21,6 +22,7 @@ public final class HttpKeys implements KvTransport {
   private static final String STALE = "consistency=stale";
 
   private final HttpTransport server;
+  private @Nullable Instant at;
 
   public HttpKeys(HttpTransport server) {
     this.server = server;
@@ -31,16 +33,24 @@ public final class HttpKeys implements KvTransport {
   }
 
   @Override
+  public void readAt(Instant time) {
+    at = time;
+  }
+
+  @Override
   public @Nullable Found get(String key, boolean stale, long revision) {
     List<String> parameters = new ArrayList<>();
     if (stale) {
       parameters.add(STALE);
     }
+    if (at != null) {
+      parameters.add("at=" + at);
+    }
     if (revision > 0) {
       parameters.add("revision=" + revision);
     }
     String query = parameters.isEmpty() ? "" : "?" + String.join("&", parameters);
-    HttpReply reply = server.call("GET", path(key) + query, NOTHING);
+    HttpReply reply = read(path(key) + query);
     if (reply.status() == 404 && reply.json().path("code").asText().equals("key_not_found")) {
       return null;
     }
@@ -50,6 +60,16 @@ public final class HttpKeys implements KvTransport {
         ByteSequence.of(reply.body().bytes()),
         headers.firstValueAsLong("X-Raft-Version").orElse(0),
         tag.isEmpty() ? 0 : Long.parseLong(tag));
+  }
+
+  private HttpReply read(String target) {
+    HttpReply reply = server.call("GET", target, NOTHING);
+    boolean showsKeys = reply.status() == 200 || reply.status() == 404;
+    if (at != null && showsKeys && reply.headers().firstValue("X-Raft-At").isEmpty()) {
+      throw new CliException(
+          CliException.REFUSED, "the server's version cannot read at a time; upgrade it");
+    }
+    return reply;
   }
 
   @Override
@@ -107,8 +127,9 @@ public final class HttpKeys implements KvTransport {
               + cursor
               + (delimiter.isEmpty() ? "" : "&delimiter=" + HttpTransport.escaped(delimiter))
               + (stale ? "&" + STALE : "")
+              + (at == null ? "" : "&at=" + at)
               + (values ? "&values=true" : "");
-      JsonNode page = server.call("GET", target, NOTHING).orFail().json();
+      JsonNode page = read(target).orFail().json();
       page.path("keys").forEach(key -> keys.add(key.asText()));
       page.path("folders").forEach(folder -> folders.add(folder.asText()));
       page.path("entries").forEach(entry -> found.add(found(entry)));

@@ -3,6 +3,7 @@ package io.raftkv.client.cli.transport;
 import io.raftkv.client.ByteSequence;
 import io.raftkv.client.DeletedRange;
 import io.raftkv.client.cli.io.CliException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ public interface KvTransport extends AutoCloseable {
    * @param revision the revision of the store that wrote the value
    */
   record Found(ByteSequence value, long version, long revision) {}
+
+  /** Makes later gets and lists read the keys as they were at this time. */
+  void readAt(Instant time);
 
   /**
    * Returns the value of a key, or null if the key does not exist.

@@ -3,6 +3,7 @@ package io.raftkv.client.cli.command.kv;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.context.CommandModel;
 import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.transport.KvTransport;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** The {@code kvcli get} command, which prints values. */
@@ -22,6 +24,7 @@ public final class GetCommand implements Runnable {
   private boolean raw;
   private boolean details;
   private boolean stale;
+  private @Nullable String at;
   private long revision;
 
   public GetCommand(CliContext cli) {
@@ -54,6 +57,7 @@ public final class GetCommand implements Runnable {
             revision,
             given -> revision = given,
             "read the value as of this revision; default: the newest")
+        .option("--at", "TIME", String.class, at, given -> at = given, "read as of " + Moment.TIMES)
         .spec();
   }
 
@@ -62,11 +66,17 @@ public final class GetCommand implements Runnable {
     if (revision < 0) {
       throw new CliException(CliException.USAGE, "--revision is a positive number");
     }
+    if (revision > 0 && at != null) {
+      throw new CliException(CliException.USAGE, "give one of --revision and --at");
+    }
     if (raw && details) {
       throw new CliException(CliException.USAGE, "give one of --raw and --details");
     }
     List<String> missing = new ArrayList<>();
     try (KvTransport server = cli.keys()) {
+      if (at != null) {
+        server.readAt(Moment.parseTime("--at", at));
+      }
       for (String key : keys) {
         KvTransport.Found found = server.get(key, stale, revision);
         if (found == null) {

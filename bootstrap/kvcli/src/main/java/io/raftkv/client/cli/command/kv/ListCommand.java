@@ -3,6 +3,7 @@ package io.raftkv.client.cli.command.kv;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.context.CommandModel;
 import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.io.TextTable;
@@ -25,6 +26,7 @@ public final class ListCommand implements Runnable {
   private @Nullable Integer given;
   private boolean values;
   private boolean stale;
+  private @Nullable String at;
 
   public ListCommand(CliContext cli) {
     this.cli = cli;
@@ -64,6 +66,7 @@ public final class ListCommand implements Runnable {
             given -> values = given,
             "also show the values that are short and printable; --json shows every value")
         .flag("--stale", stale, given -> stale = given, GetCommand.STALE)
+        .option("--at", "TIME", String.class, at, given -> at = given, "read as of " + Moment.TIMES)
         .spec();
   }
 
@@ -76,6 +79,9 @@ public final class ListCommand implements Runnable {
     int limit = given == null ? LIMIT : given;
     KvTransport.Listing found;
     try (KvTransport server = cli.keys()) {
+      if (at != null) {
+        server.readAt(Moment.parseTime("--at", at));
+      }
       found = server.list(begin, delimiter, limit, stale, values);
     }
     if (cli.json()) {

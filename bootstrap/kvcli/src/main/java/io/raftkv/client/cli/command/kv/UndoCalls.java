@@ -1,0 +1,82 @@
+package io.raftkv.client.cli.command.kv;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.context.RetriedCalls;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.Moment;
+import io.raftkv.client.cli.io.TerminalText;
+import io.raftkv.client.cli.transport.HttpReply;
+import io.raftkv.client.cli.transport.HttpTransport;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** The requests of {@code diff} and {@code revert}. They outlast a change of leader. */
+final class UndoCalls implements AutoCloseable {
+  private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
+
+  private final RetriedCalls calls;
+  private boolean wasServed;
+
+  UndoCalls(CliContext cli) {
+    this.calls = new RetriedCalls(cli);
+  }
+
+  /** Passes the changes of each page to the consumer, as an array. */
+  void diff(String prefix, Moment since, boolean values, Consumer<JsonNode> pages) {
+    String target =
+        "/diff?prefix="
+            + HttpTransport.escaped(prefix)
+            + (since.time() == null ? "&revision=" + since.revision() : "&since=" + since.time())
+            + "&values="
+            + values
+            + "&cursor=";
+    String cursor = "";
+    do {
+      JsonNode page = call("GET", target + cursor, new byte[0], "changes");
+      pages.accept(page.path("changes"));
+      cursor = page.path("next_cursor").asText();
+    } while (!cursor.isEmpty());
+  }
+
+  JsonNode revert(byte[] body) {
+    return call("POST", "/revert", body, "skipped");
+  }
+
+  /** Returns a response that has this array. A server that has never responded gets no retry. */
+  private JsonNode call(String method, String target, byte[] body, String array) {
+    long began = System.nanoTime();
+    HttpReply reply = calls.attempt(method, target, body);
+    while (reply == null) {
+      if (!wasServed
+          || Thread.currentThread().isInterrupted()
+          || System.nanoTime() - began > OUTAGE_MAX.toNanos()) {
+        calls.failIfUnserved();
+      }
+      reply = calls.attempt(method, target, body);
+    }
+    wasServed = true;
+    if (reply.status() == 404) {
+      throw new CliException(
+          CliException.REFUSED, "the server's version has no diff and revert; upgrade it");
+    }
+    JsonNode json = reply.orFail().json();
+    if (!json.path(array).isArray()) {
+      throw new CliException(CliException.REFUSED, "the server's response cannot be read");
+    }
+    return json;
+  }
+
+  /** Returns the key of a change for people. */
+  static String key(JsonNode change) {
+    String name = TerminalText.printable(change.path("key").asText());
+    return change.has("key_base64")
+        ? name + " (base64 " + change.path("key_base64").asText() + ")"
+        : name;
+  }
+
+  @Override
+  public void close() {
+    calls.close();
+  }
+}

@@ -1,0 +1,83 @@
+package io.raftkv.client.cli.command.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.client.cli.Ended;
+import io.raftkv.client.cli.transport.CannedServer;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Tests of {@code kvcli history}, {@code diff}, {@code revert} and {@code --at}. */
+final class UndoCommandsTest {
+  private static final String DELETED =
+      "{\"key\":\"a\",\"kind\":\"deleted\",\"old\":{\"value_base64\":\"MQ==\"}}";
+  private static final String PAGE =
+      "{\"changes\":[" + DELETED + ",{\"key\":\"b\",\"kind\":\"created\",\"old\":null}]}";
+
+  private static Ended run(CannedServer server, String input, String line) {
+    return Ended.of(
+        new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
+        Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()),
+        line.split(" "));
+  }
+
+  @Test
+  void writesNothingWithoutConsent() throws IOException {
+    try (CannedServer server = CannedServer.http("127.0.0.1", PAGE)) {
+      assertEquals(
+          "deleted  a  was 1\ncreated  b\n2 keys differ from revision 5\n",
+          run(server, "", "diff --since 5 --values").out());
+      assertEquals(
+          "restore  a\nremove   b\nPlan for revision 5: 1 to restore, 0 to reset, 1 to remove, 0 to skip\n",
+          run(server, "", "revert p --to 5 --dry-run --yes").out());
+      assertEquals(1, run(server, "", "revert p --to 5").code());
+      assertEquals(1, run(server, "n\n", "revert p --to 5").code());
+      assertTrue(server.requests().stream().allMatch(request -> request.startsWith("GET")));
+    }
+  }
+
+  @Test
+  void repeatsAPageOfUnknownOutcomeAndNamesSkippedKeys() throws IOException {
+    Iterator<CannedServer.Reply> replies =
+        List.of(
+                CannedServer.Reply.ok(PAGE),
+                new CannedServer.Reply(503, "{\"code\":\"outcome_unknown\"}"),
+                CannedServer.Reply.ok(
+                    "{\"reverted\":0,\"skipped\":[{\"key\":\"a\",\"obstacle\":\"changed\"}]}"))
+            .iterator();
+    try (CannedServer server = CannedServer.responding(_ -> replies.next())) {
+      Ended ended = run(server, "y\n", "revert p --to 5 --keep-created");
+
+      assertEquals(1, ended.code());
+      assertTrue(
+          ended.out().endsWith("a: it has changed since the plan\nReverted 0 keys\n"),
+          ended.toString());
+      assertEquals("POST /revert {\"changes\":[" + DELETED + "]}", server.requests().get(2));
+    }
+  }
+
+  @Test
+  void printsAHistory() throws IOException {
+    String events =
+        "{\"events\":[{\"revision\":7,\"time\":null,\"author\":null,\"kind\":\"put\",\"size\":900}]}";
+    try (CannedServer server = CannedServer.http("127.0.0.1", events)) {
+      assertEquals(
+          "REVISION  TIME  AUTHOR  KIND  VALUE\n7         -     -       put   (900 bytes)\n",
+          run(server, "", "history a").out());
+    }
+  }
+
+  @Test
+  void refusesAServerThatIgnoresTheTime() throws IOException {
+    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+      assertTrue(run(server, "", "get a --at 1m").err().contains("cannot read at a time"));
+      assertTrue(run(server, "", "list --at 1m").err().contains("cannot read at a time"));
+    }
+  }
+}

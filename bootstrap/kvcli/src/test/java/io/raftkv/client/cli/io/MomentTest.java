@@ -1,0 +1,33 @@
+package io.raftkv.client.cli.io;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests of the ways to name a time. */
+final class MomentTest {
+  private static final ZonedDateTime NOW = ZonedDateTime.parse("2026-03-01T15:00:07.5+02:00");
+
+  @ParameterizedTest
+  @CsvSource({
+    "14:05, 12:05:00",
+    "9:05:30, 07:05:30",
+    "10m, 12:50:07.5",
+    "2026-03-01 14:05, 12:05:00",
+    "2026-03-01T14:05:00-01:00, 15:05:00"
+  })
+  void parses(String text, String utc) {
+    assertEquals(Instant.parse("2026-03-01T" + utc + "Z"), Moment.parseTime("--to", text, NOW));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "0", "-10m", "25:00", "yesterday", "1969-01-01T00:00:00Z"})
+  void refuses(String text) {
+    assertThrows(CliException.class, () -> Moment.parse("--to", text));
+  }
+}
