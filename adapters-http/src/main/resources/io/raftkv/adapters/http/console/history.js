@@ -1,13 +1,19 @@
-// Shows earlier values of a key, as far back as the server keeps them.
+// Shows the changes of a key with their times and authors, as far back as the server keeps them.
 
+import { json } from './api.js';
 import { difference } from './diff.js';
 import { confirm, tell } from './dialogs.js';
 import { button, el, refill } from './dom.js';
 import { bytes as size, count } from './format.js';
 import { isReachable, leftUntil, readAt, write } from './store.js';
 
-/** The number of values to load at a time. Each needs a request of its own. */
-const AT_ONCE = 5;
+/** The number of changes to load at a time. */
+const AT_ONCE = 20;
+
+const KINDS = { delete: 'Deleted', expire: 'Expired', ttl: 'Time to live changed' };
+
+/** Stands for a key that does not exist. */
+const ABSENT = { bytes: new Uint8Array(), version: 0, revision: 0, deadline: null, lease: null };
 
 /** The section with the history of a key. An open history stays unchanged when the key changes. */
 export class Past {
@@ -21,7 +27,8 @@ export class Past {
   #note = el('div', { role: 'status' });
   #list = el('ol', { class: 'past' });
   #end = el('div', { class: 'end', role: 'status' });
-  #start = button('Show earlier values', () => this.#open(), { look: 'small' });
+  #first = el('span', {});
+  #start = button('Show its history', () => this.#open(), { look: 'small' });
   node = el('section', { 'aria-labelledby': 'past' },
     el('div', { class: 'head' }, el('h2', { id: 'past' }, 'History')), this.#note,
     el('div', { class: 'card' }, this.#list, this.#end));
@@ -33,14 +40,14 @@ export class Past {
     this.#signal = signal;
   }
 
-  /** Updates the section for the current state of the key. */
-  show(now) {
+  /** Updates the section for the current state of the key, which is null if it is absent. */
+  show(entry) {
+    const now = entry ?? ABSENT;
     this.#now = now;
     if (this.#entry === null) {
-      if (now.version === 1 || !isReachable(this.#key)) {
-        refill(this.#end, 'This is its first value.');
-      } else if (!this.#start.isConnected) {
-        refill(this.#end, this.#start);
+      refill(this.#first, now.version === 1 && 'This is its first value. ');
+      if (!this.#first.isConnected) {
+        refill(this.#end, this.#first, isReachable(this.#key) && this.#start);
       }
     } else if (this.#entry.revision !== now.revision && !this.#note.hasChildNodes()) {
       refill(this.#note, el('p', { class: 'note' }, 'The key has changed since you opened this. ',
@@ -50,7 +57,7 @@ export class Past {
 
   #open() {
     this.#entry = this.#now;
-    this.#before = this.#now.revision;
+    this.#before = 0;
     refill(this.#note);
     refill(this.#list);
     return this.#more();
@@ -68,39 +75,50 @@ export class Past {
     const entry = this.#entry;
     refill(this.#end, 'Reading…');
     try {
-      for (let i = 0; i < AT_ONCE; i++) {
-        if (this.#before <= entry.created) {
-          refill(this.#end, `It was made as revision ${count(entry.created)}.`);
-          return;
-        }
-        const earlier = await readAt(this.#key, this.#before - 1, this.#signal);
-        if (entry !== this.#entry) {
-          return; // the history was opened again in the meantime
-        }
-        this.#before = earlier.revision;
-        this.#list.append(this.#item(earlier, entry));
+      const page = await json('GET', `history/${encodeURIComponent(this.#key)}`,
+        { query: { limit: AT_ONCE, ...(this.#before && { before: this.#before }) }, signal: this.#signal });
+      if (entry !== this.#entry) {
+        return; // the history was opened again in the meantime
       }
-      refill(this.#end, button('Show earlier ones', () => this.#more(), { look: 'small' }));
+      this.#list.append(...page.events.map((event) => this.#item(event, page.oldest_revision, entry)));
+      const last = page.events.at(-1);
+      this.#before = last?.revision;
+      if (page.has_more) {
+        refill(this.#end, button('Show earlier ones', () => this.#more(), { look: 'small' }));
+      } else if (last?.version === 1 && last.kind === 'put') {
+        refill(this.#end, `It was made as revision ${count(last.revision)}.`);
+      } else {
+        refill(this.#end, 'No earlier change is kept.');
+      }
     } catch (fault) {
-      refill(this.#end, fault.status === 410 ? 'What was before is no longer kept.' : fault.message);
+      refill(this.#end, fault.message);
     }
   }
 
-  #item(earlier, entry) {
-    const details = el('details', { toggle: open },
-      el('summary', {}, `Version ${count(earlier.version)} `,
-        el('small', {}, `revision ${count(earlier.revision)}, ${size(earlier.bytes.length)}`)));
-    const back = () => this.#askBack(earlier, entry);
-    const mayWrite = this.#mayWrite;
-
-    function open() {
-      if (details.open && details.childElementCount === 1) {
-        details.append(el('p', {}, 'What has changed since:'), difference(earlier.bytes, entry.bytes),
-          mayWrite && el('div', { class: 'actions' }, button('Bring this value back…', back)));
-      }
+  #item(event, oldestRevision, entry) {
+    const facts = [`revision ${count(event.revision)}`, event.version && size(event.size),
+      event.time && new Date(event.time).toLocaleString(), event.author && `by ${event.author}`];
+    const words = [`${KINDS[event.kind] ?? `Version ${count(event.version)}`} `,
+      el('small', {}, facts.filter(Boolean).join(', '))];
+    if (!event.version || event.revision === entry.revision) {
+      return el('li', {}, el('p', {}, words));
     }
-
+    const body = el('div', {});
+    // The oldest value may have been written before the oldest revision that can be read.
+    const toggle = () => details.open && this.#compare(body, Math.max(event.revision, oldestRevision), entry);
+    const details = el('details', { toggle }, el('summary', {}, words), body);
     return el('li', {}, details);
+  }
+
+  async #compare(body, revision, entry) {
+    try {
+      const earlier = await readAt(this.#key, revision, this.#signal);
+      refill(body, el('p', {}, 'What has changed since:'), difference(earlier.bytes, entry.bytes),
+        this.#mayWrite && el('div', { class: 'actions' },
+          button('Bring this value back…', () => this.#askBack(earlier, entry))));
+    } catch (fault) {
+      refill(body, fault.status === 410 ? 'This value is no longer kept.' : fault.message);
+    }
   }
 
   #askBack(earlier, entry) {

@@ -144,7 +144,9 @@ class KeyPage {
     if (entry === null) {
       refill(this.#content, el('p', { class: 'empty' }, reaches(this.#key)
         ? 'There is no such key. It may have been deleted, or its time may have ended.'
-        : 'You may not see this key, if there is one: it is outside of those that you reach.'));
+        : 'You may not see this key, if there is one: it is outside of those that you reach.'),
+      reaches(this.#key) && this.#past.node);
+      this.#past.show(null);
       return;
     }
     refill(this.#version, count(entry.version));

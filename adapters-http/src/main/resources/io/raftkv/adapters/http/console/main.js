@@ -15,6 +15,7 @@ import { overviewPage } from './overview.js';
 import { wait } from './poll.js';
 import { current, forget, resume, signOut } from './session.js';
 import { signInAgain, signInPage } from './sign-in.js';
+import { undoPage } from './undo.js';
 import { isUnsaved, mayLeave } from './unsaved.js';
 import { watchPage } from './watch.js';
 
@@ -27,6 +28,7 @@ const PAGES = {
   key: { make: keyPage, under: 'keys' },
   'new-key': { make: newKeyPage, under: 'keys' },
   import: { make: importPage, under: 'keys' },
+  undo: { make: undoPage, under: 'keys' },
   leases: { make: leasesPage, under: 'leases' },
   lease: { make: leasePage, under: 'leases' },
   locks: { make: locksPage, under: 'locks' },

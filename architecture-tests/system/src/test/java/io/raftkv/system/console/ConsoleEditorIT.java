@@ -9,6 +9,7 @@ import io.raftkv.system.harness.ServerClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -99,7 +100,7 @@ final class ConsoleEditorIT {
     browser.awaitText("Last written");
     assertEquals("{\"size\":2}", user.value("config"));
 
-    browser.press("Show earlier values");
+    browser.press("Show its history");
     browser.awaitText("It was made as revision");
     user.put("config", "{\"size\":4}");
     browser.awaitText("The key has changed since you opened this.");
@@ -116,6 +117,36 @@ final class ConsoleEditorIT {
     browser.press("Set");
     browser.awaitText("1h 29m");
     browser.assertAccessible();
+  }
+
+  @Test
+  void aDeletedKeyHasAHistoryAndItsFolderIsReverted() throws IOException {
+    user.put("undo/a", "old");
+    user.put("undo/b", "old");
+    String time = Instant.now().toString();
+    user.openKey("undo/a");
+    browser.press("Delete…");
+    browser.press("Delete");
+    browser.awaitText("1 entry");
+    user.put("undo/b", "new");
+    user.put("undo/<b>", "new");
+    user.openPage("key?key=undo/a");
+    browser.press("Show its history");
+    browser.awaitText("by admin");
+    browser.assertAccessible();
+
+    user.openPage("undo?prefix=undo/");
+    browser.fill("Since", time);
+    browser.press("Compare");
+    browser.awaitText("1 deleted, 1 changed, 1 created");
+    browser.awaitText("undo/<b>");
+    browser.assertAccessible();
+    user.put("undo/b", "later");
+    browser.press("Revert…");
+    browser.press("Write the old values");
+    browser.awaitText("Reverted 2 keys, skipped 1");
+    assertEquals("old", user.value("undo/a"));
+    assertEquals("later", user.value("undo/b"));
   }
 
   /** An edit preserves line ends, binary bytes, and the spelling of JSON names and numbers. */
