@@ -19,6 +19,7 @@ public final class Judge {
   private final LockRules locks;
   private final WriteRules writes;
   private final ReadRules reads;
+  private final PastRules past;
   private final LogReader logs;
   private int operations;
 
@@ -34,6 +35,7 @@ public final class Judge {
     locks = new LockRules(simulator, timeline, leases);
     writes = new WriteRules(simulator, timeline, leases, rights, clockErrorMillis);
     reads = new ReadRules(simulator, timeline, rights);
+    past = new PastRules(simulator, timeline, rights, clockErrorMillis);
     logs = new LogReader(simulator, timeline, leases, rights, clockErrorMillis);
   }
 
@@ -55,6 +57,10 @@ public final class Judge {
 
   public ReadRules reads() {
     return reads;
+  }
+
+  public PastRules past() {
+    return past;
   }
 
   public LogReader logs() {
@@ -107,5 +113,6 @@ public final class Judge {
   /** Checks the rules that need the whole run. */
   public void finish() {
     writes.finish();
+    past.finish();
   }
 }

@@ -1,9 +1,12 @@
 package io.raftkv.simulation.model;
 
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** All versions of one key in the model, and the changes by which groups have applied them. */
@@ -11,6 +14,9 @@ final class KeyHistory {
   final Key key;
   final List<Version> versions = new ArrayList<>();
   final List<Change> changes = new ArrayList<>();
+
+  /** The records of those changes, with their times. A restored key has none. */
+  final Map<Long, Changes> revisions = new TreeMap<>();
 
   /**
    * A change as watchers must get it.

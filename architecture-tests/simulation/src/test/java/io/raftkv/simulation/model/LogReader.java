@@ -275,6 +275,7 @@ public final class LogReader implements CommitObserver {
                             .toList()));
     for (KeyChange change : changes.changes()) {
       checkRevisions(group, change);
+      timeline.of(change.key()).revisions.put(changes.revision(), changes);
       timeline.addChange(change.key(), simulator.nanos(), group.id, change.now(), keys);
     }
     if (decided.containsKey(keys.getFirst())) {

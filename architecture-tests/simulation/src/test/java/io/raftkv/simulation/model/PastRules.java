@@ -1,0 +1,109 @@
+package io.raftkv.simulation.model;
+
+import io.raftkv.application.api.kv.HistoryReply;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.simulation.engine.Simulator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for reads at a time, and for the histories of keys. */
+public final class PastRules {
+  private final Simulator simulator;
+  private final Timeline timeline;
+  private final RightsRules rights;
+  private final long clockErrorMillis;
+  private final List<Read> reads = new ArrayList<>();
+
+  private record Read(Key key, long millis, @Nullable VersionedValue seen) {}
+
+  PastRules(Simulator simulator, Timeline timeline, RightsRules rights, long clockErrorMillis) {
+    this.simulator = simulator;
+    this.timeline = timeline;
+    this.rights = rights;
+    this.clockErrorMillis = clockErrorMillis;
+  }
+
+  /** Notes what a linearizable read at a time has found; null for an absent key. */
+  public void read(SimulatedUser user, Key key, long millis, @Nullable VersionedValue seen) {
+    // The value's file may be gone by the end of the run.
+    VersionedValue copy =
+        seen == null
+            ? null
+            : VersionedValue.copy(
+                seen.value().inMemory(),
+                seen.version(),
+                seen.createRevision(),
+                seen.modRevision(),
+                seen.deadlineMillis(),
+                seen.lease());
+    reads.add(new Read(user.toStore(key), millis, copy));
+  }
+
+  /** Checks the reads at the end of the run, since no later write may get a time that was read. */
+  void finish() {
+    for (Read read : reads) {
+      KeyHistory history = timeline.of(read.key());
+      // Each group has its own time, which may differ from that of the key's previous group.
+      long slack = timeline.partOf(read.key()).isEmpty() ? 0 : 2 * clockErrorMillis;
+      simulator.check(
+          IntStream.range(-1, history.changes.size())
+              .anyMatch(
+                  i ->
+                      millisOf(history, i) <= read.millis() + slack
+                          && millisOf(history, i + 1) > read.millis() - slack
+                          && history.isLeftBy(i, read.seen())),
+          () ->
+              "a read at a time shows another state: "
+                  + Descriptions.of(read.seen())
+                  + " for "
+                  + read.key().utf8()
+                  + " at "
+                  + read.millis());
+    }
+  }
+
+  private static long millisOf(KeyHistory history, int change) {
+    if (change == history.changes.size()) {
+      return Long.MAX_VALUE;
+    }
+    Changes changes =
+        change < 0 ? null : history.revisions.get(history.changes.get(change).revision());
+    return changes == null ? 0 : changes.atMillis();
+  }
+
+  /** Checks that a whole history has just the key's changes, and shows nothing forbidden. */
+  public void history(SimulatedUser user, Key key, long sentNanos, HistoryReply.Events found) {
+    simulator.check(
+        !rights.lacks(user, false, sentNanos, simulator.nanos()),
+        () -> user + " has read a history without the right");
+    KeyHistory history = timeline.of(user.toStore(key));
+    List<Long> expected =
+        history.changes.reversed().stream()
+            .filter(
+                change -> change.revision() <= found.storeRevision() || change.nanos() < sentNanos)
+            .map(KeyHistory.Change::revision)
+            .filter(revision -> revision > found.oldestRevision())
+            .toList();
+    List<Long> shown =
+        found.events().stream()
+            .map(HistoryReply.Event::revision)
+            .filter(revision -> revision > found.oldestRevision())
+            .toList();
+    simulator.check(
+        expected.equals(shown),
+        () -> "the history of " + key.utf8() + " is " + shown + ", not " + expected);
+    for (HistoryReply.Event event : found.events()) {
+      Changes changes = history.revisions.get(event.revision());
+      simulator.check(
+          event.atMillis() == 0 || (changes != null && changes.atMillis() == event.atMillis()),
+          () -> "a wrong time in " + event);
+      simulator.check(
+          !user.isTenant() || event.author() == null || user.userName().equals(event.author()),
+          () -> user + " learns a foreign name from " + event);
+    }
+  }
+}
