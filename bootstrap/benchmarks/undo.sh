@@ -32,7 +32,10 @@ done
 for n in 1 2 3; do
   curl -sf --retry 60 --retry-delay 1 --retry-all-errors -o /dev/null "http://$(address $n 0)/ready"
 done
-[ -z "${SHARDS:-}" ] || kvcli shard split --from app/3 --to app/7
+if [ -n "${SHARDS:-}" ]; then
+  kvcli shard split --from app/3 --to app/7
+  while kvcli shard list | grep filling >/dev/null; do sleep 1; done # the shard's history begins after the move
+fi
 
 seq "$keys" | LC_ALL=C sort |
   awk -v size="$size" '{ printf "{\"key\":\"app/%d\",\"value\":\"%0" size "d\"}\n", $1, $1 }' >"$work/data.jsonl"

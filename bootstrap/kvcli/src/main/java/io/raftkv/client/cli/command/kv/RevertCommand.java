@@ -225,7 +225,6 @@ public final class RevertCommand implements Runnable {
             result.path("skipped").forEach(change -> skip(change, counts));
           });
     } catch (CliException error) {
-      cli.out().flush();
       throw new CliException(
           error.exitCode(),
           "stopped after "

@@ -8,6 +8,7 @@ import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.transport.HttpReply;
 import io.raftkv.client.cli.transport.HttpTransport;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -16,10 +17,12 @@ final class UndoCalls implements AutoCloseable {
   private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
 
   private final RetriedCalls calls;
+  private final PrintStream out;
   private boolean wasServed;
 
   UndoCalls(CliContext cli) {
     this.calls = new RetriedCalls(cli);
+    this.out = cli.out();
   }
 
   /** Passes the changes of each page to the consumer, as an array. */
@@ -45,6 +48,7 @@ final class UndoCalls implements AutoCloseable {
 
   /** Returns a response that has this array. A server that has never responded gets no retry. */
   private JsonNode call(String method, String target, byte[] body, String array) {
+    out.flush(); // so that an error follows the lines of the earlier pages
     long began = System.nanoTime();
     HttpReply reply = calls.attempt(method, target, body);
     while (reply == null) {
