@@ -27,7 +27,7 @@ import java.util.function.LongFunction;
  */
 record TimedReads(
     ReplicatedStore store, StateMachine state, GroupCommit log, Environment environment) {
-  /** How far a time may be ahead of the clocks. The read waits for such a time. */
+  /** The most that a time may be ahead of the clocks. The read waits for such a time. */
   private static final long AHEAD_MILLIS_MAX = 1_000;
 
   private static final int PROPOSALS_MAX = 3;
