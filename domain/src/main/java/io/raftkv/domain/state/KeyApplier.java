@@ -93,6 +93,7 @@ final class KeyApplier {
     this.transfer = new TransferApplier(keySpace, history, indexes, ownership, values, listener);
     this.counter = new KeyCounter(keySpace, history);
     keySpace.publishCounts(at.revision());
+    keySpace.dateHistory(at.clockMillis());
     this.revision = at.revision();
     this.compacted = loaded.compacted();
   }

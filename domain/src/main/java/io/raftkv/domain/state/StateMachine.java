@@ -308,6 +308,7 @@ public final class StateMachine {
     publishSizes();
     role.endEntry(entry.index());
     keys.keySpace().publishCounts(keys.revision());
+    keys.keySpace().dateHistory(clientTable.nowMillis());
     view =
         new AppliedState(
             entry.term(),

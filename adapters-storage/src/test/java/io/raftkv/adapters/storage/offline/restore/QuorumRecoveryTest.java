@@ -1,5 +1,7 @@
 package io.raftkv.adapters.storage.offline.restore;
 
+import io.raftkv.domain.standby.StandbyCommand;
+import io.raftkv.domain.command.CommandBatch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -255,4 +257,13 @@ final class QuorumRecoveryTest {
       assertTrue(refused().contains("is in use by a running server"));
     }
   }
+
+private void snapshotAfter(StandbyCommand command) throws IOException {
+ StateMachine machine = stateAt(9);
+ machine.apply(new LogEntry(TERM, 10, new CommandBatch(1, List.of(new Command.StandbyOp(command)))));
+ try (StateImage image = machine.image()) { var _ = snapshots().write(image, 5); } }
+
+@Test void aStandbyThatWasCopyingIsRefused() throws IOException { snapshotAfter(new StandbyCommand.Follow(5, 1, true)); assertTrue(refused().contains("incomplete")); }
+
+@Test void aDemotedStoreGetsAWarning() throws IOException { snapshotAfter(new StandbyCommand.Demote(5)); assertTrue(recovered(true).report().notes().getFirst().contains("demote the other site")); }
 }
