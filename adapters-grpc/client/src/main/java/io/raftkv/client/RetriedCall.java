@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     extends CompletableFuture<T> implements ClientCore.Pending {
+  /** The time for which both sites may refuse writes in a planned promotion. */
+  private static final Duration PROMOTION = Duration.ofSeconds(2);
+
   private final ClientCore core;
   private final CallSpec<Q, R, T> spec;
   private final Duration deadline;
@@ -291,9 +294,13 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
       }
     }
     boolean othersLeft = core.endpoints().pick(tried) != null;
-    retryMayHelp |= failure.isRetriable(spec.kind());
+    boolean staysStandby =
+        failure.code().equals("standby")
+            && System.nanoTime() - (endsAt - deadline.toNanos()) > PROMOTION.toNanos();
+    boolean retriable = failure.isRetriable(spec.kind()) && !staysStandby;
+    retryMayHelp |= retriable;
     boolean again =
-        failure.isRetriable(spec.kind()) || (failure.isForeign() && (othersLeft || retryMayHelp));
+        retriable || ((failure.isForeign() || staysStandby) && (othersLeft || retryMayHelp));
     if (!again || attempts >= core.settings().retry().maxAttempts()) {
       return null;
     }

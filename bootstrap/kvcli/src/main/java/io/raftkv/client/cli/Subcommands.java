@@ -3,6 +3,7 @@ package io.raftkv.client.cli;
 import io.raftkv.client.cli.command.admin.ClusterCommands;
 import io.raftkv.client.cli.command.admin.NodeCommands;
 import io.raftkv.client.cli.command.admin.ShardCommands;
+import io.raftkv.client.cli.command.admin.StandbyCommands;
 import io.raftkv.client.cli.command.auth.ApiKeyCommands;
 import io.raftkv.client.cli.command.auth.RoleCommands;
 import io.raftkv.client.cli.command.auth.SessionCommands;
@@ -75,6 +76,7 @@ final class Subcommands {
           command("lease", LeaseCommands::group),
           command("cluster", ClusterCommands::group),
           command("shard", ShardCommands::group),
+          command("standby", StandbyCommands::group),
           command("user", UserCommands::group),
           command("role", RoleCommands::group),
           command("apikey", ApiKeyCommands::group));

@@ -8,6 +8,7 @@ import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.transport.ChangeFeed;
 import io.raftkv.client.cli.transport.HttpTransport;
 import io.raftkv.client.cli.transport.KvTransport;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -21,6 +22,8 @@ import picocli.CommandLine.Help.Ansi;
  * and the connections to the servers.
  */
 public final class CliContext {
+  private static final int ANSWER_CHARS_MAX = 100;
+
   private final InputStream in;
   private final PrintStream out;
   private final PrintStream err;
@@ -57,7 +60,7 @@ public final class CliContext {
     this.prompt = prompt;
     this.environment = environment;
     this.terminal = terminal;
-    this.connection = new ConnectionOptions(environment);
+    this.connection = new ConnectionOptions(environment, this::hint);
   }
 
   /** Adds the options that every command accepts, with their present values as defaults. */
@@ -183,6 +186,25 @@ public final class CliContext {
         err,
         () -> shown ? ErrorTerminal.width() : OptionalInt.empty(),
         System::nanoTime);
+  }
+
+  /** Asks a question on standard error, and fails unless the next line of input says yes. */
+  public void confirm(String question) {
+    err.print(question + " [y/N] ");
+    err.flush();
+    StringBuilder answer = new StringBuilder();
+    try {
+      for (int next = in.read();
+          next >= 0 && next != '\n' && answer.length() < ANSWER_CHARS_MAX;
+          next = in.read()) {
+        answer.append((char) next);
+      }
+    } catch (IOException _) {
+      answer.setLength(0); // a closed input has not agreed
+    }
+    if (!answer.toString().strip().matches("(?i)y|yes")) {
+      throw new CliException(CliException.REFUSED, "nothing was changed; answer y, or give --yes");
+    }
   }
 
   public boolean json() {

@@ -16,6 +16,8 @@ import io.raftkv.client.cli.transport.HttpTransport;
 import io.raftkv.client.cli.transport.KvTransport;
 import io.raftkv.client.cli.transport.ReloadingHttpClient;
 import io.raftkv.client.cli.transport.ServerAddress;
+import io.raftkv.client.cli.transport.StaleInterceptor;
+import io.raftkv.client.cli.transport.StaleNotice;
 import io.raftkv.client.cli.transport.Tls;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -48,6 +50,7 @@ public final class ConnectionOptions {
    */
   private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
+  private final Consumer<String> notes;
   private @Nullable CommandSpec command;
   private @Nullable String server;
   private String protocol;
@@ -63,7 +66,8 @@ public final class ConnectionOptions {
   private @Nullable ReloadingHttpClient sharedClient;
 
   /** Takes the defaults of the options from the environment. */
-  ConnectionOptions(Map<String, String> environment) {
+  ConnectionOptions(Map<String, String> environment, Consumer<String> notes) {
+    this.notes = notes;
     server = environment.get(variable(SERVER));
     protocol = environment.getOrDefault(variable(PROTOCOL), "http");
     timeout = environment.getOrDefault(variable(TIMEOUT), "10s");
@@ -168,6 +172,10 @@ public final class ConnectionOptions {
 
   /** Returns HTTP access whose calls take this long at most. */
   HttpTransport open(Duration atMost) {
+    return open(Duration.ZERO, atMost);
+  }
+
+  private HttpTransport open(Duration atLeast, Duration atMost) {
     if (isGrpc()) {
       throw usageError(
           givenName(PROTOCOL)
@@ -187,10 +195,16 @@ public final class ConnectionOptions {
     ReloadingHttpClient client = shared == null ? new ReloadingHttpClient() : shared;
     return new HttpTransport(
         servers,
-        shorter(timeLimit, atMost),
+        timeLimit.compareTo(atLeast) < 0 ? atLeast : shorter(timeLimit, atMost),
         headers,
+        new StaleNotice(notes),
         () -> httpClient(client, servers, timeLimit),
         shared == null ? client::close : () -> {});
+  }
+
+  /** Returns HTTP access that waits at least this long for a response. */
+  public HttpTransport openForSlowCalls(Duration atLeast) {
+    return open(atLeast, TIMEOUT_MAX);
   }
 
   /** Returns access to the keys of these servers, over the protocol that the options name. */
@@ -237,6 +251,7 @@ public final class ConnectionOptions {
         RaftKvClient.builder()
             .endpoints(servers.stream().map(URI::getAuthority).toList())
             .name("kvcli")
+            .interceptors(new StaleInterceptor(new StaleNotice(notes)))
             // Try each server once, as over HTTP. A script that waits for a server repeats the
             // command.
             .retry(RetryPolicy.DEFAULT.maxAttempts(servers.size()));

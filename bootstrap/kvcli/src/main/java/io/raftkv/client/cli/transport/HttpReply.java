@@ -25,6 +25,7 @@ public record HttpReply(int status, HttpHeaders headers, Body body) {
           "log_stalled",
           "removed",
           "diverged",
+          "standby",
           "outdated");
 
   static HttpReply of(HttpResponse<byte[]> response) {

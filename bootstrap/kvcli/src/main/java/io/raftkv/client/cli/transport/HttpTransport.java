@@ -46,6 +46,7 @@ public final class HttpTransport implements AutoCloseable {
   private final Duration timeout;
   private final Map<String, String> headers;
   private final Supplier<HttpClient> clients;
+  private final StaleNotice stale;
   private final Runnable end;
   private HttpClient http;
   private @Nullable URI current;
@@ -64,12 +65,14 @@ public final class HttpTransport implements AutoCloseable {
       List<URI> servers,
       Duration timeout,
       Map<String, String> headers,
+      StaleNotice stale,
       Supplier<HttpClient> clients,
       Runnable end) {
     this.servers = servers;
     this.timeout = timeout;
     this.headers = headers;
     this.clients = clients;
+    this.stale = stale;
     this.end = end;
     http = clients.get();
   }
@@ -173,7 +176,8 @@ public final class HttpTransport implements AutoCloseable {
     // Java.
     var response = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofPublisher());
     try {
-      return response.get(timeout.toMillis() / servers.size() + 1, TimeUnit.MILLISECONDS);
+      return stale.check(
+          response.get(timeout.toMillis() / servers.size() + 1, TimeUnit.MILLISECONDS));
     } catch (TimeoutException e) {
       throw new HttpTimeoutException(server + " did not answer");
     } catch (ExecutionException e) {
@@ -299,7 +303,7 @@ public final class HttpTransport implements AutoCloseable {
             .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
     headers.forEach(request::header);
     try {
-      HttpReply reply = HttpReply.of(exchange.send(server, request));
+      HttpReply reply = HttpReply.of(stale.check(exchange.send(server, request)));
       if (reply.isProxyFailure()) {
         String what = CallErrors.proxyFailure(server, reply.status());
         if (!repeatable) {

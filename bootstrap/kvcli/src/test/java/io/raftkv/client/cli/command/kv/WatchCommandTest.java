@@ -12,6 +12,7 @@ import io.raftkv.client.cli.transport.CannedServer;
 import io.raftkv.client.cli.transport.EventServer;
 import io.raftkv.client.cli.transport.HttpTransport;
 import io.raftkv.client.cli.transport.SseWatch;
+import io.raftkv.client.cli.transport.StaleNotice;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -121,6 +122,7 @@ final class WatchCommandTest {
               List.of(URI.create("http://" + server.address())),
               Duration.ofSeconds(10),
               Map.of(),
+              new StaleNotice(_ -> {}),
               clients,
               () -> {});
       SseWatch.Reader untilB = (type, data) -> !data.path("key").asText().equals("b");
