@@ -152,6 +152,28 @@ groups:
           description: "The node cannot reach or use the place for backups, or cannot create a backup. Its log names the reason, at level ERROR or WARN."
           runbook_url: docs/runbook.md#backupsfail
 
+      - alert: StandbyBehind
+        expr: >
+          min by (job) (raftkv_standby_lag_seconds) > 30
+          or min by (job) (raftkv_standby_role{role="copying"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The standby {{ $labels.job }} is far behind its primary, or has no complete copy"
+          description: "A promotion would lose writes, or is impossible. Run kvcli standby status at the standby's leader."
+          runbook_url: docs/runbook.md#standbybehind
+
+      - alert: FormerPrimaryNotDemoted
+        expr: min by (job) (raftkv_standby_role{role="promoted"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} was promoted by force, and has not reached the former primary"
+          description: "Both sites may take writes. Keep clients away from the former primary."
+          runbook_url: docs/runbook.md#formerprimarynotdemoted
+
       - alert: CertificateExpiresSoon
         expr: raftkv_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 10m

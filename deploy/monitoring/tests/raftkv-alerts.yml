@@ -236,6 +236,45 @@ tests:
         eval_time: 8m
         exp_samples: []
 
+  - name: StandbyBehind
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_standby_lag_seconds{job="a", instance="n1"}', values: "1+60x10"}
+      - {series: 'raftkv_standby_role{job="b", instance="n1", role="copying"}', values: "1x10"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="StandbyBehind", alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="StandbyBehind", alertstate="firing", severity="warning", job="a"}', value: 1}
+          - {labels: 'ALERTS{alertname="StandbyBehind", alertstate="firing", severity="warning", job="b"}', value: 1}
+  - name: StandbyBehind, not for a second, nor for a short copy
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_standby_lag_seconds{job="a", instance="n1"}', values: "1x10"}
+      - {series: 'raftkv_standby_role{job="b", instance="n1", role="copying"}', values: "0x5 1x4"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="StandbyBehind", alertstate="firing"}
+        eval_time: 8m
+        exp_samples: []
+
+  - name: FormerPrimaryNotDemoted
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_standby_role{job="b", instance="n1", role="promoted"}', values: "1x10"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="FormerPrimaryNotDemoted", alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="FormerPrimaryNotDemoted", alertstate="firing", severity="warning", job="b"}', value: 1}
+  - name: FormerPrimaryNotDemoted, not once it is reached
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_standby_role{job="b", instance="n1", role="promoted"}', values: "1x6 0x3"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="FormerPrimaryNotDemoted", alertstate="firing"}
+        eval_time: 8m
+        exp_samples: []
+
   - name: StoreAlmostFull
     interval: 1m
     input_series:

@@ -152,3 +152,14 @@
 #  s3_access_key_id: ""            # credentials that only backups use; if empty, those of the AWS tools
 #  s3_secret_access_key: ""
 #  s3_session_token: ""
+
+#standby:                          # the other site; see docs/standby.md
+#  peer: ""                        # the URLs of its nodes
+#  api_key: ""                     # of an admin of the primary
+#  ca_file: ""
+#  cert_file: ""
+#  key_file: ""
+#  from: ""                        # its continuous backup: a folder, or s3://bucket/prefix
+#  identity_file: ""               # the age secret key of that backup
+#  s3_endpoint: ""
+#  s3_region: ""

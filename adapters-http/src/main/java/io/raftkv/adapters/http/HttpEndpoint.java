@@ -49,7 +49,7 @@ public final class HttpEndpoint {
     return new HttpEndpoint(
         HttpListener.open(
             options,
-            dispatcher,
+            new StandbyHeaders(useCases.standby(), dispatcher),
             dispatcher::handleBeyondLimit,
             new ParseErrorHandler(ids, log::unparsed, headers.lines())),
         dispatcher);

@@ -26,6 +26,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.testkit.NoStandby;
 import io.raftkv.testkit.ScriptedCluster;
 import io.raftkv.testkit.ScriptedLog;
 import io.raftkv.testkit.ScriptedShards;
@@ -211,7 +212,9 @@ public final class ServedStore implements AutoCloseable {
             new Deadlines(clock),
             SlowRequests.NONE,
             responses,
-            new ByteBudget(8L * setup.requestBytesMax));
+            new ByteBudget(8L * setup.requestBytesMax),
+            NoStandby.ROLE,
+            NoStandby.FEED);
     endpoint =
         HttpEndpoint.start(
             options,

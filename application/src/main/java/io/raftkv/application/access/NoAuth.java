@@ -13,7 +13,6 @@ import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
-import io.raftkv.domain.access.Role;
 
 /** Access control that requires no credentials. */
 public final class NoAuth implements AccessControl {
@@ -60,7 +59,7 @@ public final class NoAuth implements AccessControl {
 
   @Override
   public Decision permit(Caller caller, Action action, String object) {
-    if (action.least() == Role.ADMIN) {
+    if (action.isAudited()) {
       audit.allowed(caller, Auditor.word(action), object);
     }
     return Decision.ALLOWED;

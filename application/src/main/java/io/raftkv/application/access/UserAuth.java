@@ -332,7 +332,7 @@ public final class UserAuth implements AccessControl {
     String word = Auditor.word(action);
     if (decision instanceof Decision.Denied(Denial why)) {
       audit.denied(caller, word, object, why);
-    } else if (action.least() == Role.ADMIN) {
+    } else if (action.isAudited()) {
       audit.allowed(caller, word, object);
     }
     return decision;

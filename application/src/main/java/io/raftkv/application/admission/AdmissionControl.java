@@ -168,7 +168,11 @@ public final class AdmissionControl {
   }
 
   private Admission decide(Caller caller, Action action, String name, boolean authorizes) {
-    Problem excess = count(caller);
+    // Busy clients must not hold up a standby. Callers who may not read changes are counted.
+    boolean isStandby =
+        action == Action.READ_CHANGES
+            && (!(caller instanceof Caller.Known known) || known.principal().role() == Role.ADMIN);
+    Problem excess = isStandby ? null : count(caller);
     if (excess != null) {
       return new Admission.Refused(excess);
     }

@@ -6,6 +6,7 @@ import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.admin.StoredValues;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Roles;
@@ -40,4 +41,6 @@ public record UseCases(
     Deadlines deadlines,
     SlowRequests slow,
     ResponseBudget responseBudget,
-    ByteBudget requestBudget) {}
+    ByteBudget requestBudget,
+    Standby standby,
+    StandbyFeed standbyFeed) {}

@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.node;
 
 import io.raftkv.application.access.ApiKeyUsage;
 import io.raftkv.application.account.AdminBootstrap;
+import io.raftkv.application.api.admin.Standby;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import jakarta.inject.Inject;
@@ -22,6 +23,7 @@ final class AuthMaintenance {
 
   private final Optional<AdminBootstrap> firstAdmin;
   private final ApiKeyUsage keyUsage;
+  private final Standby standby;
   private final LazyPasswordHasher passwords;
   private final List<String> secrets;
   private final boolean resets;
@@ -31,10 +33,12 @@ final class AuthMaintenance {
   AuthMaintenance(
       Optional<AdminBootstrap> firstAdmin,
       ApiKeyUsage keyUsage,
+      Standby standby,
       LazyPasswordHasher passwords,
       Configuration configuration) {
     this.firstAdmin = firstAdmin;
     this.keyUsage = keyUsage;
+    this.standby = standby;
     this.resets = configuration.value(Settings.RESET_ADMIN);
     this.passwords = passwords;
     this.secrets = configuration.value(Settings.JWT_SECRET);
@@ -54,6 +58,9 @@ final class AuthMaintenance {
     if (first.isDone()) {
       logWarnings(first);
       return;
+    }
+    if (!standby.status().takesWrites()) {
+      return; // each attempt would hash a password in vain
     }
     var _ =
         first
@@ -101,7 +108,9 @@ final class AuthMaintenance {
 
   /** Records in the auth state which API keys were used. */
   void noteUse() {
-    keyUsage.report();
+    if (standby.status().takesWrites()) {
+      keyUsage.report();
+    }
   }
 
   /** Stops the threads that hash passwords. */

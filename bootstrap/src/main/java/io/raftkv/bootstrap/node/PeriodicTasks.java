@@ -14,6 +14,7 @@ import io.raftkv.application.shard.routing.AuthStatePropagator;
 import io.raftkv.application.shard.routing.LeaseCopies;
 import io.raftkv.application.shard.transfer.RangeTransferWorker;
 import io.raftkv.application.shard.txn.IntentResolver;
+import io.raftkv.application.standby.StandbyFollower;
 import io.raftkv.application.store.HistoryCompactor;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
@@ -79,6 +80,7 @@ final class PeriodicTasks {
   private final Lazy<ShardMaintenance> shardMaintenance;
   private final NodeState status;
   private final AuthMaintenance authMaintenance;
+  private final StandbyFollower follower;
   private final HealthMonitor health;
   private final AlarmMonitor alarms;
   private final ReadWarmup reads;
@@ -104,6 +106,8 @@ final class PeriodicTasks {
       Executors.newCachedThreadPool(Thread.ofPlatform().name("raftkv-move").daemon().factory());
   private final ScheduledExecutorService planning = thread("raftkv-planning");
   private final ScheduledExecutorService halving = thread("raftkv-halving");
+  private final ScheduledExecutorService following = thread("raftkv-standby");
+  private boolean hasFollower; // only for the thread of the ticks
 
   @Inject
   PeriodicTasks(
@@ -115,6 +119,7 @@ final class PeriodicTasks {
       Lazy<ShardMaintenance> shardMaintenance,
       NodeState status,
       AuthMaintenance authMaintenance,
+      StandbyFollower follower,
       HealthMonitor health,
       AlarmMonitor alarms,
       ReadWarmup reads,
@@ -132,6 +137,7 @@ final class PeriodicTasks {
     this.shardMaintenance = shardMaintenance;
     this.status = status;
     this.authMaintenance = authMaintenance;
+    this.follower = follower;
     this.health = health;
     this.alarms = alarms;
     this.reads = reads;
@@ -187,6 +193,7 @@ final class PeriodicTasks {
     every(HistoryCompactor.PERIOD, this::maintainHistory);
     every(LeaseExpirer.PERIOD, group.leaseExpirer()::tick);
     every(OVERDUE, this::abandonOverdue);
+    every(MAINTENANCE, this::startFollower);
     if (configuration.value(Settings.RAFT_ENABLED)) {
       startShardTasks();
     }
@@ -204,6 +211,16 @@ final class PeriodicTasks {
           () -> {
             var _ = request.send();
           });
+    }
+  }
+
+  /**
+   * Starts the thread for the other site once the cluster has a role. A plain primary needs none.
+   */
+  private void startFollower() {
+    if (!hasFollower && group.stateMachine().role().state() != null) {
+      hasFollower = true;
+      every(StandbyFollower.PERIOD, following, follower::run);
     }
   }
 
@@ -364,5 +381,6 @@ final class PeriodicTasks {
     transfers.shutdownNow();
     planning.shutdownNow();
     halving.shutdownNow();
+    following.shutdown(); // a copy reads value files; it ends with its next write
   }
 }

@@ -12,12 +12,14 @@ import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
+import io.raftkv.application.admission.StandbyFeed;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Roles;
@@ -95,6 +97,8 @@ interface EndpointModule {
       NodeState node,
       Cluster cluster,
       Shards shards,
+      Standby standby,
+      StandbyFeed standbyFeed,
       ResponseBudget responseBudget,
       Configuration configuration,
       InstantSource clock,
@@ -114,7 +118,9 @@ interface EndpointModule {
         new Deadlines(clock),
         new SlowRequests(SLOW, System::nanoTime),
         responseBudget,
-        new ByteBudget(requestBytes(configuration)));
+        new ByteBudget(requestBytes(configuration)),
+        standby,
+        standbyFeed);
   }
 
   @Provides

@@ -19,6 +19,7 @@ import java.util.Optional;
       ShardModule.class,
       HealthModule.class,
       BackupModule.class,
+      StandbyModule.class,
       AccessModule.class,
       EndpointModule.class,
       EdgeModule.class

@@ -18,6 +18,8 @@ public enum Action {
   MANAGE_CLUSTER(Role.ADMIN),
   /** Copy the whole state, as a snapshot or a backup. */
   COPY_STATE(Role.ADMIN),
+  /** Read the change log, as a standby cluster does many times a second. */
+  READ_CHANGES(Role.ADMIN),
   /** Drop the history before a revision. */
   COMPACT(Role.ADMIN);
 
@@ -29,5 +31,10 @@ public enum Action {
 
   public Role least() {
     return least;
+  }
+
+  /** Returns whether the audit log records each such action that is allowed. */
+  public boolean isAudited() {
+    return least == Role.ADMIN && this != READ_CHANGES;
   }
 }

@@ -40,6 +40,7 @@ final class AccessPolicyTest {
     "MANAGE_ACCESS, ADMIN",
     "MANAGE_CLUSTER, ADMIN",
     "COPY_STATE, ADMIN",
+    "READ_CHANGES, ADMIN",
     "COMPACT, ADMIN"
   })
   void eachActionHasItsLeastRole(Action action, Role least) {

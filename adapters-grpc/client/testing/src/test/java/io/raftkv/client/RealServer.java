@@ -18,6 +18,7 @@ import io.raftkv.application.log.LogSnapshots;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.testkit.LoopbackPort;
+import io.raftkv.testkit.NoStandby;
 import io.raftkv.testkit.ScriptedCluster;
 import io.raftkv.testkit.ScriptedLog;
 import io.raftkv.testkit.ScriptedShards;
@@ -101,7 +102,9 @@ final class RealServer implements AutoCloseable {
             new Deadlines(clock),
             SlowRequests.NONE,
             new ResponseBudget(64 << 20, 64 << 20, RealTime.SCHEDULER),
-            new ByteBudget(64 << 20)),
+            new ByteBudget(64 << 20),
+            NoStandby.ROLE,
+            NoStandby.FEED),
         (method, _, _) -> calls.add(port + " " + method),
         Runnable::run);
   }

@@ -96,6 +96,7 @@ public final class GrpcServer {
     interceptors.add(new CallMemory(useCases.responseBudget(), sockets, api.errors()));
     interceptors.add(requests);
     interceptors.addAll(api.interceptors());
+    interceptors.add(new StandbyMetadata(useCases.standby()));
     interceptors.add(new MetricsInterceptor(observer, useCases.slow(), api.methods()::isLongLived));
 
     List<ServerServiceDefinition> services =

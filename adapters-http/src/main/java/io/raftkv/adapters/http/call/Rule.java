@@ -17,6 +17,7 @@ public enum Rule {
   MANAGE_ACCESS(Action.MANAGE_ACCESS),
   MANAGE_CLUSTER(Action.MANAGE_CLUSTER),
   COPY_STATE(Action.COPY_STATE),
+  READ_CHANGES(Action.READ_CHANGES),
   COMPACT(Action.COMPACT);
 
   private final @Nullable Action action;

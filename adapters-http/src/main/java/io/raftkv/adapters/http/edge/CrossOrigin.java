@@ -36,7 +36,7 @@ public final class CrossOrigin {
           + " X-Request-ID, traceparent";
   private static final String RESPONSE_HEADERS =
       "ETag, Retry-After, X-Raft-Leader, X-Raft-Lease, X-Raft-Revision, X-Raft-State,"
-          + " X-Raft-Version, X-Request-ID";
+          + " X-Raft-Version, X-Request-ID, X-Raft-Stale, X-Raft-Lag-Ms";
   private static final String MAX_AGE_SECONDS = "600";
 
   private final CorsOrigins origins;

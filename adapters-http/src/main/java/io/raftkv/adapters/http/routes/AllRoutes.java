@@ -10,6 +10,8 @@ import io.raftkv.adapters.http.routes.admin.ClusterChangeRoutes;
 import io.raftkv.adapters.http.routes.admin.ClusterRoutes;
 import io.raftkv.adapters.http.routes.admin.NodeRoutes;
 import io.raftkv.adapters.http.routes.admin.ShardRoutes;
+import io.raftkv.adapters.http.routes.admin.StandbyFeedRoutes;
+import io.raftkv.adapters.http.routes.admin.StandbyRoutes;
 import io.raftkv.adapters.http.routes.admin.StoredBackupRoutes;
 import io.raftkv.adapters.http.routes.auth.AuthRoutes;
 import io.raftkv.adapters.http.routes.kv.BatchRoute;
@@ -55,6 +57,8 @@ public final class AllRoutes {
     addStoredBackups(routes, new StoredBackupRoutes(useCases.backups()));
     addCluster(routes, useCases.cluster(), useCases.node());
     new ShardRoutes(useCases.shards()).addTo(routes);
+    new StandbyRoutes(useCases.standby()).addTo(routes);
+    new StandbyFeedRoutes(useCases).addTo(routes);
     AuthRoutes.addTo(routes, useCases);
     return routes;
   }
@@ -225,7 +229,8 @@ public final class AllRoutes {
                     Methods.GET,
                     Rule.PUBLIC,
                     "check whether the node is ready for traffic",
-                    nodes::ready))
+                    nodes::ready,
+                    "primary"))
         .add(
             Route.at("/stats")
                 .on(

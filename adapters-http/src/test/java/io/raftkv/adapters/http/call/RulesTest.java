@@ -67,6 +67,12 @@ final class RulesTest extends LockedTestCase {
       ADMIN  POST /admin/revision
       ADMIN  GET /admin/backups
       ADMIN  POST /admin/backups
+      ADMIN  GET /admin/standby
+      ADMIN  POST /admin/standby/follow
+      ADMIN  POST /admin/standby/promote
+      ADMIN  POST /admin/standby/demote
+      ADMIN  GET /admin/standby/base
+      ADMIN  POST /admin/standby/changes
       READ   GET /cluster/nodes
       READ   GET /cluster/leader
       READ   GET /cluster/leadership

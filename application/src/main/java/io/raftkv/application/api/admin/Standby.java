@@ -2,6 +2,7 @@ package io.raftkv.application.api.admin;
 
 import io.raftkv.domain.standby.StandbyState;
 import java.time.Duration;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,17 @@ public interface Standby {
       long revision,
       @Nullable StandbyState state,
       @Nullable Duration lag,
-      @Nullable String problem) {}
+      @Nullable String problem) {
+    /** Returns the role's name in the APIs and metrics. */
+    public String role() {
+      return state == null ? "primary" : state.role().name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns whether this cluster takes writes. Otherwise its reads may be stale. */
+    public boolean takesWrites() {
+      return state == null || state.role() == StandbyState.Role.PROMOTED;
+    }
+  }
 
   /** The result of a change of the role. */
   sealed interface Reply {

@@ -70,6 +70,7 @@ final class MonitoringIT {
           // These need a full history; CatchUpIT has one.
           "raftkv_history_evicted_revisions_total",
           "raftkv_history_evicted_age_seconds",
+          "raftkv_standby_lag_seconds", // StandbyIT has a standby
           "raftkv_alarm",
           "raftkv_connections_excess_total",
           "raftkv_raft_state_mismatches",

@@ -71,6 +71,7 @@ public final class ConfigSource {
     TlsRules.check(configuration);
     EtcdSettings.check(configuration);
     BackupRules.check(configuration);
+    StandbySettings.check(configuration);
     EncryptionSettings.check(configuration);
     TlsSettings.check(configuration);
     return configuration;

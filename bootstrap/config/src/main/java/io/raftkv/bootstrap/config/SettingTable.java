@@ -35,7 +35,8 @@ final class SettingTable {
           "encryption",
           "observability",
           "performance",
-          "backup");
+          "backup",
+          "standby");
 
   private final List<Setting<?>> settings = new ArrayList<>();
 

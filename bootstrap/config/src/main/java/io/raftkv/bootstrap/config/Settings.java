@@ -448,6 +448,7 @@ public final class Settings {
         MemberSettings.TABLE,
         LogSettings.TABLE,
         EncryptionSettings.TABLE,
-        BackupSettings.TABLE);
+        BackupSettings.TABLE,
+        StandbySettings.TABLE);
   }
 }

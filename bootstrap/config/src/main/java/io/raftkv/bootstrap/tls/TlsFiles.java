@@ -98,7 +98,7 @@ record TlsFiles(
         names);
   }
 
-  private static PemText read(String setting, Path file) {
+  static PemText read(String setting, Path file) {
     try {
       return new PemText(
           setting, file, Files.readString(file, StandardCharsets.ISO_8859_1)); // PEM is ASCII

@@ -138,8 +138,7 @@ record TlsMaterial(
     }
   }
 
-  private static X509ExtendedKeyManager keys(
-      PemText file, List<X509Certificate> chain, PrivateKey key) {
+  static X509ExtendedKeyManager keys(PemText file, List<X509Certificate> chain, PrivateKey key) {
     try {
       KeyStore store = emptyStore();
       store.setKeyEntry("node", key, NO_PASSWORD, chain.toArray(Certificate[]::new));
@@ -156,7 +155,7 @@ record TlsMaterial(
     }
   }
 
-  private static X509ExtendedTrustManager trust(List<X509Certificate> cas) {
+  static X509ExtendedTrustManager trust(List<X509Certificate> cas) {
     try {
       KeyStore store = emptyStore();
       for (X509Certificate ca : cas) {

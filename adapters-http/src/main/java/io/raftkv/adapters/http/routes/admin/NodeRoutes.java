@@ -6,13 +6,17 @@ import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.console.ConsoleRoutes;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.api.admin.Shards;
+import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.application.problem.Problems;
 import io.undertow.util.Headers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,6 +36,7 @@ public final class NodeRoutes {
   private final NodeStatusProvider node;
   private final Cluster cluster;
   private final Shards shards;
+  private final Standby standby;
   private final Supplier<String> metrics;
 
   public NodeRoutes(UseCases useCases, Supplier<String> metrics) {
@@ -39,6 +44,7 @@ public final class NodeRoutes {
     this.node = useCases.node();
     this.cluster = useCases.cluster();
     this.shards = useCases.shards();
+    this.standby = useCases.standby();
     this.metrics = metrics;
   }
 
@@ -84,6 +90,10 @@ public final class NodeRoutes {
   public void ready(HttpCall call) {
     NodeStatus status = node.status();
     NodeStatus.NotReady notReady = status.notReady();
+    if (!standby.status().takesWrites() && call.query().flag("primary")) {
+      Problem problem = Problems.of(Refusal.NOT_PRIMARY);
+      notReady = new NodeStatus.NotReady(problem.code(), problem.message());
+    }
     if (notReady == null) {
       call.json(
           200,

@@ -1,0 +1,170 @@
+package io.raftkv.system.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.bootstrap.inprocess.InProcessNode;
+import io.raftkv.client.RaftKvClient;
+import io.raftkv.client.RaftKvException;
+import io.raftkv.system.harness.Await;
+import io.raftkv.system.harness.InProcessServer;
+import io.raftkv.system.harness.KvCliProcess;
+import io.raftkv.system.harness.NodeClient;
+import io.raftkv.system.harness.NodeResponse;
+import io.raftkv.testkit.LoopbackPort;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Takes two sites with access control through a planned and a forced promotion. */
+final class StandbyIT {
+  private static final String KEY = "rftkv_of-the-admin-of-both-sites";
+
+  @TempDir Path folder;
+  private final HttpClient http = NodeClient.connections();
+  private final List<InProcessNode> running = new ArrayList<>();
+  private final int eastPort = LoopbackPort.next();
+  private final int westPort = LoopbackPort.next();
+  private final NodeClient east = client(eastPort);
+  private final NodeClient west = client(westPort);
+
+  private NodeClient client(int port) {
+    return new NodeClient(http, URI.create("http://127.0.0.1:" + port)).with("X-API-Key", KEY);
+  }
+
+  private InProcessNode start(int port, int peer) {
+    InProcessNode node =
+        InProcessServer.node(
+            List.of(
+                "--server.http-addr=127.0.0.1:" + port,
+                "--server.grpc-addr=127.0.0.1:0",
+                "--storage.data-dir=" + folder.resolve("data" + port),
+                "--observability.audit-file=" + folder.resolve("audit" + port),
+                "--auth.enabled=true",
+                "--auth.jwt-secret=Zr8mS1xkTq3vWb6yNc0dLfHgPj5uAe2o",
+                "--auth.admin-key=" + KEY,
+                "--auth.admin-password=password-" + port,
+                "--standby.api-key=" + KEY,
+                "--standby.peer=http://127.0.0.1:" + peer));
+    running.add(node);
+    await(client(port), "/ready", "ready");
+    return node;
+  }
+
+  private void stop(InProcessNode node) {
+    running.remove(node);
+    node.close();
+  }
+
+  @AfterEach
+  void stopAll() {
+    running.forEach(InProcessNode::close);
+    http.shutdownNow();
+  }
+
+  private static void await(NodeClient site, String target, String text) {
+    Await.until(
+        NodeClient.TIMEOUT, target + " has " + text, () -> site.get(target).body().contains(text));
+  }
+
+  private static void expect(int status, NodeResponse response) {
+    assertEquals(status, response.status(), response::toString);
+  }
+
+  private KvCliProcess.Ended kvcli(String server, String input, String... arguments)
+      throws Exception {
+    return KvCliProcess.run(
+        folder, Map.of("RAFTKV_SERVER", server, "RAFTKV_API_KEY", KEY), input, arguments);
+  }
+
+  @Test
+  void sitesChangeRoles() throws Exception {
+    InProcessNode eastNode = start(eastPort, westPort);
+    InProcessNode westNode = start(westPort, eastPort);
+    expect(201, east.put("copied", "first"));
+    expect(200, west.post("/admin/standby/follow", ""));
+    await(west, "/keys/copied", "first");
+    long revision = east.put("followed", "second").revision();
+    await(west, "/keys/followed", "second");
+    assertEquals(revision, west.read("followed").revision());
+    checkStandby();
+    checkGrpc(westNode.grpcAddress().orElseThrow(), eastNode.grpcAddress().orElseThrow());
+
+    expect(201, east.put("last", "third"));
+    expect(200, west.post("/admin/standby/promote", ""));
+    assertEquals("third", west.read("last").body());
+    assertEquals("standby", east.put("late", "x").code());
+    assertEquals("demoted", east.read("last").header("X-Raft-Stale"));
+    expect(409, east.post("/admin/standby/follow", ""));
+    expect(200, east.post("/admin/standby/follow?discard=true", ""));
+    await(east, "/admin/standby", "following");
+
+    stop(westNode);
+    String server = "127.0.0.1:" + eastPort;
+    assertTrue(kvcli(server, "", "standby", "promote", "--force").err().contains("--yes"));
+    expect(503, east.post("/admin/standby/promote", ""));
+    KvCliProcess.Ended forced = kvcli(server, "y\n", "standby", "promote", "--force");
+    assertTrue(forced.out().contains("It has all writes up to 20"), forced::toString);
+    expect(201, east.put("after", "x"));
+    var _ = start(westPort, eastPort);
+    await(west, "/admin/standby", "demoted");
+
+    stop(eastNode);
+    long polls =
+        Files.readAllLines(folder.resolve("audit" + eastPort)).stream()
+            .filter(line -> line.contains("/standby/changes"))
+            .count();
+    assertTrue(polls == 1 || polls == 2, "one in each hour, not " + polls);
+  }
+
+  private void checkStandby() throws IOException {
+    assertEquals("following", west.read("copied").header("X-Raft-Stale"));
+    assertTrue(west.read("copied").header("X-Raft-Lag-Ms").matches("\\d+"));
+    assertEquals("", east.read("copied").header("X-Raft-Stale"));
+    assertEquals("standby", west.put("k", "v").code());
+    assertEquals("standby", west.post("/leases", "{\"ttl\":\"1m\"}").code());
+    assertEquals("standby", west.get("/ready?primary=true").code());
+    expect(200, east.get("/ready?primary=true"));
+    expect(
+        200,
+        west.post(
+            "/auth/login", "{\"username\":\"admin\",\"password\":\"password-" + eastPort + "\"}"));
+    await(west, "/metrics", "raftkv_standby_role{role=\"following\"} 1");
+    assertFalse(west.get("/metrics").body().contains("raftkv_standby_lag_seconds 0.0\n"));
+    assertTrue(
+        east.post("/admin/standby/follow?discard=true", "").body().contains("promote it first"));
+    expect(400, east.post("/admin/standby/changes", "no position"));
+  }
+
+  private void checkGrpc(String standby, String primary) throws Exception {
+    KvCliProcess.Ended read = kvcli(standby, "", "--protocol=grpc", "get", "copied");
+    assertTrue(read.err().contains("ms behind its primary"), read::toString);
+    try (RaftKvClient both =
+            RaftKvClient.builder().endpoints(standby, primary).apiKey(KEY).build();
+        RaftKvClient one =
+            RaftKvClient.builder()
+                .endpoints(standby)
+                .apiKey(KEY)
+                .deadline(Duration.ofMinutes(1))
+                .build()) {
+      assertEquals(1, both.put("moved", "on").version());
+      assertTimeout(
+          NodeClient.TIMEOUT,
+          () ->
+              assertEquals(
+                  "standby", assertThrows(RaftKvException.class, () -> one.put("k", "v")).code()));
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.raftkv.bootstrap.config;
+
+import io.raftkv.adapters.backup.BackupLocation;
+import io.raftkv.adapters.backup.S3Access;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The settings that name the other site. Commands, not settings, choose which site is the standby.
+ */
+public final class StandbySettings {
+  static final SettingTable TABLE = new SettingTable();
+
+  public static final Setting<List<String>> PEER =
+      TABLE.plain(
+          "standby.peer", SettingType.URLS, "", "the HTTP or HTTPS URLs of the other site's nodes");
+
+  public static final Setting<String> API_KEY =
+      TABLE.secret(
+          "standby.api_key",
+          SettingType.TOKEN,
+          "the API key of an admin of the primary, the same at both sites");
+
+  public static final Setting<Optional<Path>> CA_FILE =
+      TABLE.plain(
+          "standby.ca_file",
+          EdgeTypes.OPTIONAL_PATH,
+          "",
+          "the authorities that sign the other site's certificates; if empty, those of Java");
+
+  public static final Setting<Optional<Path>> CERT_FILE =
+      TABLE.plain(
+          "standby.cert_file",
+          EdgeTypes.OPTIONAL_PATH,
+          "",
+          "a client certificate, if the other site requires one");
+
+  public static final Setting<Optional<Path>> KEY_FILE =
+      TABLE.plain(
+          "standby.key_file", EdgeTypes.OPTIONAL_PATH, "", "the private key of that certificate");
+
+  public static final Setting<Optional<BackupLocation>> FROM =
+      TABLE.plain(
+          "standby.from",
+          BackupTypes.LOCATION,
+          "",
+          "the other site's continuous backup, a folder or s3://bucket/prefix; if set, a standby"
+              + " reads the changes there instead of at standby.peer");
+
+  public static final Setting<Optional<Path>> IDENTITY_FILE =
+      TABLE.plain(
+          "standby.identity_file",
+          EdgeTypes.OPTIONAL_PATH,
+          "",
+          "the file with the age secret key that decrypts standby.from");
+
+  static final Setting<String> S3_ENDPOINT =
+      TABLE.plain(
+          "standby.s3_endpoint",
+          SettingType.URL,
+          "",
+          "the URL of the S3-compatible storage of standby.from; if empty, Amazon's");
+
+  static final Setting<String> S3_REGION =
+      TABLE.plain(
+          "standby.s3_region",
+          SettingType.TOKEN,
+          "",
+          "the region of that bucket; if empty, that of AWS_REGION or ~/.aws");
+
+  private StandbySettings() {}
+
+  /** Returns the access to the other site's bucket, with the credentials of backups. */
+  public static S3Access access(Configuration configuration) {
+    return S3Access.of(
+        configuration.value(S3_ENDPOINT),
+        configuration.value(S3_REGION),
+        BackupSettings.key(configuration));
+  }
+
+  static void check(Configuration configuration) throws ConfigException {
+    require(configuration, PEER, List.of(CA_FILE, CERT_FILE));
+    require(configuration, CERT_FILE, List.of(KEY_FILE));
+    require(configuration, KEY_FILE, List.of(CERT_FILE));
+    require(configuration, FROM, List.of(IDENTITY_FILE, S3_ENDPOINT, S3_REGION));
+  }
+
+  private static void require(
+      Configuration configuration, Setting<?> needed, List<Setting<?>> dependents)
+      throws ConfigException {
+    for (Setting<?> given : dependents) {
+      if (configuration.text(needed).isEmpty() && !configuration.text(given).isEmpty()) {
+        throw new ConfigException(
+            "%s: %s: set %s as well"
+                .formatted(configuration.origin(given), given.name(), needed.name()));
+      }
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package io.raftkv.bootstrap.standby;
+
+import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.domain.changelog.ChangePosition;
+import java.io.IOException;
+
+/** A site whose changes come from its continuous backup, while a demotion goes to its cluster. */
+public record ArchiveWithPeer(ChangeSource archive, ChangeSource peer) implements ChangeSource {
+  @Override
+  public Base base(long storeId) throws IOException {
+    return archive.base(storeId);
+  }
+
+  @Override
+  public ChangeLog.Reply read(long storeId, ChangePosition after) throws IOException {
+    return archive.read(storeId, after);
+  }
+
+  @Override
+  public Demotion demote(long storeId, long successor) throws IOException {
+    return peer.demote(storeId, successor);
+  }
+}

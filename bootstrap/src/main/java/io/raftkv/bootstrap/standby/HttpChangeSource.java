@@ -1,0 +1,124 @@
+package io.raftkv.bootstrap.standby;
+
+import io.raftkv.adapters.storage.codec.ChangeLogCodec;
+import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
+import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.changelog.ChangeCodec;
+import io.raftkv.application.port.changelog.ChangeFrame;
+import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.snapshot.StateSink;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.function.LongSupplier;
+
+/** The cluster of the other site, through its routes below {@code /admin/standby}. */
+public final class HttpChangeSource implements ChangeSource {
+  /** A node is silent while it writes its backup. */
+  private static final Duration BASE_SILENCE = Duration.ofMinutes(5);
+
+  private static final HexFormat HEX = HexFormat.of();
+
+  private final ChangeCodec codec = new ChangeLogCodec();
+  private final PeerSite site;
+  private final LongSupplier ownStoreId;
+  private final Duration silence;
+
+  /**
+   * Creates the source.
+   *
+   * @param ownStoreId returns this store's identity, so that its own standby can refuse to lead it
+   * @param silence the time after which a silent node is left for the next one
+   */
+  public HttpChangeSource(PeerSite site, LongSupplier ownStoreId, Duration silence) {
+    this.site = site;
+    this.ownStoreId = ownStoreId;
+    this.silence = silence;
+  }
+
+  private record Download(
+      long storeId, ChangePosition position, long completeMillis, InputStream backup)
+      implements Base {
+    @Override
+    public void load(StateSink sink) throws IOException {
+      try {
+        SnapshotContents.load(backup, sink);
+      } catch (MalformedBytesException e) {
+        throw new IOException(
+            "the primary's backup is incomplete or damaged: " + e.getMessage(), e);
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      backup.close();
+    }
+  }
+
+  @Override
+  public Base base(long storeId) throws IOException {
+    return site.call(
+        "/admin/standby/base?standby=" + HEX.toHexDigits(ownStoreId.getAsLong()),
+        null,
+        BASE_SILENCE,
+        body -> {
+          ChangeBatch head = batch(body);
+          return new Download(head.storeId(), head.to(), head.completeMillis(), body);
+        });
+  }
+
+  @Override
+  public ChangeLog.Reply read(long storeId, ChangePosition after) throws IOException {
+    try {
+      return site.call(
+          "/admin/standby/changes?store=" + HEX.toHexDigits(storeId),
+          codec.encode(after),
+          silence,
+          body -> {
+            try (body) {
+              return new ChangeLog.Reply.Read(batch(body));
+            }
+          });
+    } catch (IOException e) {
+      String gap = PeerSite.refusal(e, "changes_lost");
+      if (gap == null) {
+        throw e;
+      }
+      return new ChangeLog.Reply.Gap(gap);
+    }
+  }
+
+  private ChangeBatch batch(InputStream body) throws IOException {
+    try {
+      return codec.decodeBatch(ChangeFrame.read(body));
+    } catch (MalformedBytesException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public Demotion demote(long storeId, long successor) throws IOException {
+    try {
+      return site.call(
+          "/admin/standby/demote?store=%016x&successor=%016x".formatted(storeId, successor),
+          new byte[0],
+          silence,
+          body -> {
+            // A proxy's page for outages may have the status 200, too.
+            if (!PeerSite.text(body).contains("\"role\":\"demoted\"")) {
+              throw new IOException("the response does not confirm the demotion");
+            }
+            return Demotion.DONE;
+          });
+    } catch (IOException e) {
+      if (PeerSite.refusal(e, "role_rejected") == null) {
+        throw e;
+      }
+      return Demotion.REJECTED;
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.raftkv.bootstrap.wiring;
+
+import dagger.Module;
+import dagger.Provides;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.adapters.storage.codec.ChangeLogCodec;
+import io.raftkv.application.admission.StandbyFeed;
+import io.raftkv.application.api.admin.Standby;
+import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.application.shard.backup.MergedChangeLog;
+import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.standby.StandbyFollower;
+import io.raftkv.application.standby.StandbyService;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.StandbySettings;
+import io.raftkv.bootstrap.logging.Log4jServerLog;
+import io.raftkv.bootstrap.metrics.StandbyGauges;
+import io.raftkv.bootstrap.standby.HttpChangeSource;
+import io.raftkv.bootstrap.standby.PeerSite;
+import io.raftkv.bootstrap.tls.StandbyTls;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The wiring of the cluster's role among two sites. */
+@Module
+final class StandbyModule {
+  private static final Duration PEER_SILENCE = Duration.ofSeconds(5);
+
+  private StandbyModule() {}
+
+  @Provides
+  static StandbyFeed feed(ReplicaHost groups) {
+    return new StandbyFeed(
+        new MergedChangeLog(groups),
+        new ChangeLogCodec(),
+        () -> groups.first().replication().clock().millis());
+  }
+
+  @Provides
+  @Singleton
+  static Standby standby(
+      ReplicaHost groups, StandbyFeed feed, StandbyFollower follower, MeterRegistry registry) {
+    Standby standby = new StandbyService(groups, feed.changes(), follower, new Log4jServerLog());
+    StandbyGauges.bind(registry, standby);
+    return standby;
+  }
+
+  @Provides
+  @Singleton
+  static StandbyFollower follower(ReplicaHost groups, Configuration configuration) {
+    ChangeSource source = peer(groups, configuration);
+    return new StandbyFollower(groups, source, new Log4jServerLog());
+  }
+
+  private static @Nullable ChangeSource peer(ReplicaHost groups, Configuration configuration) {
+    List<String> urls = configuration.value(StandbySettings.PEER);
+    if (urls.isEmpty()) {
+      return null;
+    }
+    return new HttpChangeSource(
+        new PeerSite(
+            urls,
+            configuration.value(StandbySettings.API_KEY),
+            () -> StandbyTls.sockets(configuration)),
+        () -> groups.first().stateMachine().view().storeId(),
+        PEER_SILENCE);
+  }
+}
