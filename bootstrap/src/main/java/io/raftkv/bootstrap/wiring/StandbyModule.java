@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.wiring;
 import dagger.Module;
 import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.adapters.backup.BackupLocation;
 import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.application.admission.StandbyFeed;
 import io.raftkv.application.api.admin.Standby;
@@ -11,16 +12,20 @@ import io.raftkv.application.shard.backup.MergedChangeLog;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.standby.StandbyFollower;
 import io.raftkv.application.standby.StandbyService;
+import io.raftkv.bootstrap.backup.ArchiveSources;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.EncryptionSettings;
 import io.raftkv.bootstrap.config.StandbySettings;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.StandbyGauges;
+import io.raftkv.bootstrap.standby.ArchiveWithPeer;
 import io.raftkv.bootstrap.standby.HttpChangeSource;
 import io.raftkv.bootstrap.standby.PeerSite;
 import io.raftkv.bootstrap.tls.StandbyTls;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The wiring of the cluster's role among two sites. */
@@ -51,6 +56,16 @@ final class StandbyModule {
   @Singleton
   static StandbyFollower follower(ReplicaHost groups, Configuration configuration) {
     ChangeSource source = peer(groups, configuration);
+    Optional<BackupLocation> from = configuration.value(StandbySettings.FROM);
+    if (from.isPresent()) {
+      ChangeSource archive =
+          ArchiveSources.open(
+              from.get(),
+              StandbySettings.access(configuration),
+              StandbySettings.identities(configuration),
+              EncryptionSettings.masterKeys(configuration, System.getenv()));
+      source = source == null ? archive : new ArchiveWithPeer(archive, source);
+    }
     return new StandbyFollower(groups, source, new Log4jServerLog());
   }
 

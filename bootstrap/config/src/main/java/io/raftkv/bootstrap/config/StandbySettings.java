@@ -1,10 +1,15 @@
 package io.raftkv.bootstrap.config;
 
+import io.raftkv.adapters.backup.AgeIdentities;
 import io.raftkv.adapters.backup.BackupLocation;
 import io.raftkv.adapters.backup.S3Access;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.bootstrap.problem.IoReason;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that name the other site. Commands, not settings, choose which site is the standby.
@@ -79,11 +84,32 @@ public final class StandbySettings {
         BackupSettings.key(configuration));
   }
 
+  /**
+   * Reads the secret keys of the other site's backups; null if none are set.
+   *
+   * @throws IllegalArgumentException if their file is unusable
+   */
+  public static @Nullable AgeIdentities identities(Configuration configuration) {
+    Optional<Path> file = configuration.value(IDENTITY_FILE);
+    try {
+      return file.isEmpty() ? null : AgeIdentities.read(file.get());
+    } catch (IOException e) {
+      throw new IllegalArgumentException(IDENTITY_FILE.name() + ": " + IoReason.of(e), e);
+    } catch (MalformedBytesException e) {
+      throw new IllegalArgumentException(IDENTITY_FILE.name() + ": " + e.getMessage(), e);
+    }
+  }
+
   static void check(Configuration configuration) throws ConfigException {
     require(configuration, PEER, List.of(CA_FILE, CERT_FILE));
     require(configuration, CERT_FILE, List.of(KEY_FILE));
     require(configuration, KEY_FILE, List.of(CERT_FILE));
     require(configuration, FROM, List.of(IDENTITY_FILE, S3_ENDPOINT, S3_REGION));
+    try {
+      var _ = identities(configuration);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(configuration.origin(IDENTITY_FILE) + ": " + e.getMessage());
+    }
   }
 
   private static void require(
