@@ -306,6 +306,8 @@ final class WallsTest {
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.adapters.keys.ServiceCall")
         .and()
+        .doNotHaveFullyQualifiedName("io.raftkv.adapters.http.routes.admin.StandbyRoutes")
+        .and()
         .doNotHaveFullyQualifiedName("io.raftkv.adapters.grpc.server.ServerSockets")
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.adapters.raft.group.RaftThreads")

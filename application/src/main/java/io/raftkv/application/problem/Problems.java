@@ -51,7 +51,8 @@ public final class Problems {
       case LOG_FAILED ->
           unavailable("log_failed", "the log cannot be written; see the log, then restart");
       case TIMED_OUT -> unavailable("timeout", "the request waited too long; retry");
-      case RECOVERING -> unavailable("recovering", "this node reads its log; retry later");
+      case RECOVERING ->
+          unavailable("recovering", "this node reads its log, or copies its primary; retry later");
       case REMOVED ->
           unavailable("removed", "this node was removed from its cluster; use another one");
       case DIVERGED ->

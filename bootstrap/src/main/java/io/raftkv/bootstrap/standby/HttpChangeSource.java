@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.function.LongSupplier;
 
 /** The cluster of the other site, through its routes below {@code /admin/standby}. */
 public final class HttpChangeSource implements ChangeSource {
@@ -25,18 +24,15 @@ public final class HttpChangeSource implements ChangeSource {
 
   private final ChangeCodec codec = new ChangeLogCodec();
   private final PeerSite site;
-  private final LongSupplier ownStoreId;
   private final Duration silence;
 
   /**
    * Creates the source.
    *
-   * @param ownStoreId returns this store's identity, so that its own standby can refuse to lead it
    * @param silence the time after which a silent node is left for the next one
    */
-  public HttpChangeSource(PeerSite site, LongSupplier ownStoreId, Duration silence) {
+  public HttpChangeSource(PeerSite site, Duration silence) {
     this.site = site;
-    this.ownStoreId = ownStoreId;
     this.silence = silence;
   }
 
@@ -62,7 +58,7 @@ public final class HttpChangeSource implements ChangeSource {
   @Override
   public Base base(long storeId) throws IOException {
     return site.call(
-        "/admin/standby/base?standby=" + HEX.toHexDigits(ownStoreId.getAsLong()),
+        "/admin/standby/base",
         null,
         BASE_SILENCE,
         body -> {

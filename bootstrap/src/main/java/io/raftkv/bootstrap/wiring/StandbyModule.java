@@ -55,7 +55,7 @@ final class StandbyModule {
   @Provides
   @Singleton
   static StandbyFollower follower(ReplicaHost groups, Configuration configuration) {
-    ChangeSource source = peer(groups, configuration);
+    ChangeSource source = peer(configuration);
     Optional<BackupLocation> from = configuration.value(StandbySettings.FROM);
     if (from.isPresent()) {
       ChangeSource archive =
@@ -69,7 +69,7 @@ final class StandbyModule {
     return new StandbyFollower(groups, source, new Log4jServerLog());
   }
 
-  private static @Nullable ChangeSource peer(ReplicaHost groups, Configuration configuration) {
+  private static @Nullable ChangeSource peer(Configuration configuration) {
     List<String> urls = configuration.value(StandbySettings.PEER);
     if (urls.isEmpty()) {
       return null;
@@ -79,7 +79,6 @@ final class StandbyModule {
             urls,
             configuration.value(StandbySettings.API_KEY),
             () -> StandbyTls.sockets(configuration)),
-        () -> groups.first().stateMachine().view().storeId(),
         PEER_SILENCE);
   }
 }

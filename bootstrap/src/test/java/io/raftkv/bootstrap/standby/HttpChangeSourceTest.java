@@ -79,7 +79,7 @@ final class HttpChangeSourceTest {
 
   private static HttpChangeSource source(String... urls) {
     return new HttpChangeSource(
-        new PeerSite(List.of(urls), "key", Assertions::fail), () -> 1, Duration.ofSeconds(2));
+        new PeerSite(List.of(urls), "key", Assertions::fail), Duration.ofSeconds(2));
   }
 
   @Test

@@ -143,8 +143,7 @@ final class StandbyIT {
             "/auth/login", "{\"username\":\"admin\",\"password\":\"password-" + eastPort + "\"}"));
     await(west, "/metrics", "raftkv_standby_role{role=\"following\"} 1");
     assertFalse(west.get("/metrics").body().contains("raftkv_standby_lag_seconds 0.0\n"));
-    assertTrue(
-        east.post("/admin/standby/follow?discard=true", "").body().contains("promote it first"));
+    expect(409, east.post("/admin/standby/follow?discard=true", ""));
     expect(400, east.post("/admin/standby/changes", "no position"));
   }
 

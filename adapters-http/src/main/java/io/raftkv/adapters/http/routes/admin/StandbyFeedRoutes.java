@@ -54,8 +54,7 @@ public final class StandbyFeedRoutes {
                     Methods.GET,
                     Rule.COPY_STATE,
                     "download the backup from which a standby starts",
-                    call -> call.body(_ -> base(call)),
-                    "standby"))
+                    call -> call.body(_ -> base(call))))
         .add(
             Route.at("/admin/standby/changes")
                 .longLived()
@@ -75,12 +74,7 @@ public final class StandbyFeedRoutes {
   }
 
   private void base(HttpCall call) {
-    long reader = StandbyRoutes.storeId(call, "standby");
     StandbyState state = useCases.standby().status().state();
-    if (state != null && state.isStandby() && state.peer() == reader) {
-      throw new RequestException(
-          409, "role_rejected", "that site is the standby of this one; promote it first");
-    }
     long completeMillis =
         state != null && state.isStandby()
             ? state.completeMillis()
