@@ -298,9 +298,7 @@ final class WallsTest {
   void onlySomeClassesCreateThreads() {
     noClasses()
         .that()
-        .doNotHaveFullyQualifiedName("io.raftkv.adapters.storage.wal.WriteAheadLog")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.adapters.storage.wal.WalThreads")
+        .haveNameNotMatching("io.raftkv.adapters.storage.wal.(WriteAheadLog|WalThreads)")
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.adapters.storage.member.MemberSnapshots")
         .and()

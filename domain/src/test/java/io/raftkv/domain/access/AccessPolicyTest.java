@@ -56,7 +56,7 @@ final class AccessPolicyTest {
   /** Fails for a new action that has no row in the table above. */
   @Test
   void theTableListsAllActions() {
-    assertEquals(9, Action.values().length);
+    assertEquals(10, Action.values().length);
   }
 
   @Test

@@ -61,10 +61,13 @@ final class UnrunRecipesIT {
     Map<String, String> helps = new HashMap<>();
     String calls = "(?m)(?<=^|^ {1,8}|-- |/bin/)(kvcli|raftkv) [^#;|<>'\n]+";
     for (String call : find(calls, String.join("\n", listed()).replace("\\\n", ""))) {
-      String[] words = call.split(" ", 3);
-      String command = words[0] + " " + words[1];
+      int length = call.startsWith("kvcli standby ") ? 3 : 2; // its subcommands have the flags
+      List<String> words = new ArrayList<>(List.of(call.split(" ", -1)).subList(0, length));
+      String command = String.join(" ", words);
       if (!helps.containsKey(command)) {
-        helps.put(command, run(Distribution.FOLDER + "/bin/" + words[0], words[1], "--help"));
+        words.set(0, Distribution.FOLDER + "/bin/" + words.getFirst());
+        words.add("--help");
+        helps.put(command, run(words.toArray(String[]::new)));
       }
       String help = helps.getOrDefault(command, "");
       assertTrue(help.contains(command), call + "\n" + help);
