@@ -1,15 +1,16 @@
 package io.raftkv.application.archive;
 
-import java.util.List;
-import java.io.IOException;
 import io.raftkv.application.backup.BackupName;
-import java.util.Locale;
+import io.raftkv.application.backup.StoreIdentity;
 import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.port.changelog.ChangeCodec;
-import io.raftkv.application.backup.StoreIdentity;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+
 /**
- * The continuous backup of one store. It lies in a folder beside the full backups, which listings of backups do not
- * enter. Thread-safe; every method blocks.
+ * The continuous backup of one store. It lies in a folder beside the full backups, which listings
+ * of backups do not enter. Thread-safe; every method blocks.
  *
  * @param store the name of the store, as in a {@link BackupName}
  */
@@ -23,7 +24,10 @@ public record Archive(BackupStore backupStore, ChangeCodec codec, String store) 
 
   /** Returns the archives of all stores that have one. */
   public static List<Archive> all(BackupStore backupStore, ChangeCodec codec) throws IOException {
-    return backupStore.names("").stream().filter(name -> name.matches(PREFIX + "[0-9a-f]{8}")).map(name -> new Archive(backupStore, codec, name.substring(PREFIX.length()))).toList();
+    return backupStore.names("").stream()
+        .filter(name -> name.matches(PREFIX + "[0-9a-f]{8}"))
+        .map(name -> new Archive(backupStore, codec, name.substring(PREFIX.length())))
+        .toList();
   }
 
   BackupStore folder() {
@@ -40,13 +44,21 @@ public record Archive(BackupStore backupStore, ChangeCodec codec, String store) 
 
   /** Returns the chains, oldest first. An empty archive has one empty chain. */
   List<Chain> chains() throws IOException {
-    List<Chain> chains = folder().names("").stream().filter(name -> name.matches("[0-9]{8}")).map(name -> chain(Long.parseLong(name))).toList();
+    List<Chain> chains =
+        folder().names("").stream()
+            .filter(name -> name.matches("[0-9]{8}"))
+            .map(name -> chain(Long.parseLong(name)))
+            .toList();
     return chains.isEmpty() ? List.of(chain(1)) : chains;
   }
 
   /** Returns the store's full backups, oldest first. */
   List<BackupName> backups() throws IOException {
-    return backupStore.list().stream().flatMap(file -> BackupName.parse(file.name()).stream()).filter(name -> name.store().equals(store)).sorted(BackupName.BY_AGE).toList();
+    return backupStore.list().stream()
+        .flatMap(file -> BackupName.parse(file.name()).stream())
+        .filter(name -> name.store().equals(store))
+        .sorted(BackupName.BY_AGE)
+        .toList();
   }
 
   /** Returns the chain's backups whose positions can be read, oldest first. */

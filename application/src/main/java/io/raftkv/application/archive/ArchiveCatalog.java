@@ -1,25 +1,31 @@
 package io.raftkv.application.archive;
 
-import java.time.Duration;
-import java.util.List;
-import io.raftkv.application.backup.BackupName;
-import java.io.IOException;
-import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.backup.BackupCatalog;
-import java.util.ArrayList;
-import java.util.Set;
-import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.application.backup.BackupName;
+import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.port.changelog.ChangeCodec;
-import java.util.HashSet;
+import io.raftkv.domain.changelog.ChangePosition;
+import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
 /**
- * Notes the positions of backups, and decides which backups and changes are kept. Thread-safe; every method blocks.
+ * Notes the positions of backups, and decides which backups and changes are kept. Thread-safe;
+ * every method blocks.
  *
  * @param window for how long each moment stays reachable
  * @param clock the cluster's clock
  */
-public record ArchiveCatalog(BackupStore backupStore, ChangeCodec codec, Duration window, InstantSource clock) implements BackupCatalog {
-  /** One backup stays for each such part of the window, so that the window's beginning can move on. */
+public record ArchiveCatalog(
+    BackupStore backupStore, ChangeCodec codec, Duration window, InstantSource clock)
+    implements BackupCatalog {
+  /**
+   * One backup stays for each such part of the window, so that the window's beginning can move on.
+   */
   private static final int WINDOW_PARTS = 7;
 
   Archive archive(long storeId) {
@@ -28,7 +34,10 @@ public record ArchiveCatalog(BackupStore backupStore, ChangeCodec codec, Duratio
 
   @Override
   public void add(long storeId, BackupName name, ChangePosition position) throws IOException {
-    archive(storeId).chains().getLast().add(new BaseBackup(name, storeId, position, clock.millis()));
+    archive(storeId)
+        .chains()
+        .getLast()
+        .add(new BaseBackup(name, storeId, position, clock.millis()));
   }
 
   @Override
@@ -58,16 +67,23 @@ public record ArchiveCatalog(BackupStore backupStore, ChangeCodec codec, Duratio
     return last == null || last.millis() < windowStart();
   }
 
-  /** Returns the last backup before the window and all later ones, from the first that the chain's files continue. */
+  /**
+   * Returns the last backup before the window and all later ones, from the first that the chain's
+   * files continue.
+   */
   private List<BaseBackup> inWindow(Archive archive, Chain chain) throws IOException {
     List<BaseBackup> backups = new ArrayList<>(archive.backups(chain));
-    while (backups.size() > 1 && (backups.get(1).storedMillis() <= windowStart() || chain.seek(backups.getFirst().position()) == null)) {
+    while (backups.size() > 1
+        && (backups.get(1).storedMillis() <= windowStart()
+            || chain.seek(backups.getFirst().position()) == null)) {
       backups.removeFirst();
     }
     return backups;
   }
 
-  /** Returns some of the files that no moment of the window needs, in the order of their removal. */
+  /**
+   * Returns some of the files that no moment of the window needs, in the order of their removal.
+   */
   List<Chain.Removal> obsolete(Archive archive) throws IOException {
     List<Chain> chains = archive.chains();
     List<Chain.Removal> removals = new ArrayList<>();
@@ -77,8 +93,13 @@ public record ArchiveCatalog(BackupStore backupStore, ChangeCodec codec, Duratio
         ChangeFile first = kept.isEmpty() ? null : chain.seek(kept.getFirst().position());
         if (first != null) {
           BaseBackup oldest = kept.getFirst();
-          removals.addAll(chain.removalsOf(name -> name.takenAt().isBefore(oldest.name().takenAt()) && kept.stream().noneMatch(backup -> backup.name().equals(name))));
-          // An idle store has many files with one position, and the earlier ones prove the earlier times.
+          removals.addAll(
+              chain.removalsOf(
+                  name ->
+                      name.takenAt().isBefore(oldest.name().takenAt())
+                          && kept.stream().noneMatch(backup -> backup.name().equals(name))));
+          // An idle store has many files with one position, and the earlier ones prove the earlier
+          // times.
           removals.addAll(chain.removalsBelow(first.number() - 1, oldest.storedMillis()));
         }
         break;

@@ -1,25 +1,27 @@
 package io.raftkv.application.archive;
 
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.backup.BackupStore;
+import io.raftkv.application.port.backup.Decryptor;
+import io.raftkv.application.port.backup.Encryptor;
+import io.raftkv.application.port.changelog.ChangeCodec;
+import io.raftkv.domain.changelog.ChangeBatch;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
-import io.raftkv.application.port.backup.Encryptor;
-import java.io.IOException;
-import io.raftkv.application.port.MalformedBytesException;
-import java.io.InputStream;
-import io.raftkv.application.port.backup.BackupStore;
 import org.jspecify.annotations.Nullable;
-import java.io.OutputStream;
-import io.raftkv.application.port.backup.Decryptor;
-import java.nio.ByteBuffer;
-import io.raftkv.domain.changelog.ChangeBatch;
-import java.io.ByteArrayOutputStream;
-import io.raftkv.application.port.changelog.ChangeCodec;
-import io.raftkv.application.port.NewerFormatException;
-import java.io.ByteArrayInputStream;
+
 /**
- * The bytes of the continuous backup's files, as docs/continuous-backup.md specifies them. The header is a batch
- * without its records, and is never encrypted. The checksums cover the stored bytes, so they tell damage from a wrong key.
+ * The bytes of the continuous backup's files, as docs/continuous-backup.md specifies them. The
+ * header is a batch without its records, and is never encrypted. The checksums cover the stored
+ * bytes, so they tell damage from a wrong key.
  */
 record ArchiveFormat(ChangeCodec codec) {
   private static final int MAGIC = 0x524B5643; // RKVC
@@ -32,7 +34,8 @@ record ArchiveFormat(ChangeCodec codec) {
 
   byte[] encode(ChangeBatch batch, Encryptor encryptor) throws IOException {
     byte[] plain = codec.encode(batch);
-    ByteArrayOutputStream body = new ByteArrayOutputStream(plain.length + plain.length / 256 + 1024);
+    ByteArrayOutputStream body =
+        new ByteArrayOutputStream(plain.length + plain.length / 256 + 1024);
     try (OutputStream out = encryptor.encrypt(body)) {
       out.write(plain);
     }
@@ -40,11 +43,19 @@ record ArchiveFormat(ChangeCodec codec) {
   }
 
   private byte[] header(ChangeBatch batch) {
-    return codec.encode(new ChangeBatch(batch.storeId(), batch.from(), batch.to(), batch.completeMillis(), batch.end(), List.of()));
+    return codec.encode(
+        new ChangeBatch(
+            batch.storeId(),
+            batch.from(),
+            batch.to(),
+            batch.completeMillis(),
+            batch.end(),
+            List.of()));
   }
 
   private static byte[] file(byte[] header, byte[] body) {
-    ByteBuffer out = ByteBuffer.allocate(5 * Integer.BYTES + header.length + body.length).putInt(MAGIC);
+    ByteBuffer out =
+        ByteBuffer.allocate(5 * Integer.BYTES + header.length + body.length).putInt(MAGIC);
     out.putInt(header.length).putInt(checksum(header)).put(header);
     return out.putInt(body.length).putInt(checksum(body)).put(body).array();
   }
@@ -54,7 +65,8 @@ record ArchiveFormat(ChangeCodec codec) {
    *
    * @param decryptor null to read only the header
    */
-  ChangeBatch read(BackupStore folder, String name, @Nullable Decryptor decryptor) throws IOException {
+  ChangeBatch read(BackupStore folder, String name, @Nullable Decryptor decryptor)
+      throws IOException {
     String path = folder.describe() + "/" + name;
     try (InputStream in = folder.read(name)) {
       if (readInt(in) != MAGIC) {
@@ -94,7 +106,8 @@ record ArchiveFormat(ChangeCodec codec) {
     return ByteBuffer.wrap(readBytes(in, Integer.BYTES)).getInt();
   }
 
-  private static byte[] readBytes(InputStream in, int length) throws IOException, MalformedBytesException {
+  private static byte[] readBytes(InputStream in, int length)
+      throws IOException, MalformedBytesException {
     byte[] bytes = in.readNBytes(Math.clamp(length, 0, SECTION_BYTES_MAX));
     if (bytes.length != length) {
       throw new MalformedBytesException("it ends too early");

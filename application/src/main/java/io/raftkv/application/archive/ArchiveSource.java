@@ -1,26 +1,30 @@
 package io.raftkv.application.archive;
 
-import java.time.Duration;
-import java.util.List;
-import java.io.IOException;
+import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.port.MalformedBytesException;
-import org.jspecify.annotations.Nullable;
+import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.port.backup.Decryptor;
 import io.raftkv.application.port.changelog.ChangeCodec;
-import io.raftkv.domain.changelog.ChangeRecord;
-import io.raftkv.application.api.admin.ChangeLog;
-import java.io.InputStream;
-import io.raftkv.domain.command.Command;
-import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.changelog.ChangeRecord;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.snapshot.StateSink;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import io.raftkv.domain.snapshot.StateSink;
-import io.raftkv.domain.changelog.ChangeCursor;
-import io.raftkv.domain.changelog.ChangeBatch;
-import io.raftkv.domain.changelog.ChangePosition;
-import java.util.Map;
-/** The continuous backup of another cluster, for a standby. It looks for new files once a second. Thread-safe. */
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The continuous backup of another cluster, for a standby. It looks for new files once a second.
+ * Thread-safe.
+ */
 public final class ArchiveSource implements ChangeSource {
   private static final Duration POLL = Duration.ofSeconds(1);
 
@@ -44,9 +48,20 @@ public final class ArchiveSource implements ChangeSource {
    * @param ahead the next files; empty if there were none at {@code listedNanos}
    * @param hasNewerChain whether the file is the last of a chain that has ended
    */
-  private record Cursor(Chain chain, ChangeFile file, ChangeBatch batch, List<ChangeFile> ahead, boolean hasNewerChain, long listedNanos) {}
+  private record Cursor(
+      Chain chain,
+      ChangeFile file,
+      ChangeBatch batch,
+      List<ChangeFile> ahead,
+      boolean hasNewerChain,
+      long listedNanos) {}
 
-  public ArchiveSource(BackupStore backupStore, ChangeCodec codec, Decryptor decryptor, Loader loader, LongSupplier nanoTime) {
+  public ArchiveSource(
+      BackupStore backupStore,
+      ChangeCodec codec,
+      Decryptor decryptor,
+      Loader loader,
+      LongSupplier nanoTime) {
     this.backupStore = backupStore;
     this.codec = codec;
     this.decryptor = decryptor;
@@ -56,9 +71,16 @@ public final class ArchiveSource implements ChangeSource {
 
   @Override
   public Base base(long storeId) throws IOException {
-    List<Archive> archives = storeId == Command.NO_STORE_ID ? Archive.all(backupStore, codec) : List.of(Archive.of(backupStore, codec, storeId));
+    List<Archive> archives =
+        storeId == Command.NO_STORE_ID
+            ? Archive.all(backupStore, codec)
+            : List.of(Archive.of(backupStore, codec, storeId));
     if (archives.size() > 1) {
-      throw new IOException(backupStore.describe() + " has continuous backups of several stores, " + archives.stream().map(Archive::store).toList() + "; give each store a place of its own");
+      throw new IOException(
+          backupStore.describe()
+              + " has continuous backups of several stores, "
+              + archives.stream().map(Archive::store).toList()
+              + "; give each store a place of its own");
     }
     for (Archive archive : archives) {
       for (Chain chain : archive.chains().reversed()) {
@@ -69,7 +91,9 @@ public final class ArchiveSource implements ChangeSource {
         }
       }
     }
-    throw new IOException(backupStore.describe() + " has no continuous backup of the primary; set backup.continuous there");
+    throw new IOException(
+        backupStore.describe()
+            + " has no continuous backup of the primary; set backup.continuous there");
   }
 
   @Override
@@ -79,8 +103,12 @@ public final class ArchiveSource implements ChangeSource {
     try {
       if (at == null || at.batch().storeId() != storeId || !after.covers(at.batch().from())) {
         at = seek(archive, after);
-      } else if (at.ahead().isEmpty() && nanoTime.getAsLong() - at.listedNanos() >= POLL.toNanos()) {
-        at = at.hasNewerChain() ? seek(archive, after) : list(archive, at.chain(), at.file(), at.batch());
+      } else if (at.ahead().isEmpty()
+          && nanoTime.getAsLong() - at.listedNanos() >= POLL.toNanos()) {
+        at =
+            at.hasNewerChain()
+                ? seek(archive, after)
+                : list(archive, at.chain(), at.file(), at.batch());
       }
       if (at == null) {
         return new ChangeLog.Reply.Unavailable(archive.folder().describe() + " has no changes yet");
@@ -94,12 +122,19 @@ public final class ArchiveSource implements ChangeSource {
     }
     cached = at;
     ChangeBatch batch = at.batch();
-    return new ChangeLog.Reply.Read(new ChangeBatch(batch.storeId(), batch.from(), batch.to(), batch.completeMillis(),
-        at.ahead().isEmpty() && !at.hasNewerChain() ? batch.end() : ChangeBatch.End.PARTIAL,
-        after.covers(batch.to()) ? List.of() : batch.records()));
+    return new ChangeLog.Reply.Read(
+        new ChangeBatch(
+            batch.storeId(),
+            batch.from(),
+            batch.to(),
+            batch.completeMillis(),
+            at.ahead().isEmpty() && !at.hasNewerChain() ? batch.end() : ChangeBatch.End.PARTIAL,
+            after.covers(batch.to()) ? List.of() : batch.records()));
   }
 
-  /** Finds the position in the newest chain that has it. Returns null if the archive has no files. */
+  /**
+   * Finds the position in the newest chain that has it. Returns null if the archive has no files.
+   */
   private @Nullable Cursor seek(Archive archive, ChangePosition position) throws IOException {
     Chain newer = null;
     for (Chain chain : archive.chains().reversed()) {
@@ -114,14 +149,17 @@ public final class ArchiveSource implements ChangeSource {
       newer = chain.last() == null ? newer : chain;
     }
     if (newer != null) {
-      throw new BrokenChainException("the continuous backup begins after the standby's last change");
+      throw new BrokenChainException(
+          "the continuous backup begins after the standby's last change");
     }
     return null;
   }
 
-  private Cursor list(Archive archive, Chain chain, ChangeFile file, ChangeBatch batch) throws IOException {
+  private Cursor list(Archive archive, Chain chain, ChangeFile file, ChangeBatch batch)
+      throws IOException {
     List<ChangeFile> ahead = chain.filesAfter(file);
-    boolean hasNewerChain = ahead.isEmpty() && archive.chains().getLast().number() != chain.number();
+    boolean hasNewerChain =
+        ahead.isEmpty() && archive.chains().getLast().number() != chain.number();
     return new Cursor(chain, file, batch, ahead, hasNewerChain, nanoTime.getAsLong());
   }
 
@@ -134,16 +172,28 @@ public final class ArchiveSource implements ChangeSource {
       batch = read(at.chain(), file, position);
       ahead = List.of();
     }
-    return ahead.isEmpty() ? list(archive, at.chain(), file, batch) : new Cursor(at.chain(), file, batch, ahead, false, at.listedNanos());
+    return ahead.isEmpty()
+        ? list(archive, at.chain(), file, batch)
+        : new Cursor(at.chain(), file, batch, ahead, false, at.listedNanos());
   }
 
   /** Reads a file, and checks that it has not used the reader's last revision for another write. */
-  private ChangeBatch read(Chain chain, ChangeFile file, ChangePosition position) throws IOException {
+  private ChangeBatch read(Chain chain, ChangeFile file, ChangePosition position)
+      throws IOException {
     ChangeBatch batch = chain.read(file, decryptor);
     for (Map.Entry<Long, ChangeCursor> own : position.cursors().entrySet()) {
       ChangeCursor cursor = own.getValue();
-      if (cursor.revisionMillis() != 0 && Stream.concat(Stream.ofNullable(batch.from().cursors().get(own.getKey())), batch.records().stream().filter(record -> record.group() == own.getKey()).map(ChangeRecord::end))
-          .anyMatch(other -> other.revision() == cursor.revision() && other.revisionMillis() != 0 && other.revisionMillis() != cursor.revisionMillis())) {
+      if (cursor.revisionMillis() != 0
+          && Stream.concat(
+                  Stream.ofNullable(batch.from().cursors().get(own.getKey())),
+                  batch.records().stream()
+                      .filter(record -> record.group() == own.getKey())
+                      .map(ChangeRecord::end))
+              .anyMatch(
+                  other ->
+                      other.revision() == cursor.revision()
+                          && other.revisionMillis() != 0
+                          && other.revisionMillis() != cursor.revisionMillis())) {
         throw new BrokenChainException("the primary has lost writes that the standby has");
       }
     }
@@ -180,7 +230,8 @@ public final class ArchiveSource implements ChangeSource {
     @Override
     public void load(StateSink sink) throws IOException {
       String path = backupStore.describe() + "/" + backup.name().text();
-      try (InputStream stored = backupStore.read(backup.name().text()); InputStream plain = decryptor.decrypt(stored, path)) {
+      try (InputStream stored = backupStore.read(backup.name().text());
+          InputStream plain = decryptor.decrypt(stored, path)) {
         loader.load(plain, sink);
       } catch (MalformedBytesException e) {
         throw new IOException(path + " cannot be read: " + e.getMessage(), e);

@@ -1,26 +1,28 @@
 package io.raftkv.application.archive;
 
-import java.time.Duration;
-import io.raftkv.application.port.ServerLog;
-import java.util.List;
-import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import io.raftkv.application.api.admin.Backups;
-import java.util.OptionalLong;
-import java.util.function.Supplier;
-import io.raftkv.application.port.Environment;
-import org.jspecify.annotations.Nullable;
-import java.util.Collections;
-import io.raftkv.application.port.backup.Encryptor;
 import io.raftkv.application.api.admin.ChangeLog;
-import io.raftkv.domain.command.Command;
-import java.util.function.Function;
+import io.raftkv.application.port.Environment;
+import io.raftkv.application.port.ServerLog;
+import io.raftkv.application.port.backup.Encryptor;
 import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.command.Command;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /**
- * Copies the change log to the backup store while this node leads. It only reads the store's history, so no write waits
- * for it. One thread calls {@link #run} once in a {@link #PERIOD}; any thread may call the methods of {@link Backups}.
+ * Copies the change log to the backup store while this node leads. It only reads the store's
+ * history, so no write waits for it. One thread calls {@link #run} once in a {@link #PERIOD}; any
+ * thread may call the methods of {@link Backups}.
  */
 public final class Archiver implements Backups {
   public static final Duration PERIOD = Duration.ofMillis(400);
@@ -57,10 +59,19 @@ public final class Archiver implements Backups {
    * Creates the archiver of a node.
    *
    * @param backups takes full backups, and adds them to the catalog
-   * @param leaderTerm returns the term in which this node leads the first group; empty if it does not lead
+   * @param leaderTerm returns the term in which this node leads the first group; empty if it does
+   *     not lead
    * @param reasons describes an error of the backup store for people
    */
-  public Archiver(ArchiveCatalog catalog, ChangeLog changes, Encryptor encryptor, Backups backups, Supplier<OptionalLong> leaderTerm, Environment environment, ServerLog log, Function<IOException, String> reasons) {
+  public Archiver(
+      ArchiveCatalog catalog,
+      ChangeLog changes,
+      Encryptor encryptor,
+      Backups backups,
+      Supplier<OptionalLong> leaderTerm,
+      Environment environment,
+      ServerLog log,
+      Function<IOException, String> reasons) {
     this.catalog = catalog;
     this.changes = changes;
     this.encryptor = encryptor;
@@ -87,7 +98,13 @@ public final class Archiver implements Backups {
   public Continuous progress() {
     long stored = storedMillis;
     long since = leadsSinceMillis;
-    return since == 0 ? new Continuous(false, 0, 0, null) : new Continuous(true, stored, Math.max(0, catalog.clock().millis() - (stored == 0 ? since : stored)), failure);
+    return since == 0
+        ? new Continuous(false, 0, 0, null)
+        : new Continuous(
+            true,
+            stored,
+            Math.max(0, catalog.clock().millis() - (stored == 0 ? since : stored)),
+            failure);
   }
 
   /** Does what is due. Blocks. */
@@ -152,7 +169,14 @@ public final class Archiver implements Backups {
       return null;
     }
     BaseBackup base = bases.getLast();
-    ChangeBatch start = new ChangeBatch(storeId, base.position(), base.position(), base.name().takenAt().toEpochMilli(), ChangeBatch.End.PARTIAL, List.of());
+    ChangeBatch start =
+        new ChangeBatch(
+            storeId,
+            base.position(),
+            base.position(),
+            base.name().takenAt().toEpochMilli(),
+            ChangeBatch.End.PARTIAL,
+            List.of());
     return new ChainWriter(chain, null, start, encryptor, environment);
   }
 
@@ -187,7 +211,9 @@ public final class Archiver implements Backups {
 
   private void beginChainAfter(Chain ended, String why) throws IOException {
     catalog.archive(storeId).chain(ended.number() + 1).create(why);
-    log.warn(Archiver.class, "The continuous backup has a gap, and continues after a new full backup: " + why);
+    log.warn(
+        Archiver.class,
+        "The continuous backup has a gap, and continues after a new full backup: " + why);
     requestBackup();
   }
 
@@ -226,7 +252,9 @@ public final class Archiver implements Backups {
       }
     } catch (IOException e) {
       removals.clear();
-      log.warn(Archiver.class, "Old files of the continuous backup cannot be removed: " + reasons.apply(e));
+      log.warn(
+          Archiver.class,
+          "Old files of the continuous backup cannot be removed: " + reasons.apply(e));
     }
   }
 

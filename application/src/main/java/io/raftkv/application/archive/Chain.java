@@ -1,27 +1,29 @@
 package io.raftkv.application.archive;
 
-import java.io.FileNotFoundException;
-import java.util.List;
 import io.raftkv.application.backup.BackupName;
-import java.io.IOException;
-import java.util.function.Consumer;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import io.raftkv.application.port.backup.Decryptor;
-import org.jspecify.annotations.Nullable;
-import java.io.InputStream;
 import io.raftkv.application.port.backup.BackupStore;
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.Comparator;
-import java.util.regex.Pattern;
+import io.raftkv.application.port.backup.Decryptor;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
 /**
- * A folder with an unbroken part of the change log, and with the positions of the backups from that time. The files lie
- * in blocks, which are folders, so that no listing is long. Thread-safe; every method blocks.
+ * A folder with an unbroken part of the change log, and with the positions of the backups from that
+ * time. The files lie in blocks, which are folders, so that no listing is long. Thread-safe; every
+ * method blocks.
  *
  * @param number the chain's place among those of its store, from 1
  */
@@ -36,7 +38,7 @@ record Chain(long number, BackupStore folder, ArchiveFormat format) {
   record Removal(BackupStore folder, String name) {}
 
   /** A test that reads the backup store. */
-interface Probe<T> {
+  interface Probe<T> {
     boolean test(T element) throws IOException;
   }
 
@@ -47,14 +49,23 @@ interface Probe<T> {
 
   String reason() throws IOException {
     try (InputStream in = folder.read(REASON)) {
-      return new String(in.readNBytes(REASON_BYTES_MAX), StandardCharsets.UTF_8).replaceAll("\\p{Cc}", " ");
+      return new String(in.readNBytes(REASON_BYTES_MAX), StandardCharsets.UTF_8)
+          .replaceAll("\\p{Cc}", " ");
     } catch (FileNotFoundException e) {
       return "the reason is not known";
     }
   }
 
   void add(BaseBackup backup) throws IOException {
-    byte[] bytes = format.encodeHeader(new ChangeBatch(backup.storeId(), backup.position(), backup.position(), backup.storedMillis(), ChangeBatch.End.CURRENT, List.of()));
+    byte[] bytes =
+        format.encodeHeader(
+            new ChangeBatch(
+                backup.storeId(),
+                backup.position(),
+                backup.position(),
+                backup.storedMillis(),
+                ChangeBatch.End.CURRENT,
+                List.of()));
     folder.write(backup.name().text() + POSITION, out -> out.write(bytes));
   }
 
@@ -72,7 +83,10 @@ interface Probe<T> {
         }
       }
     }
-    backups.sort(Comparator.comparingLong((BaseBackup backup) -> backup.position().first().index()).thenComparingLong(backup -> backup.position().revision()).thenComparingLong(BaseBackup::storedMillis));
+    backups.sort(
+        Comparator.comparingLong((BaseBackup backup) -> backup.position().first().index())
+            .thenComparingLong(backup -> backup.position().revision())
+            .thenComparingLong(BaseBackup::storedMillis));
     return backups;
   }
 
@@ -103,7 +117,10 @@ interface Probe<T> {
 
   /** Returns the files from this number to the end of its block, with one request. */
   List<ChangeFile> filesFrom(long first) throws IOException {
-    return block(first).names(ChangeFile.prefix(first)).stream().map(ChangeFile::parse).flatMap(Optional::stream).toList();
+    return block(first).names(ChangeFile.prefix(first)).stream()
+        .map(ChangeFile::parse)
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   /** Returns the next files after this one, from one block; none if the file is the last. */
@@ -120,7 +137,10 @@ interface Probe<T> {
   }
 
   ChangeFile parent(ChangeFile file) throws IOException {
-    return filesFrom(Math.max(0, file.number() - 1)).stream().filter(file::continues).findFirst().orElseThrow(() -> new BrokenChainException(missingBefore(file)));
+    return filesFrom(Math.max(0, file.number() - 1)).stream()
+        .filter(file::continues)
+        .findFirst()
+        .orElseThrow(() -> new BrokenChainException(missingBefore(file)));
   }
 
   @Nullable ChangeFile last() throws IOException {
@@ -196,8 +216,15 @@ interface Probe<T> {
     List<Removal> removals = new ArrayList<>();
     for (long block : blocks()) {
       List<ChangeFile> files = filesFrom(block);
-      long lastOld = files.stream().filter(file -> file.number() < end && file.millis() < endMillis).mapToLong(ChangeFile::number).max().orElse(-1);
-      files.stream().filter(file -> file.number() <= lastOld).forEach(file -> removals.add(new Removal(block(block), file.text())));
+      long lastOld =
+          files.stream()
+              .filter(file -> file.number() < end && file.millis() < endMillis)
+              .mapToLong(ChangeFile::number)
+              .max()
+              .orElse(-1);
+      files.stream()
+          .filter(file -> file.number() <= lastOld)
+          .forEach(file -> removals.add(new Removal(block(block), file.text())));
       if (!files.isEmpty() || block >= end) {
         break;
       }
@@ -209,8 +236,12 @@ interface Probe<T> {
   /** Returns the removals of the positions of these backups. */
   List<Removal> removalsOf(Predicate<BackupName> isObsolete) throws IOException {
     return folder.names("").stream()
-        .filter(name -> name.endsWith(POSITION) && BackupName.parse(name.replace(POSITION, "")).filter(isObsolete).isPresent())
-        .map(name -> new Removal(folder, name)).toList();
+        .filter(
+            name ->
+                name.endsWith(POSITION)
+                    && BackupName.parse(name.replace(POSITION, "")).filter(isObsolete).isPresent())
+        .map(name -> new Removal(folder, name))
+        .toList();
   }
 
   Removal removalOfReason() {

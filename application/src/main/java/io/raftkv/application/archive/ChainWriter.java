@@ -1,17 +1,21 @@
 package io.raftkv.application.archive;
 
-import java.time.Duration;
-import java.util.List;
-import io.raftkv.application.port.backup.Encryptor;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Objects;
 import io.raftkv.application.port.Environment;
-import org.jspecify.annotations.Nullable;
-import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.application.port.backup.Encryptor;
 import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.ChangeRecord;
-/** Appends the change log to a chain. It holds one file that awaits its upload, and the records of the next. For one thread. */
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends the change log to a chain. It holds one file that awaits its upload, and the records of
+ * the next. For one thread.
+ */
 final class ChainWriter {
   /** The size at which the buffer takes no further batch. */
   private static final long FULL_BYTES = 4 << 20;
@@ -41,7 +45,12 @@ final class ChainWriter {
    *
    * @param last the file of that batch; null if the chain has no file yet
    */
-  ChainWriter(Chain chain, @Nullable ChangeFile last, ChangeBatch header, Encryptor encryptor, Environment environment) {
+  ChainWriter(
+      Chain chain,
+      @Nullable ChangeFile last,
+      ChangeBatch header,
+      Encryptor encryptor,
+      Environment environment) {
     this.chain = chain;
     this.last = last;
     this.lastHeader = header;
@@ -91,7 +100,11 @@ final class ChainWriter {
   void store(boolean force) throws IOException {
     send();
     Duration interval = records.isEmpty() ? IDLE_INTERVAL : INTERVAL;
-    if (hasRead && (force || isFull() || (end == ChangeBatch.End.FINAL) != (lastHeader.end() == ChangeBatch.End.FINAL) || environment.scheduler().nanoTime() - sealedNanos >= interval.toNanos())) {
+    if (hasRead
+        && (force
+            || isFull()
+            || (end == ChangeBatch.End.FINAL) != (lastHeader.end() == ChangeBatch.End.FINAL)
+            || environment.scheduler().nanoTime() - sealedNanos >= interval.toNanos())) {
       seal();
       send();
     }
@@ -99,9 +112,13 @@ final class ChainWriter {
 
   private void seal() throws IOException {
     unsent = chain.format().encode(batch(records), encryptor);
-    long millis = records.stream().mapToLong(ChangeRecord::atMillis).reduce(completeMillis, Math::max);
+    long millis =
+        records.stream().mapToLong(ChangeRecord::atMillis).reduce(completeMillis, Math::max);
     int id = environment.secureRandom().nextInt();
-    last = last == null ? new ChangeFile(0, id, 0, millis) : new ChangeFile(last.number() + 1, id, last.id(), millis);
+    last =
+        last == null
+            ? new ChangeFile(0, id, 0, millis)
+            : new ChangeFile(last.number() + 1, id, last.id(), millis);
     lastHeader = batch(List.of());
     records.clear();
     bytes = 0;
@@ -110,7 +127,8 @@ final class ChainWriter {
   }
 
   private ChangeBatch batch(List<ChangeRecord> contents) {
-    return new ChangeBatch(lastHeader.storeId(), lastHeader.to(), position, completeMillis, end, contents);
+    return new ChangeBatch(
+        lastHeader.storeId(), lastHeader.to(), position, completeMillis, end, contents);
   }
 
   private void send() throws IOException {

@@ -1,13 +1,14 @@
 package io.raftkv.application.archive;
 
-import java.util.List;
-import java.io.IOException;
 import io.raftkv.application.port.backup.Decryptor;
-import io.raftkv.domain.changelog.PositionTracker;
 import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangeRecord;
+import io.raftkv.domain.changelog.PositionTracker;
+import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import io.raftkv.domain.changelog.ChangeRecord;
+
 /** The way from a full backup to a later state. {@link RestorePoints} finds it. */
 public final class Replay {
   private final Chain chain;
@@ -22,7 +23,13 @@ public final class Replay {
    *
    * @param recordsOfLast the number of records that count in the last file
    */
-  Replay(Chain chain, BaseBackup base, List<ChangeFile> files, int recordsOfLast, Predicate<ChangeRecord> isWanted, long millis) {
+  Replay(
+      Chain chain,
+      BaseBackup base,
+      List<ChangeFile> files,
+      int recordsOfLast,
+      Predicate<ChangeRecord> isWanted,
+      long millis) {
     this.chain = chain;
     this.base = base;
     this.files = files;
@@ -40,13 +47,17 @@ public final class Replay {
     return millis;
   }
 
-  /** Returns whether no file follows those of this replay, so that a running store may still change its result. Blocks. */
+  /**
+   * Returns whether no file follows those of this replay, so that a running store may still change
+   * its result. Blocks.
+   */
   public boolean endsWithNewestFile() throws IOException {
     return files.isEmpty() ? chain.last() == null : chain.filesAfter(files.getLast()).isEmpty();
   }
 
   /**
-   * Passes the records that the backup lacks to the consumer, in order. Holds one file in memory. Blocks.
+   * Passes the records that the backup lacks to the consumer, in order. Holds one file in memory.
+   * Blocks.
    *
    * @throws IOException if a file is damaged or missing; the message names it
    */
@@ -57,7 +68,10 @@ public final class Replay {
       if (batch.storeId() != base.storeId() || !tracker.position().covers(batch.from())) {
         throw new BrokenChainException(chain.missingBefore(file));
       }
-      int count = file.equals(files.getLast()) ? Math.min(recordsOfLast, batch.records().size()) : batch.records().size();
+      int count =
+          file.equals(files.getLast())
+              ? Math.min(recordsOfLast, batch.records().size())
+              : batch.records().size();
       for (ChangeRecord record : batch.records().subList(0, count)) {
         if (tracker.advance(record) && isWanted.test(record)) {
           consumer.accept(record);

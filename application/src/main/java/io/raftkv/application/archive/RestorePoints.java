@@ -1,25 +1,27 @@
 package io.raftkv.application.archive;
 
-import java.util.List;
 import io.raftkv.application.backup.BackupName;
+import io.raftkv.application.port.backup.Decryptor;
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.ChangeEvent;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.changelog.ChangeRecord;
+import io.raftkv.domain.changelog.PositionTracker;
+import io.raftkv.domain.shard.RangeTransfer;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.function.Predicate;
-import io.raftkv.domain.shard.RangeTransfer;
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
-import io.raftkv.application.port.backup.Decryptor;
-import io.raftkv.domain.changelog.PositionTracker;
-import io.raftkv.domain.changelog.ChangeCursor;
 import java.util.HashSet;
-import io.raftkv.domain.changelog.ChangeBatch;
-import io.raftkv.domain.changelog.ChangePosition;
-import io.raftkv.domain.changelog.ChangeEvent;
-import io.raftkv.domain.changelog.ChangeRecord;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /**
- * The states that an archive can restore, by one listing of all its files. A method that cannot give exactly the
- * requested state throws an {@link IOException} with the reason. For one thread; blocks.
+ * The states that an archive can restore, by one listing of all its files. A method that cannot
+ * give exactly the requested state throws an {@link IOException} with the reason. For one thread;
+ * blocks.
  */
 public final class RestorePoints {
   /** The step back in the times of files that different clocks of leaders do not explain. */
@@ -32,7 +34,7 @@ public final class RestorePoints {
   private final List<Start> starts = new ArrayList<>(); // oldest first
   private final List<Span> spans = new ArrayList<>();
   private final List<String> damage = new ArrayList<>();
- private long newestChainWithFiles;
+  private long newestChainWithFiles;
 
   /**
    * A time in which every moment can be restored. Both ends belong to it.
@@ -41,10 +43,14 @@ public final class RestorePoints {
    */
   public record Span(long fromMillis, long toMillis, @Nullable String gap) {}
 
-  /** A backup, with all files of its chain, and the index of the first file that has or proves something later. */
+  /**
+   * A backup, with all files of its chain, and the index of the first file that has or proves
+   * something later.
+   */
   private record Start(Chain chain, BaseBackup backup, List<ChangeFile> all, int first) {
     Replay replay(int last, int recordsOfLast, long millis) {
-      return new Replay(chain, backup, all.subList(first, last + 1), recordsOfLast, _ -> true, millis);
+      return new Replay(
+          chain, backup, all.subList(first, last + 1), recordsOfLast, _ -> true, millis);
     }
   }
 
@@ -60,18 +66,22 @@ public final class RestorePoints {
 
   private void add(Chain chain, @Nullable String gap) throws IOException {
     List<ChangeFile> files = chain.files();
- newestChainWithFiles = files.isEmpty() ? newestChainWithFiles : chain.number();
+    newestChainWithFiles = files.isEmpty() ? newestChainWithFiles : chain.number();
     int end = -1; // the last file of the last span
     for (BaseBackup backup : chain.backups(backups, damage::add)) {
       ChangeFile found = chain.seek(files, backup.position());
       int first = found == null ? 0 : files.indexOf(found);
-      // An idle store has many files with one position, and the earlier ones prove the earlier times.
-      while (first > 0 && files.get(first - 1).millis() > backup.storedMillis() && files.get(first).continues(files.get(first - 1))) {
+      // An idle store has many files with one position, and the earlier ones prove the earlier
+      // times.
+      while (first > 0
+          && files.get(first - 1).millis() > backup.storedMillis()
+          && files.get(first).continues(files.get(first - 1))) {
         first--;
       }
       starts.add(new Start(chain, backup, files, first));
       if (found == null && !files.isEmpty()) {
-        damage.add("no sound file in " + chain.folder().describe() + " continues " + backup.name().text());
+        damage.add(
+            "no sound file in " + chain.folder().describe() + " continues " + backup.name().text());
       } else if (found != null && first > end) {
         end = first;
         while (end + 1 < files.size() && files.get(end + 1).continues(files.get(end))) {
@@ -92,14 +102,16 @@ public final class RestorePoints {
     return List.copyOf(spans);
   }
 
-  /** Returns a message for each problem that the listing has shown, apart from the gaps after spans. */
+  /**
+   * Returns a message for each problem that the listing has shown, apart from the gaps after spans.
+   */
   public List<String> damage() {
     return List.copyOf(damage);
   }
 
   /**
-   * Returns the way to the state at a time. It ends in the first file that reaches beyond the time, before the first
-   * later record. So files that are added afterwards do not change the result.
+   * Returns the way to the state at a time. It ends in the first file that reaches beyond the time,
+   * before the first later record. So files that are added afterwards do not change the result.
    */
   public Replay toTime(long millis) throws IOException {
     for (Start start : starts.reversed()) {
@@ -107,16 +119,28 @@ public final class RestorePoints {
       while (last < start.all().size() && start.all().get(last).millis() <= millis) {
         last++;
       }
-      if (start.backup().storedMillis() > millis || last < start.first() || last == start.all().size()) {
+      if (start.backup().storedMillis() > millis
+          || last < start.first()
+          || last == start.all().size()) {
         continue;
       }
       ChangeBatch batch = start.chain().read(start.all().get(last), decryptor);
-      int count = (int) batch.records().stream().takeWhile(record -> record.atMillis() <= millis).count();
+      int count =
+          (int) batch.records().stream().takeWhile(record -> record.atMillis() <= millis).count();
       // The clock that has dated the backup is not that of every shard.
       ChangePosition base = start.backup().position();
-      if (batch.to().covers(base) && batch.records().stream().skip(count).noneMatch(record -> has(base, record))) {
-        if (start.all().stream().skip(last).anyMatch(file -> file.millis() > start.backup().storedMillis() && file.millis() < millis - CLOCK_STEP_MILLIS)) {
-          throw new IOException("the store's clock was set back, and has passed " + Instant.ofEpochMilli(millis) + " twice; choose a revision, or another time");
+      if (batch.to().covers(base)
+          && batch.records().stream().skip(count).noneMatch(record -> has(base, record))) {
+        if (start.all().stream()
+            .skip(last)
+            .anyMatch(
+                file ->
+                    file.millis() > start.backup().storedMillis()
+                        && file.millis() < millis - CLOCK_STEP_MILLIS)) {
+          throw new IOException(
+              "the store's clock was set back, and has passed "
+                  + Instant.ofEpochMilli(millis)
+                  + " twice; choose a revision, or another time");
         }
         return start.replay(last, count, millis);
       }
@@ -149,7 +173,10 @@ public final class RestorePoints {
   }
 
   private @Nullable Replay toRevision(Start start, long revision) throws IOException {
-    ChangeFile file = Chain.lastMatch(start.all().subList(start.first(), start.all().size()), one -> start.chain().header(one).from().revision() < revision);
+    ChangeFile file =
+        Chain.lastMatch(
+            start.all().subList(start.first(), start.all().size()),
+            one -> start.chain().header(one).from().revision() < revision);
     if (file == null) {
       return null;
     }
@@ -168,7 +195,8 @@ public final class RestorePoints {
 
   private static void requireNoShards(ChangePosition position) throws IOException {
     if (position.hasShards()) {
-      throw new IOException("the store has shards, and each counts its own revisions; choose a time");
+      throw new IOException(
+          "the store has shards, and each counts its own revisions; choose a time");
     }
   }
 
@@ -176,15 +204,22 @@ public final class RestorePoints {
   public Replay toLatest() throws IOException {
     for (Start start : starts.reversed()) {
       ChangePosition base = start.backup().position();
-      ChangePosition end = start.all().isEmpty() ? base : start.chain().header(start.all().getLast()).to();
+      ChangePosition end =
+          start.all().isEmpty() ? base : start.chain().header(start.all().getLast()).to();
       if (end.covers(base) || base.covers(end)) {
-        long millis = Math.max(start.backup().name().takenAt().toEpochMilli(), start.all().isEmpty() ? 0 : start.all().getLast().millis());
+        long millis =
+            Math.max(
+                start.backup().name().takenAt().toEpochMilli(),
+                start.all().isEmpty() ? 0 : start.all().getLast().millis());
         if (start.chain().number() < newestChainWithFiles) {
           break;
         }
         for (BackupName name : backups) {
           if (name.takenAt().toEpochMilli() > millis) {
-            throw new IOException("the full backup " + name.text() + " is newer than the continuous backup; restore that one, or choose a time");
+            throw new IOException(
+                "the full backup "
+                    + name.text()
+                    + " is newer than the continuous backup; restore that one, or choose a time");
           }
         }
         return start.replay(start.all().size() - 1, ALL, millis);
@@ -193,7 +228,10 @@ public final class RestorePoints {
     throw new IOException("no full backup leads to the newest changes of the continuous backup");
   }
 
-  /** Returns the way from the backup before this one to the same state; null if no unbroken files connect the two. */
+  /**
+   * Returns the way from the backup before this one to the same state; null if no unbroken files
+   * connect the two.
+   */
   public @Nullable Replay toBackup(BaseBackup backup) throws IOException {
     int index = starts.stream().map(Start::backup).toList().indexOf(backup);
     if (index < 1 || !starts.get(index - 1).chain().equals(starts.get(index).chain())) {
@@ -201,21 +239,39 @@ public final class RestorePoints {
     }
     Start start = starts.get(index - 1);
     ChangePosition to = backup.position();
-    if (!to.covers(start.backup().position()) || spans.stream().noneMatch(span -> span.fromMillis() <= start.backup().storedMillis() && backup.storedMillis() <= span.toMillis())) {
+    if (!to.covers(start.backup().position())
+        || spans.stream()
+            .noneMatch(
+                span ->
+                    span.fromMillis() <= start.backup().storedMillis()
+                        && backup.storedMillis() <= span.toMillis())) {
       return null;
     }
-    for (int last = Math.max(start.first(), starts.get(index).first()); last < start.all().size(); last++) {
+    for (int last = Math.max(start.first(), starts.get(index).first());
+        last < start.all().size();
+        last++) {
       if (start.chain().header(start.all().get(last)).to().covers(to)) {
         // A group that the backup lacks has ended before the backup, or begins with a later record.
         Set<Long> laterGroups = new HashSet<>();
-        Predicate<ChangeRecord> isWanted = record -> {
-          boolean wanted = to.cursors().containsKey(record.group()) ? has(to, record) : !laterGroups.contains(record.group());
-          if (!wanted && record.ordering() instanceof ChangeEvent.Released(RangeTransfer transfer)) {
-            laterGroups.add(transfer.shard());
-          }
-          return wanted;
-        };
-        return new Replay(start.chain(), start.backup(), start.all().subList(start.first(), last + 1), ALL, isWanted, backup.storedMillis());
+        Predicate<ChangeRecord> isWanted =
+            record -> {
+              boolean wanted =
+                  to.cursors().containsKey(record.group())
+                      ? has(to, record)
+                      : !laterGroups.contains(record.group());
+              if (!wanted
+                  && record.ordering() instanceof ChangeEvent.Released(RangeTransfer transfer)) {
+                laterGroups.add(transfer.shard());
+              }
+              return wanted;
+            };
+        return new Replay(
+            start.chain(),
+            start.backup(),
+            start.all().subList(start.first(), last + 1),
+            ALL,
+            isWanted,
+            backup.storedMillis());
       }
     }
     return null;

@@ -1,8 +1,9 @@
 package io.raftkv.application.backup;
 
 import io.raftkv.domain.changelog.ChangePosition;
-import java.util.List;
 import java.io.IOException;
+import java.util.List;
+
 /** The continuous backup's record of the full backups. Thread-safe; every method blocks. */
 public interface BackupCatalog {
   /** Notes the place of a verified backup in the change log. */

@@ -1,7 +1,5 @@
 package io.raftkv.application.backup;
 
-import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Snapshots;
@@ -18,6 +16,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The backups of one key-value store, in a folder or bucket that other stores may use as well. Only
@@ -37,7 +37,8 @@ public final class StoreBackups {
   private final RetentionPolicy policy;
   private final InstantSource clock;
   private final StoreIdentity identity;
-  private final RandomGenerator random; private final @Nullable BackupCatalog catalog;
+  private final RandomGenerator random;
+  private final @Nullable BackupCatalog catalog;
 
   /**
    * The names of failed backups that may exist all the same, because a backup store can carry out a
@@ -75,14 +76,24 @@ public final class StoreBackups {
       Snapshots snapshots,
       RetentionPolicy policy,
       Environment environment,
-      StoreIdentity identity) { this(target, format, snapshots, policy, environment, identity, null); }
+      StoreIdentity identity) {
+    this(target, format, snapshots, policy, environment, identity, null);
+  }
 
-/**
- * Works as the other constructor.
- *
- * @param catalog null if there is no continuous backup
- */
-public StoreBackups(BackupStore target, BackupFormat format, Snapshots snapshots, RetentionPolicy policy, Environment environment, StoreIdentity identity, @Nullable BackupCatalog catalog) { this.catalog = catalog;
+  /**
+   * Works as the other constructor.
+   *
+   * @param catalog null if there is no continuous backup
+   */
+  public StoreBackups(
+      BackupStore target,
+      BackupFormat format,
+      Snapshots snapshots,
+      RetentionPolicy policy,
+      Environment environment,
+      StoreIdentity identity,
+      @Nullable BackupCatalog catalog) {
+    this.catalog = catalog;
     this.target = target;
     this.format = format;
     this.snapshots = snapshots;
@@ -159,8 +170,10 @@ public StoreBackups(BackupStore target, BackupFormat format, Snapshots snapshots
             yield new Result.Unneeded();
           }
           long bytes = keep(name.text(), contents, progress);
-if (catalog != null && position != null) { catalog.add(identity.id(), name, position); }
-yield new Result.Kept(name, bytes);
+          if (catalog != null && position != null) {
+            catalog.add(identity.id(), name, position);
+          }
+          yield new Result.Kept(name, bytes);
         } catch (Damaged damage) {
           yield new Result.Refused(
               "the snapshot "
@@ -245,9 +258,14 @@ yield new Result.Kept(name, bytes);
   public Cleared removeObsolete(BackupName taken) throws IOException {
     List<BackupName> backups = list();
     List<BackupName> obsolete =
-        new ArrayList<>(policy.obsolete(
-            backups.stream()
-                .filter(backup -> BackupName.BY_AGE.compare(backup, taken) <= 0).toList())); if (catalog != null && !obsolete.isEmpty()) { obsolete.removeAll(catalog.needed(taken.store())); }
+        new ArrayList<>(
+            policy.obsolete(
+                backups.stream()
+                    .filter(backup -> BackupName.BY_AGE.compare(backup, taken) <= 0)
+                    .toList()));
+    if (catalog != null && !obsolete.isEmpty()) {
+      obsolete.removeAll(catalog.needed(taken.store()));
+    }
     for (BackupName backup : obsolete) {
       target.remove(backup.text());
     }

@@ -48,9 +48,11 @@ public final class StoreIdentity {
     return name(known.getAsLong());
   }
 
-  long id() { return known.getAsLong(); }
+  long id() {
+    return known.getAsLong();
+  }
 
-/** Returns the first digits of an identity, or empty for {@link Command#NO_STORE_ID}. */
+  /** Returns the first digits of an identity, or empty for {@link Command#NO_STORE_ID}. */
   public static Optional<String> name(long id) {
     return id == Command.NO_STORE_ID
         ? Optional.empty()

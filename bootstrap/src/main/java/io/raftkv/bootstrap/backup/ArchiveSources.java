@@ -1,19 +1,20 @@
 package io.raftkv.bootstrap.backup;
 
-import io.raftkv.application.archive.ArchiveSource;
-import io.raftkv.adapters.storage.codec.ChangeLogCodec;
-import io.raftkv.adapters.storage.cipher.DataKeys;
-import java.io.IOException;
-import io.raftkv.application.port.MalformedBytesException;
-import java.io.InputStream;
-import io.raftkv.application.port.changelog.ChangeSource;
-import io.raftkv.adapters.backup.BackupLocation;
-import io.raftkv.application.port.MasterKeys;
-import io.raftkv.adapters.backup.S3Access;
-import org.jspecify.annotations.Nullable;
-import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
 import io.raftkv.adapters.backup.AgeIdentities;
+import io.raftkv.adapters.backup.BackupLocation;
+import io.raftkv.adapters.backup.S3Access;
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.codec.ChangeLogCodec;
+import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
+import io.raftkv.application.archive.ArchiveSource;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.MasterKeys;
+import io.raftkv.application.port.changelog.ChangeSource;
 import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
 /** Opens the continuous backup of another cluster for a standby. */
 public final class ArchiveSources {
   private ArchiveSources() {}
@@ -24,11 +25,25 @@ public final class ArchiveSources {
    * @param identities the secret keys of age; null if there are none
    * @param masters the master keys; null if there are none
    */
-  public static ChangeSource open(BackupLocation location, S3Access access, @Nullable AgeIdentities identities, @Nullable MasterKeys masters) {
-    return new ArchiveSource(location.open(access), new ChangeLogCodec(), (stored, name) -> decrypt(stored, name, identities, masters), SnapshotContents::load, System::nanoTime);
+  public static ChangeSource open(
+      BackupLocation location,
+      S3Access access,
+      @Nullable AgeIdentities identities,
+      @Nullable MasterKeys masters) {
+    return new ArchiveSource(
+        location.open(access),
+        new ChangeLogCodec(),
+        (stored, name) -> decrypt(stored, name, identities, masters),
+        SnapshotContents::load,
+        System::nanoTime);
   }
 
-  private static InputStream decrypt(InputStream stored, String name, @Nullable AgeIdentities identities, @Nullable MasterKeys masters) throws IOException {
+  private static InputStream decrypt(
+      InputStream stored,
+      String name,
+      @Nullable AgeIdentities identities,
+      @Nullable MasterKeys masters)
+      throws IOException {
     BufferedInputStream in = new BufferedInputStream(stored);
     in.mark(AgeIdentities.MARK_BYTES);
     boolean isAge = AgeIdentities.isEncrypted(in.readNBytes(AgeIdentities.MARK_BYTES));
@@ -38,7 +53,8 @@ public final class ArchiveSources {
         return new DataKeys(masters).decrypt(in, name);
       }
       if (identities == null) {
-        throw new IOException(name + " is encrypted by age, and the standby has no file with the secret key");
+        throw new IOException(
+            name + " is encrypted by age, and the standby has no file with the secret key");
       }
       return identities.decrypt(in, name);
     } catch (MalformedBytesException e) {

@@ -1,11 +1,11 @@
 package io.raftkv.bootstrap.backup;
 
-import io.raftkv.application.port.backup.Encryptor;
 import io.raftkv.adapters.backup.AgeRecipients;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.backup.BackupFormat;
+import io.raftkv.application.port.backup.Encryptor;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,7 +15,8 @@ import java.io.OutputStream;
  * encrypted with the master key, if the node encrypts its files. The snapshot is verified while it
  * is written, as a restore would verify it.
  */
-public record VerifiedFormat(AgeRecipients recipients, DataKeys keys) implements BackupFormat, Encryptor {
+public record VerifiedFormat(AgeRecipients recipients, DataKeys keys)
+    implements BackupFormat, Encryptor {
   @Override
   public Encryption encryption() {
     if (!recipients.keys().isEmpty()) {
@@ -27,15 +28,17 @@ public record VerifiedFormat(AgeRecipients recipients, DataKeys keys) implements
   @Override
   public void write(InputStream snapshot, OutputStream out)
       throws IOException, MalformedBytesException {
-    try (OutputStream stored =
-        encrypt(out)) {
+    try (OutputStream stored = encrypt(out)) {
       verify(snapshot, stored);
     }
   }
 
-  @Override public OutputStream encrypt(OutputStream out) throws IOException { return encryption() == Encryption.AGE ? recipients.encrypt(out) : keys.encryptBackup(out); }
+  @Override
+  public OutputStream encrypt(OutputStream out) throws IOException {
+    return encryption() == Encryption.AGE ? recipients.encrypt(out) : keys.encryptBackup(out);
+  }
 
-private static void verify(InputStream snapshot, OutputStream copy)
+  private static void verify(InputStream snapshot, OutputStream copy)
       throws IOException, MalformedBytesException {
     var _ = SnapshotContents.read(snapshot, copy, (_, _, _, _) -> {});
   }

@@ -1,18 +1,15 @@
 package io.raftkv.adapters.backup;
 
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import java.io.UncheckedIOException;
-import java.nio.file.DirectoryNotEmptyException;
-import java.util.Objects;
 import io.raftkv.application.port.backup.BackupStore;
 import java.io.BufferedOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -28,7 +25,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores backups in an existing folder. A missing folder is not created: if its disk is not
@@ -42,11 +42,14 @@ final class FolderBackupStore implements BackupStore {
   private static final Duration ABANDONED = Duration.ofDays(1);
 
   private final Path folder;
-private final @Nullable FolderBackupStore parent;
+  private final @Nullable FolderBackupStore parent;
 
-FolderBackupStore(Path folder) { this(folder, null); }
+  FolderBackupStore(Path folder) {
+    this(folder, null);
+  }
 
-private FolderBackupStore(Path folder, @Nullable FolderBackupStore parent) { this.parent = parent;
+  private FolderBackupStore(Path folder, @Nullable FolderBackupStore parent) {
+    this.parent = parent;
     this.folder = folder;
   }
 
@@ -57,7 +60,10 @@ private FolderBackupStore(Path folder, @Nullable FolderBackupStore parent) { thi
 
   @Override
   public List<Stored> list() throws IOException {
-    List<Stored> found = new ArrayList<>(); if (isUncreated()) { return found; }
+    List<Stored> found = new ArrayList<>();
+    if (isUncreated()) {
+      return found;
+    }
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
       for (Path entry : entries) {
         String name = entry.getFileName().toString();
@@ -75,36 +81,53 @@ private FolderBackupStore(Path folder, @Nullable FolderBackupStore parent) { thi
   }
 
   @Override
-public BackupStore folder(String name) { return new FolderBackupStore(folder.resolve(name), this); }
+  public BackupStore folder(String name) {
+    return new FolderBackupStore(folder.resolve(name), this);
+  }
 
-@Override
-public List<String> names(String after) throws IOException {
- if (isUncreated()) { return List.of(); }
- try (Stream<Path> entries = Files.list(folder)) {
-  return entries.map(entry -> entry.getFileName().toString()).filter(name -> name.compareTo(after) > 0 && !name.endsWith(UNFINISHED)).sorted().toList();
- } catch (UncheckedIOException e) { throw Objects.requireNonNull(e.getCause()); }
-}
+  @Override
+  public List<String> names(String after) throws IOException {
+    if (isUncreated()) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries
+          .map(entry -> entry.getFileName().toString())
+          .filter(name -> name.compareTo(after) > 0 && !name.endsWith(UNFINISHED))
+          .sorted()
+          .toList();
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
 
-/** Returns whether this is an inner folder that does not exist yet, while the outermost one does. */
-private boolean isUncreated() {
- return parent != null && Files.notExists(folder) && (Files.isDirectory(parent.folder) || parent.isUncreated());
-}
+  /**
+   * Returns whether this is an inner folder that does not exist yet, while the outermost one does.
+   */
+  private boolean isUncreated() {
+    return parent != null
+        && Files.notExists(folder)
+        && (Files.isDirectory(parent.folder) || parent.isUncreated());
+  }
 
-private void create() throws IOException {
- if (parent != null && isUncreated()) {
-  parent.create();
-  Files.createDirectories(folder);
-  parent.syncFolder();
- }
-}
+  private void create() throws IOException {
+    if (parent != null && isUncreated()) {
+      parent.create();
+      Files.createDirectories(folder);
+      parent.syncFolder();
+    }
+  }
 
-private static BasicFileAttributes attributes(Path file) throws IOException {
+  private static BasicFileAttributes attributes(Path file) throws IOException {
     return Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
   }
 
   @Override
   public void write(String name, Content content) throws IOException {
-    if (parent == null) { removeAbandoned(); } create();
+    if (parent == null) {
+      removeAbandoned();
+    }
+    create();
     Path part = at(name + UNFINISHED);
     Files.deleteIfExists(part); // deletes a link itself, never its target
     try {
@@ -165,14 +188,18 @@ private static BasicFileAttributes attributes(Path file) throws IOException {
   @Override
   public void remove(String name) throws IOException {
     Path entry = at(name);
-if (parent != null && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
- try (DirectoryStream<Path> parts = Files.newDirectoryStream(entry, "*" + UNFINISHED)) {
-  for (Path part : parts) { Files.deleteIfExists(part); }
- }
-}
-try { Files.deleteIfExists(entry); } catch (DirectoryNotEmptyException e) {
- // Files that others have put there stay, and so does their folder.
-}
+    if (parent != null && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+      try (DirectoryStream<Path> parts = Files.newDirectoryStream(entry, "*" + UNFINISHED)) {
+        for (Path part : parts) {
+          Files.deleteIfExists(part);
+        }
+      }
+    }
+    try {
+      Files.deleteIfExists(entry);
+    } catch (DirectoryNotEmptyException e) {
+      // Files that others have put there stay, and so does their folder.
+    }
   }
 
   /** Returns the path of a file directly in the folder; other names are refused. */

@@ -1,11 +1,11 @@
 package io.raftkv.adapters.backup;
 
-import java.util.Arrays;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +53,10 @@ final class MultipartUpload extends OutputStream {
         sendPart();
       }
       int count = Math.min(length - done, PART_BYTES - filled);
-      if (filled + count > part.length) { part = Arrays.copyOf(part, Math.clamp(2L * part.length, filled + count, PART_BYTES)); }
-System.arraycopy(from, offset + done, part, filled, count);
+      if (filled + count > part.length) {
+        part = Arrays.copyOf(part, Math.clamp(2L * part.length, filled + count, PART_BYTES));
+      }
+      System.arraycopy(from, offset + done, part, filled, count);
       filled += count;
       done += count;
     }

@@ -1,6 +1,5 @@
 package io.raftkv.adapters.backup;
 
-import java.util.stream.Stream;
 import io.raftkv.application.port.backup.BackupStore;
 import java.io.FileNotFoundException;
 import java.io.FilterInputStream;
@@ -9,6 +8,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -25,12 +25,17 @@ final class S3BackupStore implements BackupStore {
 
   private final BackupLocation.Bucket bucket;
   private final S3Access access;
-  private final String prefix; private final @Nullable S3BackupStore parent; // shares its client
+  private final String prefix;
+  private final @Nullable S3BackupStore parent; // shares its client
   private @Nullable S3Client client; // guarded by this; created at first use
 
-  S3BackupStore(BackupLocation.Bucket bucket, S3Access access) { this(bucket, access, null); }
+  S3BackupStore(BackupLocation.Bucket bucket, S3Access access) {
+    this(bucket, access, null);
+  }
 
-private S3BackupStore(BackupLocation.Bucket bucket, S3Access access, @Nullable S3BackupStore parent) { this.parent = parent;
+  private S3BackupStore(
+      BackupLocation.Bucket bucket, S3Access access, @Nullable S3BackupStore parent) {
+    this.parent = parent;
     this.bucket = bucket;
     this.access = access;
     this.prefix = bucket.prefix().isEmpty() ? "" : bucket.prefix() + "/";
@@ -67,18 +72,35 @@ private S3BackupStore(BackupLocation.Bucket bucket, S3Access access, @Nullable S
   }
 
   @Override
-public BackupStore folder(String name) { return new S3BackupStore(new BackupLocation.Bucket(bucket.name(), prefix + name), access, this); }
+  public BackupStore folder(String name) {
+    return new S3BackupStore(new BackupLocation.Bucket(bucket.name(), prefix + name), access, this);
+  }
 
-@Override
-public List<String> names(String after) throws IOException {
- // S3 Express cannot begin a listing in the middle.
- String start = after.isEmpty() || bucket.name().endsWith(MultipartUpload.EXPRESS) ? null : prefix + after;
- return call(() -> client().listObjectsV2Paginator(list -> list.bucket(bucket.name()).prefix(prefix).delimiter("/").startAfter(start)).stream()
-  .flatMap(page -> Stream.concat(page.contents().stream().map(S3Object::key), page.commonPrefixes().stream().map(CommonPrefix::prefix)))
-  .map(key -> key.substring(prefix.length()).replace("/", "")).filter(name -> name.compareTo(after) > 0).distinct().sorted().toList());
-}
+  @Override
+  public List<String> names(String after) throws IOException {
+    // S3 Express cannot begin a listing in the middle.
+    String start =
+        after.isEmpty() || bucket.name().endsWith(MultipartUpload.EXPRESS) ? null : prefix + after;
+    return call(
+        () ->
+            client()
+                .listObjectsV2Paginator(
+                    list ->
+                        list.bucket(bucket.name()).prefix(prefix).delimiter("/").startAfter(start))
+                .stream()
+                .flatMap(
+                    page ->
+                        Stream.concat(
+                            page.contents().stream().map(S3Object::key),
+                            page.commonPrefixes().stream().map(CommonPrefix::prefix)))
+                .map(key -> key.substring(prefix.length()).replace("/", ""))
+                .filter(name -> name.compareTo(after) > 0)
+                .distinct()
+                .sorted()
+                .toList());
+  }
 
-@Override
+  @Override
   public void write(String name, Content content) throws IOException {
     S3Client s3 = call(this::client);
     try (MultipartUpload upload = new MultipartUpload(s3, bucket.name(), prefix + name)) {

@@ -33,22 +33,32 @@ public interface Backups {
    * @param failure why the listing or the backup failed; null if it succeeded
    * @param continuous null if {@code backup.continuous} is off
    */
-  record State(String location, @Nullable Stored newest, @Nullable String failure, @Nullable Continuous continuous) {
- public State(String location, @Nullable Stored newest, @Nullable String failure) { this(location, newest, failure, null); }
+  record State(
+      String location,
+      @Nullable Stored newest,
+      @Nullable String failure,
+      @Nullable Continuous continuous) {
+    public State(String location, @Nullable Stored newest, @Nullable String failure) {
+      this(location, newest, failure, null);
+    }
 
- /** Returns the same state with that of the continuous backup. */
- public State with(Continuous progress) { return new State(location, newest, failure, progress); }
-}
+    /** Returns the same state with that of the continuous backup. */
+    public State with(Continuous progress) {
+      return new State(location, newest, failure, progress);
+    }
+  }
 
-/**
- * The progress of the continuous backup.
- *
- * @param isWriter whether this node writes it; the other nodes know nothing about it
- * @param completeMillis a time such that all writes acknowledged before it are stored; 0 if none is known
- * @param lagMillis the age of that time; without one, how long this node has been the writer
- * @param failure why the backup falls behind; null if it does not
- */
-record Continuous(boolean isWriter, long completeMillis, long lagMillis, @Nullable String failure) {}
+  /**
+   * The progress of the continuous backup.
+   *
+   * @param isWriter whether this node writes it; the other nodes know nothing about it
+   * @param completeMillis a time such that all writes acknowledged before it are stored; 0 if none
+   *     is known
+   * @param lagMillis the age of that time; without one, how long this node has been the writer
+   * @param failure why the backup falls behind; null if it does not
+   */
+  record Continuous(
+      boolean isWriter, long completeMillis, long lagMillis, @Nullable String failure) {}
 
   /** Returns what the node last saw. */
   State state();

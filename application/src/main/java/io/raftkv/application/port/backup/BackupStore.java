@@ -44,9 +44,14 @@ public interface BackupStore {
   /** Removes a file, or an empty folder. Does nothing if there is neither. */
   void remove(String name) throws IOException;
 
-/** Returns a folder in this backup store, without a request. The folder's first file creates it. */
-BackupStore folder(String name);
+  /**
+   * Returns a folder in this backup store, without a request. The folder's first file creates it.
+   */
+  BackupStore folder(String name);
 
-/** Returns the names of the files and folders directly in the backup store that sort after this text, in order. */
-List<String> names(String after) throws IOException;
+  /**
+   * Returns the names of the files and folders directly in the backup store that sort after this
+   * text, in order.
+   */
+  List<String> names(String after) throws IOException;
 }

@@ -1,7 +1,8 @@
 package io.raftkv.application.port.backup;
 
-import java.io.InputStream;
 import java.io.IOException;
+import java.io.InputStream;
+
 /** Decrypts the files of a backup store, and passes plain ones through. Thread-safe. */
 @FunctionalInterface
 public interface Decryptor {

@@ -1,7 +1,8 @@
 package io.raftkv.application.port.backup;
 
-import java.io.OutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+
 /** Encrypts files as backups are encrypted, if they are. Thread-safe. */
 @FunctionalInterface
 public interface Encryptor {

@@ -1,6 +1,5 @@
 package io.raftkv.testkit.backup;
 
-import java.util.NavigableMap;
 import io.raftkv.application.port.backup.BackupStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -8,7 +7,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -17,7 +16,8 @@ import java.util.TreeMap;
  */
 public final class MemoryBackupStore implements BackupStore {
   private final NavigableMap<String, byte[]> files = new TreeMap<>();
-  private long requests; private boolean broken;
+  private long requests;
+  private boolean broken;
   private boolean corrupting;
   private boolean unresponsive;
   private boolean unreadable;
@@ -57,7 +57,8 @@ public final class MemoryBackupStore implements BackupStore {
     files.put(name, new byte[0]);
   }
 
-  private void check() throws IOException { requests++;
+  private void check() throws IOException {
+    requests++;
     if (broken) {
       throw new IOException("the place does not answer");
     }
@@ -69,19 +70,32 @@ public final class MemoryBackupStore implements BackupStore {
   }
 
   @Override
-  public List<Stored> list() throws IOException { return new Folder("").list(); }
+  public List<Stored> list() throws IOException {
+    return new Folder("").list();
+  }
 
-@Override public BackupStore folder(String name) { return new Folder(name + "/"); }
+  @Override
+  public BackupStore folder(String name) {
+    return new Folder(name + "/");
+  }
 
-@Override public List<String> names(String after) throws IOException { return new Folder("").names(after); }
+  @Override
+  public List<String> names(String after) throws IOException {
+    return new Folder("").names(after);
+  }
 
-/** Returns the number of calls through the port so far. */
-public synchronized long requests() { return requests; }
+  /** Returns the number of calls through the port so far. */
+  public synchronized long requests() {
+    return requests;
+  }
 
-private synchronized List<Stored> below(String prefix) throws IOException {
- check();
- return files.tailMap(prefix).entrySet().stream().takeWhile(file -> file.getKey().startsWith(prefix)).map(file -> new Stored(file.getKey().substring(prefix.length()), file.getValue().length)).toList();
-}
+  private synchronized List<Stored> below(String prefix) throws IOException {
+    check();
+    return files.tailMap(prefix).entrySet().stream()
+        .takeWhile(file -> file.getKey().startsWith(prefix))
+        .map(file -> new Stored(file.getKey().substring(prefix.length()), file.getValue().length))
+        .toList();
+  }
 
   @Override
   public synchronized void write(String name, Content content) throws IOException {
@@ -118,24 +132,52 @@ private synchronized List<Stored> below(String prefix) throws IOException {
     files.remove(name);
   }
 
-/** The files whose names have one prefix. */
-private final class Folder implements BackupStore {
- private final String prefix;
+  /** The files whose names have one prefix. */
+  private final class Folder implements BackupStore {
+    private final String prefix;
 
- Folder(String prefix) { this.prefix = prefix; }
+    Folder(String prefix) {
+      this.prefix = prefix;
+    }
 
- @Override public String describe() { return "memory/" + prefix.replaceAll("/$", ""); }
+    @Override
+    public String describe() {
+      return "memory/" + prefix.replaceAll("/$", "");
+    }
 
- @Override public List<Stored> list() throws IOException { return below(prefix).stream().filter(file -> !file.name().contains("/")).toList(); }
+    @Override
+    public List<Stored> list() throws IOException {
+      return below(prefix).stream().filter(file -> !file.name().contains("/")).toList();
+    }
 
- @Override public List<String> names(String after) throws IOException { return below(prefix).stream().map(file -> file.name().split("/", 2)[0]).filter(name -> name.compareTo(after) > 0).distinct().sorted().toList(); }
+    @Override
+    public List<String> names(String after) throws IOException {
+      return below(prefix).stream()
+          .map(file -> file.name().split("/", 2)[0])
+          .filter(name -> name.compareTo(after) > 0)
+          .distinct()
+          .sorted()
+          .toList();
+    }
 
- @Override public BackupStore folder(String name) { return new Folder(prefix + name + "/"); }
+    @Override
+    public BackupStore folder(String name) {
+      return new Folder(prefix + name + "/");
+    }
 
- @Override public void write(String name, Content content) throws IOException { MemoryBackupStore.this.write(prefix + name, content); }
+    @Override
+    public void write(String name, Content content) throws IOException {
+      MemoryBackupStore.this.write(prefix + name, content);
+    }
 
- @Override public InputStream read(String name) throws IOException { return MemoryBackupStore.this.read(prefix + name); }
+    @Override
+    public InputStream read(String name) throws IOException {
+      return MemoryBackupStore.this.read(prefix + name);
+    }
 
- @Override public void remove(String name) throws IOException { MemoryBackupStore.this.remove(prefix + name); }
-}
+    @Override
+    public void remove(String name) throws IOException {
+      MemoryBackupStore.this.remove(prefix + name);
+    }
+  }
 }

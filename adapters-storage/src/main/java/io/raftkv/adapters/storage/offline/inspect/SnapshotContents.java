@@ -91,11 +91,19 @@ public record SnapshotContents(
   }
 
   /** Passes the state of a snapshot to a sink, and verifies the snapshot meanwhile. */
-public static void load(InputStream from, StateSink sink) throws IOException, MalformedBytesException {
- var _ = SnapshotReader.load(into -> into.position(into.position() + from.readNBytes(into.array(), into.arrayOffset() + into.position(), into.remaining())), sink);
-}
+  public static void load(InputStream from, StateSink sink)
+      throws IOException, MalformedBytesException {
+    var _ =
+        SnapshotReader.load(
+            into ->
+                into.position(
+                    into.position()
+                        + from.readNBytes(
+                            into.array(), into.arrayOffset() + into.position(), into.remaining())),
+            sink);
+  }
 
-/** Checks the state as a restore does, and counts its parts. */
+  /** Checks the state as a restore does, and counts its parts. */
   private static final class Counter implements StateSink {
     private final StateCheck check = new StateCheck();
     private final KeySink keys;
