@@ -139,6 +139,17 @@ groups:
           description: "No node has been able to take a backup since. The nodes' logs name the reason, at level ERROR or WARN."
           runbook_url: docs/runbook.md#backuptooold
 
+      # Only the leader reports a lag, and the leader may change.
+      - alert: ContinuousBackupBehind
+        expr: max by (job) (raftkv_backup_lag_seconds) > 60
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The continuous backup of {{ $labels.job }} is {{ $value | humanizeDuration }} behind"
+          description: "A restore would lack the writes of that time. GET /admin/backups on the leader names the reason."
+          runbook_url: docs/runbook.md#continuousbackupbehind
+
       # The server repeats a failed backup within ten minutes.
       - alert: BackupsFail
         expr: >

@@ -270,6 +270,19 @@ tests:
         eval_time: 10m
         exp_samples: []
 
+  - name: ContinuousBackupBehind
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_backup_lag_seconds{job="raftkv", instance="n1"}', values: "2x5 62+60x10"}
+      - {series: 'raftkv_backup_lag_seconds{job="raftkv", instance="n2"}', values: "0x16"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="ContinuousBackupBehind"}
+        eval_time: 5m
+        exp_samples: []
+      - expr: ALERTS{alertname="ContinuousBackupBehind", alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="ContinuousBackupBehind", alertstate="firing", severity="warning", job="raftkv"}', value: 1}
   - name: BackupTooOld
     interval: 1m
     input_series:

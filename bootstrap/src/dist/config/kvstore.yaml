@@ -146,6 +146,8 @@
 #  every: 24h0m0s
 #  keep: 7                         # the number of newest backups to keep
 #  keep_days: 30                   # the number of days whose last backup is kept as well
+#  continuous: false               # also stores every change; see docs/continuous-backup.md
+#  continuous_window: 168h0m0s     # for how long any moment can be restored
 #  recipients: ""                  # public age keys that encrypt the backups
 #  s3_endpoint: ""                 # the URL of S3-compatible storage that is not Amazon's
 #  s3_region: ""

@@ -102,6 +102,11 @@ public final class RestorePoints {
     return List.copyOf(spans);
   }
 
+  /** Returns the backups from which a replay can begin, oldest first. */
+  public List<BaseBackup> bases() {
+    return starts.stream().map(Start::backup).toList();
+  }
+
   /**
    * Returns a message for each problem that the listing has shown, apart from the gaps after spans.
    */
@@ -233,7 +238,7 @@ public final class RestorePoints {
    * connect the two.
    */
   public @Nullable Replay toBackup(BaseBackup backup) throws IOException {
-    int index = starts.stream().map(Start::backup).toList().indexOf(backup);
+    int index = bases().indexOf(backup);
     if (index < 1 || !starts.get(index - 1).chain().equals(starts.get(index).chain())) {
       return null;
     }

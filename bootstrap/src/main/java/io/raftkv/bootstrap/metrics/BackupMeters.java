@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.raftkv.application.archive.Archiver;
 import io.raftkv.application.port.backup.BackupObserver;
 import java.io.IOException;
 import java.time.Duration;
@@ -68,6 +69,14 @@ public final class BackupMeters implements BackupObserver {
             .description("how long backups took, with their verification behind the write")
             .serviceLevelObjectives(DURATIONS)
             .register(registry);
+  }
+
+  /** Registers the metric of the continuous backup. */
+  public static void bindContinuous(MeterRegistry registry, Archiver archiver) {
+    Gauge.builder("raftkv_backup_lag_seconds", () -> archiver.progress().lagMillis() / 1e3)
+        .description("how far the continuous backup is behind; 0 unless this node leads")
+        .strongReference(true)
+        .register(registry);
   }
 
   private static Counter counter(MeterRegistry registry, String result) {

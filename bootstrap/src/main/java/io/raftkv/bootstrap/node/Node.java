@@ -213,6 +213,7 @@ public final class Node implements LocalServer {
     stopWatches(); // they would last as long as their clients
     long end = System.nanoTime() + GRACE.toNanos();
     endpoints.leave();
+    tasks.flushArchive(); // all nodes may be stopping, so that no other leader follows
     shards.handOver();
     try {
       if (!endpoints.close(Duration.ofNanos(end - System.nanoTime()))) {
@@ -220,6 +221,7 @@ public final class Node implements LocalServer {
             "some requests did not end within {}; their connections were closed",
             GoDuration.format(GRACE));
       }
+      tasks.flushArchive();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.node;
 import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.storage.value.ValueScrubber;
+import io.raftkv.application.archive.Archiver;
 import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.health.HealthEvaluator;
@@ -35,12 +36,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -66,6 +69,7 @@ final class PeriodicTasks {
   private static final Duration OVERDUE = Duration.ofMillis(200);
   private static final Duration FILES = Duration.ofSeconds(2);
   private static final Duration BACKUPS = Duration.ofMillis(500);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration SHARDS = Duration.ofMillis(200);
   private static final Duration MEMBERS = Duration.ofSeconds(1);
   private static final Duration ERASURE_REQUESTS = Duration.ofMillis(100);
@@ -87,6 +91,7 @@ final class PeriodicTasks {
   private final NodeCertificates tls;
   private final NodeEncryption encryption;
   private final Optional<BackupSchedule> schedule;
+  private final Optional<Archiver> archiver;
   private final NodeValues values;
   private final HistoryMaintenance history;
   private final DiskReserve reserve;
@@ -95,6 +100,7 @@ final class PeriodicTasks {
   private final ScheduledExecutorService files = thread("raftkv-files");
   private final ScheduledExecutorService dataDisk = thread("raftkv-data-disk");
   private final ScheduledExecutorService backups = thread("raftkv-backups");
+  private final ScheduledExecutorService archiving = thread("raftkv-archive");
   private final ScheduledExecutorService keys = thread("raftkv-keys");
   private final ScheduledExecutorService scrubbing = thread("raftkv-scrub");
   private final ScheduledExecutorService erasing = thread("raftkv-erasure");
@@ -123,6 +129,7 @@ final class PeriodicTasks {
       NodeCertificates tls,
       NodeEncryption encryption,
       Optional<BackupSchedule> schedule,
+      Optional<Archiver> archiver,
       NodeValues values) {
     this.configuration = configuration;
     this.registry = registry;
@@ -140,6 +147,7 @@ final class PeriodicTasks {
     this.tls = tls;
     this.encryption = encryption;
     this.schedule = schedule;
+    this.archiver = archiver;
     this.values = values;
     this.history =
         new HistoryMaintenance(
@@ -194,6 +202,7 @@ final class PeriodicTasks {
     every(KEY_USE, authMaintenance::noteUse);
     encryption.period().ifPresent(period -> every(period, keys, encryption::tick));
     schedule.ifPresent(due -> every(BACKUPS, backups, () -> due.tick(status.status().notReady())));
+    archiver.ifPresent(own -> every(Archiver.PERIOD, archiving, own::run));
     if (values.hasFiles()) {
       startValueTasks();
     }
@@ -351,11 +360,29 @@ final class PeriodicTasks {
     }
   }
 
+  /** Stores the last changes in the continuous backup, if this node writes one. Blocks briefly. */
+  void flushArchive() {
+    if (archiver.isEmpty() || !archiver.get().progress().isWriter()) {
+      return;
+    }
+    try {
+      var _ =
+          archiving
+              .submit(archiver.get()::flush)
+              .get(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
+      LOG.warn("the node stops, and the continuous backup may still lack its last writes");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   void stop() {
     executor.shutdownNow();
     files.shutdownNow();
     dataDisk.shutdownNow();
     backups.shutdownNow();
+    archiving.shutdownNow();
     keys.shutdownNow();
     scrubbing.shutdown(); // an interrupt would close the file to which a repair writes
     erasing.shutdown(); // for the same reason; it ends with its next write

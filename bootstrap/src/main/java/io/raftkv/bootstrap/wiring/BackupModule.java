@@ -5,19 +5,27 @@ import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.backup.BackupLocation;
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.codec.ChangeLogCodec;
+import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.archive.ArchiveCatalog;
+import io.raftkv.application.archive.Archiver;
 import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.backup.RetentionPolicy;
 import io.raftkv.application.backup.StoreBackups;
 import io.raftkv.application.backup.StoreIdentity;
+import io.raftkv.application.group.Group;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.backup.BackupStore;
+import io.raftkv.application.shard.backup.MergedChangeLog;
+import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.bootstrap.backup.BackupLogger;
 import io.raftkv.bootstrap.backup.VerifiedFormat;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.BackupMeters;
 import io.raftkv.bootstrap.problem.IoReason;
 import io.raftkv.domain.state.StateMachine;
@@ -25,6 +33,7 @@ import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The wiring of the backups that a node takes by itself, if it takes any. */
 @Module
@@ -51,12 +60,16 @@ final class BackupModule {
       GroupCommit groupCommit,
       Cluster cluster,
       Environment environment,
+      Optional<ArchiveCatalog> catalog,
       Optional<BackupMeters> meters) {
     Optional<BackupLocation> address = configuration.value(BackupSettings.TO);
     if (address.isEmpty() || meters.isEmpty()) {
       return Optional.empty();
     }
-    BackupStore backupStore = address.get().open(BackupSettings.access(configuration));
+    BackupStore backupStore =
+        catalog
+            .map(ArchiveCatalog::backupStore)
+            .orElseGet(() -> address.get().open(BackupSettings.access(configuration)));
     StoreBackups backups =
         new StoreBackups(
             backupStore,
@@ -69,7 +82,8 @@ final class BackupModule {
             new StoreIdentity(
                 () -> stateMachine.view().storeId(),
                 groupCommit::submit,
-                environment.secureRandom()));
+                environment.secureRandom()),
+            catalog.orElse(null));
     Duration every = configuration.value(BackupSettings.EVERY);
     return Optional.of(
         new BackupSchedule(
@@ -79,5 +93,56 @@ final class BackupModule {
             () -> cluster.leadership().isLeader(),
             new BackupLogger(backupStore.describe(), meters.get()),
             IoReason::of));
+  }
+
+  /** Provides the catalog of the continuous backup; empty if that is off. */
+  @Provides
+  @Singleton
+  static Optional<ArchiveCatalog> catalog(Configuration configuration, Group first) {
+    return configuration
+        .value(BackupSettings.TO)
+        .filter(_ -> configuration.value(BackupSettings.CONTINUOUS))
+        .map(
+            address ->
+                new ArchiveCatalog(
+                    address.open(BackupSettings.access(configuration)),
+                    new ChangeLogCodec(),
+                    configuration.value(BackupSettings.CONTINUOUS_WINDOW),
+                    first.replication().clock()));
+  }
+
+  @Provides
+  @Singleton
+  static Optional<Archiver> archiver(
+      Configuration configuration,
+      DataKeys keys,
+      ReplicaHost groups,
+      Cluster cluster,
+      MeterRegistry registry,
+      Optional<ArchiveCatalog> catalog,
+      Optional<BackupSchedule> schedule) {
+    if (catalog.isEmpty() || schedule.isEmpty()) {
+      return Optional.empty();
+    }
+    Archiver archiver =
+        new Archiver(
+            catalog.get(),
+            new MergedChangeLog(groups),
+            new VerifiedFormat(configuration.value(BackupSettings.RECIPIENTS), keys),
+            schedule.get(),
+            () ->
+                cluster.leads()
+                    ? OptionalLong.of(cluster.leadership().term())
+                    : OptionalLong.empty(),
+            groups.environment(),
+            new Log4jServerLog(),
+            IoReason::of);
+    BackupMeters.bindContinuous(registry, archiver);
+    return Optional.of(archiver);
+  }
+
+  @Provides
+  static Backups backups(Optional<Archiver> archiver, Optional<BackupSchedule> schedule) {
+    return archiver.map(Backups.class::cast).or(() -> schedule).orElse(Backups.NONE);
   }
 }

@@ -22,7 +22,6 @@ import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.api.auth.Sessions;
-import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.port.Environment;
@@ -91,7 +90,7 @@ interface EndpointModule {
       Roles roles,
       Snapshots snapshots,
       NodeValues values,
-      Optional<BackupSchedule> schedule,
+      Backups backups,
       NodeState node,
       Cluster cluster,
       Shards shards,
@@ -107,7 +106,7 @@ interface EndpointModule {
         roles,
         snapshots,
         values,
-        schedule.isPresent() ? schedule.get() : Backups.NONE,
+        backups,
         node,
         cluster,
         shards,

@@ -108,6 +108,7 @@ final class MonitoringIT {
             "--cache.max-size=5",
             "--storage.disk-quota-bytes=0",
             "--encryption.key=file:" + keys,
+            "--backup.continuous=true",
             "--backup.to=" + backups);
     ClusterProcesses single =
         CLUSTERS.open(

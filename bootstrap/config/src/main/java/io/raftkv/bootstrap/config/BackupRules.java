@@ -18,6 +18,12 @@ final class BackupRules {
       throw new ConfigException(String.valueOf(e.getMessage()));
     }
     if (configuration.value(BackupSettings.TO).isEmpty()) {
+      if (configuration.value(BackupSettings.CONTINUOUS)) {
+        throw error(
+            configuration,
+            BackupSettings.CONTINUOUS,
+            "no backups are taken; set backup.to as well");
+      }
       for (Setting<?> idle : List.of(BackupSettings.RECIPIENTS, BackupSettings.S3_ENDPOINT)) {
         if (!configuration.text(idle).isEmpty()) {
           throw error(configuration, idle, "no backups are taken; set backup.to as well");

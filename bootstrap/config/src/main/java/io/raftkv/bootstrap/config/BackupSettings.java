@@ -40,6 +40,18 @@ public final class BackupSettings {
           "30",
           "for how many days the last backup of each day is kept as well");
 
+  public static final Setting<Boolean> CONTINUOUS =
+      TABLE.plain(
+          "backup.continuous",
+          SettingType.BOOL,
+          "false",
+          "whether every change is also stored there within seconds, so that any moment can be restored");
+  public static final Setting<Duration> CONTINUOUS_WINDOW =
+      TABLE.plain(
+          "backup.continuous_window",
+          SettingType.POSITIVE_DURATION,
+          "168h0m0s",
+          "for how long any moment can be restored; the backups that this needs are kept as well");
   public static final Setting<AgeRecipients> RECIPIENTS =
       TABLE.plain(
           "backup.recipients",

@@ -57,6 +57,22 @@ public final class StoredBackupRoutes {
           if (state.failure() != null) {
             json.writeStringField("failure", state.failure());
           }
+          Backups.Continuous continuous = state.continuous();
+          if (continuous != null) {
+            json.writeObjectFieldStart("continuous");
+            json.writeBooleanField("writer", continuous.isWriter());
+            if (continuous.isWriter()) {
+              json.writeNumberField("lag_seconds", continuous.lagMillis() / 1e3);
+            }
+            if (continuous.completeMillis() != 0) {
+              json.writeStringField(
+                  "complete_at", Instant.ofEpochMilli(continuous.completeMillis()).toString());
+            }
+            if (continuous.failure() != null) {
+              json.writeStringField("failure", continuous.failure());
+            }
+            json.writeEndObject();
+          }
         });
   }
 }

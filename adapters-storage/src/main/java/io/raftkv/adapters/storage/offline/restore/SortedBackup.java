@@ -18,7 +18,6 @@ import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateMetadata;
 import io.raftkv.domain.snapshot.StateSink;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -68,9 +67,7 @@ final class SortedBackup implements StateSink, AutoCloseable {
         }
       }
       files.values().forEach(unfinished::addAll);
-      unfinished.sort(
-          Comparator.comparing(
-              file -> file.range().from(), Comparator.nullsFirst(Comparator.<Key>naturalOrder())));
+      unfinished.sort(SpooledKeys.BY_RANGE);
     }
     return known;
   }

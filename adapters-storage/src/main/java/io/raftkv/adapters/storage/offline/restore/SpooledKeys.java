@@ -12,12 +12,15 @@ import io.raftkv.domain.mvcc.OwnedKeys;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * once the file is closed. Disk errors are thrown as {@link UncheckedIOException}. For one thread.
  */
 final class SpooledKeys implements OwnedKeys {
+  static final Comparator<SpooledKeys> BY_RANGE =
+      Comparator.comparing(
+          file -> file.range().from(), Comparator.nullsFirst(Comparator.<Key>naturalOrder()));
+
   private final Path file;
   private final KeyRange range;
   private final long revision;
@@ -100,28 +107,61 @@ final class SpooledKeys implements OwnedKeys {
 
   @Override
   public void scan(KeyRange wanted, Predicate<KeyEntry> visitor) {
-    if (count == 0) {
-      return;
-    }
-
-    try (DataInputStream in =
-        new DataInputStream(
-            new BufferedInputStream(cipher.decrypt(Files.newInputStream(file), file.toString())))) {
-      for (long i = 0; i < count; i++) {
-        Key key = Key.wrap(in.readNBytes(in.readInt()));
-        Value value = Value.wrap(in.readNBytes(in.readInt()));
-        VersionedValue versioned =
-            VersionedValue.copy(
-                value, in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
-        if (wanted.contains(key) && !visitor.test(new KeyEntry(key, versioned))) {
+    try (Cursor keys = open()) {
+      for (KeyEntry entry = keys.next(); entry != null; entry = keys.next()) {
+        if (wanted.contains(entry.key()) && !visitor.test(entry)) {
           return;
         }
       }
-    } catch (MissingKeyException e) {
-      throw new UncheckedIOException(
-          new IOException(file + " holds other data than were written", e));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  Cursor open() throws IOException {
+    try {
+      return new Cursor(
+          count == 0
+              ? InputStream.nullInputStream()
+              : cipher.decrypt(Files.newInputStream(file), file.toString()),
+          count);
+    } catch (MissingKeyException e) {
+      throw new IOException(file + " holds other data than were written", e);
+    }
+  }
+
+  /** Frees the space on the disk. The keys can no longer be read. */
+  void remove() throws IOException {
+    Files.deleteIfExists(file);
+  }
+
+  /** A reader of the keys, in order. */
+  static final class Cursor implements Closeable {
+    private final DataInputStream in;
+    private long left;
+
+    private Cursor(InputStream plain, long count) {
+      in = new DataInputStream(new BufferedInputStream(plain));
+      left = count;
+    }
+
+    /** Returns the next key; null after the last. */
+    @Nullable KeyEntry next() throws IOException {
+      if (left == 0) {
+        return null;
+      }
+      left--;
+      Key key = Key.wrap(in.readNBytes(in.readInt()));
+      Value value = Value.wrap(in.readNBytes(in.readInt()));
+      return new KeyEntry(
+          key,
+          VersionedValue.copy(
+              value, in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong()));
+    }
+
+    @Override
+    public void close() throws IOException {
+      in.close();
     }
   }
 

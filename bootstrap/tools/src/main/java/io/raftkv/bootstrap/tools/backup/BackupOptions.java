@@ -7,7 +7,9 @@ import io.raftkv.adapters.backup.S3Key;
 import io.raftkv.adapters.storage.cipher.DamagedFileException;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.cipher.FileHeader;
+import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.adapters.storage.offline.IndexFile;
+import io.raftkv.application.archive.Archive;
 import io.raftkv.application.backup.BackupName;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.MissingKeyException;
@@ -70,6 +72,8 @@ final class BackupOptions {
   private String store = "";
 
   @Mixin private KeyOptions key = new KeyOptions();
+
+  private @Nullable DataKeys backupKeys; // opened once, for all files of a continuous backup
 
   KeyOptions key() {
     return key;
@@ -134,7 +138,7 @@ final class BackupOptions {
     if (from.startsWith(BackupLocation.S3)) {
       int slash = from.lastIndexOf('/');
       String name = from.substring(slash + 1);
-      return Encryption.ofName(name).isPresent() || name.endsWith(".age")
+      return isBackupName(name)
           ? of(backupStore(from.substring(0, slash)), name)
           : newest(backupStore(from));
     }
@@ -156,7 +160,45 @@ final class BackupOptions {
     return store.isEmpty() || store.equals(name.store());
   }
 
-  private Backup newest(BackupStore backupStore) throws IOException {
+  private static boolean isBackupName(String name) {
+    return Encryption.ofName(name).isPresent() || name.endsWith(".age");
+  }
+
+  /**
+   * Returns the continuous backup of the chosen store; empty if it has none, or if {@code from} is
+   * a single backup.
+   */
+  Optional<Archive> archive(String from) throws IOException {
+    if (from.equals(STANDARD_INPUT)
+        || (from.startsWith(BackupLocation.S3)
+            ? isBackupName(from)
+            : !Files.isDirectory(Path.of(from)))) {
+      return Optional.empty();
+    }
+    BackupStore backupStore = backupStore(from);
+    String chosen =
+        ofOneStore(backupStore).stream()
+            .findAny()
+            .orElseThrow(() -> none(backupStore.describe()))
+            .store();
+    return Archive.all(backupStore, new ChangeLogCodec()).stream()
+        .filter(archive -> archive.store().equals(chosen))
+        .findAny();
+  }
+
+  /** Returns the plain bytes of a file, whether it is encrypted or not. */
+  InputStream decrypt(InputStream stored, String name) throws IOException {
+    return readable(name, stored, UNKNOWN, Optional.empty()).contents();
+  }
+
+  private DataKeys backupKeys() {
+    if (backupKeys == null) {
+      backupKeys = new DataKeys(key.masters());
+    }
+    return backupKeys;
+  }
+
+  private List<BackupName> ofOneStore(BackupStore backupStore) throws IOException {
     List<BackupName> names =
         backupStore.list().stream()
             .map(stored -> BackupName.parse(stored.name()))
@@ -172,6 +214,11 @@ final class BackupOptions {
               + String.join("; ", stores)
               + ". Choose one by --store");
     }
+    return names;
+  }
+
+  private Backup newest(BackupStore backupStore) throws IOException {
+    List<BackupName> names = ofOneStore(backupStore);
     BackupName newest =
         names.stream().max(BackupName.BY_AGE).orElseThrow(() -> none(backupStore.describe()));
     Instant end = Instant.now().plus(BackupName.CLOCKS_APART);
@@ -220,7 +267,7 @@ final class BackupOptions {
             + (store.isEmpty() ? "" : " of the store " + store));
   }
 
-  private Backup of(BackupStore backupStore, String name) throws IOException {
+  Backup of(BackupStore backupStore, String name) throws IOException {
     long bytes =
         backupStore.list().stream()
             .filter(stored -> stored.name().equals(name))
@@ -247,7 +294,7 @@ final class BackupOptions {
       throws IOException {
     BufferedInputStream contents = new BufferedInputStream(in, 1 << 16);
     if (FileHeader.peek(contents) != null) {
-      DataKeys keys = file.isPresent() ? key.ofFile(file.get()) : new DataKeys(key.masters());
+      DataKeys keys = file.isPresent() ? key.ofFile(file.get()) : backupKeys();
       try {
         BufferedInputStream plain = new BufferedInputStream(keys.decrypt(contents, name));
         return file.isPresent() && IndexFile.isIndex(plain)

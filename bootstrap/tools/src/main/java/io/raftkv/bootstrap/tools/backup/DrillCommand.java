@@ -5,6 +5,9 @@ import io.raftkv.adapters.storage.keyring.StoredKeys;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
 import io.raftkv.adapters.storage.offline.restore.Restorer;
 import io.raftkv.adapters.storage.offline.restore.ShardRestorer;
+import io.raftkv.application.archive.Archive;
+import io.raftkv.application.archive.Replay;
+import io.raftkv.application.archive.RestorePoints;
 import io.raftkv.application.syntax.GoDuration;
 import io.raftkv.bootstrap.tools.backup.BackupOptions.Backup;
 import io.raftkv.bootstrap.tools.context.TerminalProgress;
@@ -21,7 +24,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,6 +42,9 @@ import picocli.CommandLine.Option;
       "Restores a backup into a new folder and starts a server with it, which only the drill can"
           + " use. Reads every key through that server, and compares revision, keys and state hash"
           + " with the backup. Then removes the folder. Running servers are not affected.",
+      "",
+      "If there is a continuous backup, does the same with a random moment of it. Also checks that"
+          + " the changes between two backups give the keys of the later one.",
       ""
     },
     footer = {
@@ -80,7 +89,12 @@ public final class DrillCommand implements Callable<Integer> {
     Thread onInterrupt = new Thread(() -> removeQuietly(folder), "raftkv-drill-end");
     Runtime.getRuntime().addShutdownHook(onInterrupt); // decrypted data must not stay on disk
     try {
-      tools.print(drill(folder));
+      long began = System.nanoTime();
+      tools.print(drill(backupOptions.open(from, tools.in()), folder.resolve("backup"), began));
+      Optional<Archive> archive = backupOptions.archive(from);
+      if (archive.isPresent()) {
+        drillMoment(new ContinuousBackup(tools, backupOptions, archive.get()), folder);
+      }
       return 0;
     } finally {
       Runtime.getRuntime().removeShutdownHook(onInterrupt);
@@ -88,14 +102,30 @@ public final class DrillCommand implements Callable<Integer> {
     }
   }
 
-  private List<String> drill(Path folder) throws IOException {
-    long began = System.nanoTime();
+  private void drillMoment(ContinuousBackup continuous, Path folder) throws IOException {
+    tools.print(continuous.describe());
+    List<RestorePoints.Span> spans = continuous.points().spans();
+    if (!spans.isEmpty()) {
+      long began = System.nanoTime();
+      RandomGenerator random = ThreadLocalRandom.current();
+      RestorePoints.Span span = spans.get(random.nextInt(spans.size()));
+      Replay replay =
+          continuous.points().toTime(random.nextLong(span.fromMillis(), span.toMillis() + 1));
+      tools.print(drill(continuous.open(replay, folder), folder.resolve("moment"), began));
+      tools.print(List.of(continuous.compareBackups(folder)));
+    }
+  }
+
+  /** Tests a backup in a new folder, and closes the backup. */
+  private List<String> drill(Backup backup, Path folder, long began) throws IOException {
+    served = Duration.ZERO;
     Path data = folder.resolve("data");
     String name;
     SnapshotSummary summary;
     Instant taken;
-    try (Backup backup = backupOptions.open(from, tools.in());
+    try (backup;
         TerminalProgress progress = tools.progress("Restoring")) {
+      Files.createDirectory(folder);
       name = backup.name();
       if (backup.bytes() >= 0) {
         progress.expect(backup.bytes());
@@ -124,6 +154,7 @@ public final class DrillCommand implements Callable<Integer> {
       taken = backup.takenAt(summary.createdAtMillis());
     }
 
+    remove(folder);
     Duration age = Duration.between(taken, Instant.now()).truncatedTo(ChronoUnit.SECONDS);
     return List.of(
         name + " is good",

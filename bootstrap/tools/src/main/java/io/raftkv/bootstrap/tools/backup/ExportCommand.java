@@ -55,6 +55,7 @@ public final class ExportCommand implements Callable<Integer> {
       description = "print only keys that begin with this. Default: all keys")
   private String prefix = "";
 
+  @Mixin private MomentOptions moment = new MomentOptions();
   @Mixin private BackupOptions backupOptions = new BackupOptions();
 
   public ExportCommand(ToolContext tools, InstantSource clock) {
@@ -66,7 +67,7 @@ public final class ExportCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Lines lines = new Lines(tools.out(), clock.millis());
     byte[] start = prefix.getBytes(StandardCharsets.UTF_8);
-    try (Backup backup = backupOptions.open(from, tools.in());
+    try (Backup backup = open();
         TerminalProgress progress = tools.progressBesideOutput("Exporting")) {
       SnapshotContents contents =
           BackupReading.of(
@@ -85,6 +86,14 @@ public final class ExportCommand implements Callable<Integer> {
     }
     tools.flush();
     return 0;
+  }
+
+  private Backup open() throws IOException {
+    if (!moment.isGiven()) {
+      return backupOptions.open(from, tools.in());
+    }
+    ContinuousBackup continuous = ContinuousBackup.at(from, tools, backupOptions);
+    return continuous.open(moment.find(continuous.points()), null);
   }
 
   private static boolean beginsWith(Key key, byte[] start) {

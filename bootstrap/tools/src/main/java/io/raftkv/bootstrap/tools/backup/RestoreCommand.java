@@ -8,6 +8,8 @@ import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
 import io.raftkv.adapters.storage.offline.restore.NewCluster;
 import io.raftkv.adapters.storage.offline.restore.Restorer;
 import io.raftkv.adapters.storage.offline.restore.ShardRestorer;
+import io.raftkv.application.archive.Archive;
+import io.raftkv.application.archive.Replay;
 import io.raftkv.application.backup.StoreIdentity;
 import io.raftkv.bootstrap.tools.backup.BackupOptions.Backup;
 import io.raftkv.bootstrap.tools.context.KeyOptions;
@@ -20,7 +22,10 @@ import io.raftkv.bootstrap.tools.text.ShardText;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -47,9 +52,13 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  raftkv restore --from backup.rkv --data-dir /var/lib/raftkv",
       "  raftkv restore --from s3://backups/raftkv --identity key.txt --dry-run",
+      "  raftkv restore --from /mnt/backups --to 2026-12-17T14:05:00Z --data-dir restored",
       "  ssh db1 cat backup.rkv | raftkv restore --from - --data-dir /var/lib/raftkv"
     })
 public final class RestoreCommand implements Callable<Integer> {
+  /** The time without a new file after which a continuous backup counts as ended. */
+  private static final Duration QUIET = Duration.ofSeconds(30);
+
   private final ToolContext tools;
 
   @Option(names = "--from", required = true, paramLabel = "PLACE", description = BackupOptions.FROM)
@@ -63,7 +72,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--dry-run",
-      description = "verify the backup, show what it holds, and write nothing")
+      description =
+          "verify the backup, show what it holds and which times --to reaches, and write nothing")
   private boolean dryRun;
 
   @Option(
@@ -81,6 +91,7 @@ public final class RestoreCommand implements Callable<Integer> {
     FALSE
   }
 
+  @Mixin private MomentOptions moment = new MomentOptions();
   @Mixin private ClusterOptions nodes = new ClusterOptions();
 
   @Mixin private BackupOptions backupOptions = new BackupOptions();
@@ -106,7 +117,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (rejectionReason != null) {
       throw new ToolException(ToolException.FAILED, rejectionReason);
     }
-    try (Backup backup = backupOptions.open(from, tools.in())) {
+    try (Backup backup = open(dryRun ? null : folder, cluster != null)) {
       if (folder == null || dryRun) {
         verifyAndPrint(backup);
       } else {
@@ -114,6 +125,7 @@ public final class RestoreCommand implements Callable<Integer> {
             StoredKeys.create(
                 folder, encrypting == Encrypting.FALSE ? null : backupOptions.key().masters());
         restore(backup, folder, keys, cluster);
+        tools.print(otherMoments());
         if (keys.encrypts()) {
           tools.print(List.of("The folder is encrypted: the server needs the same encryption.key"));
         }
@@ -130,6 +142,51 @@ public final class RestoreCommand implements Callable<Integer> {
               + "; mend that and run restore again");
     }
     return 0;
+  }
+
+  private Backup open(@Nullable Path folder, boolean isForCluster) throws IOException {
+    if (!moment.isGiven()) {
+      return backupOptions.open(from, tools.in());
+    }
+    ContinuousBackup continuous = ContinuousBackup.at(from, tools, backupOptions);
+    if (dryRun) {
+      tools.print(continuous.describe());
+    }
+    Replay replay = moment.find(continuous.points());
+    Instant time = Instant.ofEpochMilli(replay.millis());
+    if (isForCluster && time.plus(QUIET).isAfter(Instant.now()) && replay.endsWithNewestFile()) {
+      throw new ToolException(
+          ToolException.FAILED,
+          "the continuous backup may still grow at "
+              + time
+              + ", so the nodes could get different states; choose an earlier time, or stop the store and wait "
+              + QUIET.toSeconds()
+              + " seconds");
+    }
+    return continuous.open(replay, folder);
+  }
+
+  /** Returns lines about the continuous backup, if there is one and no moment was chosen. */
+  private List<String> otherMoments() {
+    try {
+      Optional<Archive> archive = moment.isGiven() ? Optional.empty() : backupOptions.archive(from);
+      if (archive.isEmpty()) {
+        return List.of();
+      }
+      return dryRun
+          ? new ContinuousBackup(tools, backupOptions, archive.get()).describe()
+          : List.of(
+              "A continuous backup there may have later writes: restore with --to latest to get them");
+    } catch (IOException e) { // the full backup is good all the same
+      return List.of("A continuous backup there could not be listed: " + IoErrors.describe(e));
+    }
+  }
+
+  /** Prints what the nodes of a cluster must have in common. */
+  private void printMoment(Backup backup, SnapshotSummary summary) {
+    if (moment.isGiven()) {
+      tools.print(List.of("This is " + backup.name() + ", state hash " + summary.hash().hex()));
+    }
   }
 
   private void verifyAndPrint(Backup backup) throws IOException {
@@ -158,6 +215,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 + summary.hash().hex()
                 + StoreIdentity.name(summary.storeId()).map(s -> ", store " + s).orElse("")));
     tools.print(contents.layout().map().live().stream().map(ShardText::row).toList());
+    tools.print(otherMoments());
     tools.print(List.of("Nothing was written"));
   }
 
@@ -183,11 +241,13 @@ public final class RestoreCommand implements Callable<Integer> {
       case Restorer.Result.Refused(String reason) ->
           throw new ToolException(ToolException.FAILED, reason);
       case Restorer.Result.FromShards restored -> {
+        printMoment(backup, restored.summary());
         tools.print(lines(restored, folder, cluster));
         tools.print(RevivedApiKeys.lines(restored.authState()));
       }
       case Restorer.Result.Restored restored -> {
         SnapshotSummary summary = restored.summary();
+        printMoment(backup, summary);
         tools.print(
             List.of(
                 "Restored "

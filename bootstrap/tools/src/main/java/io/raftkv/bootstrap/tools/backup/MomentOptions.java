@@ -1,0 +1,70 @@
+package io.raftkv.bootstrap.tools.backup;
+
+import io.raftkv.adapters.storage.offline.IoErrors;
+import io.raftkv.application.archive.Replay;
+import io.raftkv.application.archive.RestorePoints;
+import io.raftkv.bootstrap.tools.context.ToolException;
+import java.io.IOException;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that choose a moment of a continuous backup. */
+final class MomentOptions {
+  private static final String LATEST = "latest";
+
+  @Option(
+      names = "--to",
+      paramLabel = "TIME",
+      description =
+          "use the state of this moment, from the continuous backup: a time with its zone, such as"
+              + " 2026-12-17T14:05:00Z or 2026-12-17T15:05+01:00; or latest")
+  private @Nullable String time;
+
+  @Option(
+      names = "--to-revision",
+      paramLabel = "N",
+      description =
+          "use the state at this revision, from the continuous backup of a store without shards")
+  private @Nullable Long revision;
+
+  /** Checks the options, and returns whether they choose a moment. */
+  boolean isGiven() {
+    if (time != null && revision != null) {
+      throw new ToolException(ToolException.USAGE, "give either --to or --to-revision");
+    }
+    if (revision != null && revision < 0) {
+      throw new ToolException(ToolException.USAGE, "--to-revision must not be negative");
+    }
+    if (time != null && !time.equals(LATEST)) {
+      var _ = millis(time);
+    }
+    return time != null || revision != null;
+  }
+
+  /** Returns the way to the chosen moment. */
+  Replay find(RestorePoints points) {
+    try {
+      if (revision != null) {
+        return points.toRevision(revision);
+      }
+      return time == null || time.equals(LATEST) ? points.toLatest() : points.toTime(millis(time));
+    } catch (IOException e) {
+      throw new ToolException(
+          ToolException.FAILED,
+          IoErrors.describe(e) + "; restore --dry-run lists the times that can be reached");
+    }
+  }
+
+  private static long millis(String text) {
+    try {
+      return OffsetDateTime.parse(text.replace(' ', 'T')).toInstant().toEpochMilli();
+    } catch (DateTimeParseException | ArithmeticException e) {
+      throw new ToolException(
+          ToolException.USAGE,
+          "--to must be latest, or a time with its zone, such as 2026-12-17T14:05:00Z; not "
+              + text);
+    }
+  }
+}
