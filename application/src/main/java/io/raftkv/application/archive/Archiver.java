@@ -9,9 +9,7 @@ import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.command.Command;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -28,11 +26,10 @@ public final class Archiver implements Backups {
   public static final Duration PERIOD = Duration.ofMillis(400);
 
   private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final Duration MAINTENANCE = Duration.ofMinutes(1);
+  private static final Duration CHECK = Duration.ofMinutes(1);
   private static final Duration BACKUP_PAUSE_MIN = Duration.ofSeconds(5);
   private static final Duration BACKUP_PAUSE_MAX = Duration.ofMinutes(30);
   private static final int READS_IN_RUN = 8;
-  private static final int REMOVALS_IN_RUN = 16;
 
   private final ArchiveCatalog catalog;
   private final ChangeLog changes;
@@ -42,15 +39,14 @@ public final class Archiver implements Backups {
   private final Environment environment;
   private final ServerLog log;
   private final Function<IOException, String> reasons;
-  private final Deque<Chain.Removal> removals = new ArrayDeque<>();
   private OptionalLong term = OptionalLong.empty();
-  private long storeId;
+  private volatile long storeId;
   private @Nullable ChainWriter writer;
   private @Nullable CompletableFuture<State> backup;
   private Duration backupPause = BACKUP_PAUSE_MIN;
   private long backupNanos;
   private long retryNanos;
-  private long maintenanceNanos;
+  private long checkNanos;
   private volatile long leadsSinceMillis;
   private volatile long storedMillis;
   private volatile @Nullable String failure;
@@ -107,12 +103,20 @@ public final class Archiver implements Backups {
             failure);
   }
 
+  /** Returns a cleaner that works while this node writes the changes. */
+  public ArchiveCleaner newCleaner() {
+    return new ArchiveCleaner(
+        catalog,
+        () -> storedMillis == 0 ? Command.NO_STORE_ID : storeId,
+        error ->
+            log.warn(
+                ArchiveCleaner.class,
+                "Old files of the continuous backup cannot be removed: " + reasons.apply(error)));
+  }
+
   /** Does what is due. Blocks. */
   public void run() {
     step(false);
-    if (writer != null && failure == null) {
-      maintain(writer.chain());
-    }
   }
 
   /** Stores all changes so far, before the node stops. Blocks. */
@@ -128,8 +132,7 @@ public final class Archiver implements Backups {
       failure = null;
       storedMillis = 0;
       leadsSinceMillis = term.isPresent() ? catalog.clock().millis() : 0;
-      removals.clear();
-      maintenanceNanos = after(MAINTENANCE);
+      checkNanos = after(CHECK);
     }
     try {
       if (writer == null && term.isPresent() && isPast(retryNanos)) {
@@ -139,6 +142,10 @@ public final class Archiver implements Backups {
         if (!copy(writer, force)) {
           break;
         }
+      }
+      if (writer != null && failure == null && isPast(checkNanos)) {
+        checkNanos = after(CHECK);
+        check(writer.chain());
       }
     } catch (IOException e) {
       failed(reasons.apply(e));
@@ -231,30 +238,13 @@ public final class Archiver implements Backups {
     }
   }
 
-  /** Checks that the chain is still of use, and removes a few old files. */
-  private void maintain(Chain chain) {
-    try {
-      if (removals.isEmpty() && isPast(maintenanceNanos)) {
-        maintenanceNanos = after(MAINTENANCE);
-        Archive archive = catalog.archive(storeId);
-        if (archive.chains().getLast().number() != chain.number()) {
-          writer = null; // a deposed leader has begun another chain, which gets the next backups
-        } else if (archive.backups(chain).isEmpty()) {
-          requestBackup();
-        } else {
-          removals.addAll(catalog.obsolete(archive));
-        }
-      }
-      long endNanos = after(PERIOD);
-      for (int i = 0; i < REMOVALS_IN_RUN && !removals.isEmpty() && !isPast(endNanos); i++) {
-        Chain.Removal removal = removals.remove();
-        removal.folder().remove(removal.name());
-      }
-    } catch (IOException e) {
-      removals.clear();
-      log.warn(
-          Archiver.class,
-          "Old files of the continuous backup cannot be removed: " + reasons.apply(e));
+  /** Checks that a restore can still use the chain. */
+  private void check(Chain chain) throws IOException {
+    Archive archive = catalog.archive(storeId);
+    if (archive.chains().getLast().number() != chain.number()) {
+      writer = null; // a deposed leader has begun another chain, which gets the next backups
+    } else if (chain.own(archive.backups()).isEmpty()) {
+      requestBackup();
     }
   }
 

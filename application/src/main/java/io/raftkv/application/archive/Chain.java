@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param number the chain's place among those of its store, from 1
  */
 record Chain(long number, BackupStore folder, ArchiveFormat format) {
-  private static final int BLOCK_FILES = 1_000;
+  static final int BLOCK_FILES = 1_000;
   private static final Pattern BLOCK = Pattern.compile("[0-9]{12}");
   private static final String POSITION = ".position";
   private static final String REASON = "reason.txt";
@@ -69,18 +69,21 @@ record Chain(long number, BackupStore folder, ArchiveFormat format) {
     folder.write(backup.name().text() + POSITION, out -> out.write(bytes));
   }
 
-  /** Returns those of the existing backups that belong to this chain, oldest first. */
+  /** Returns those of the existing backups that belong to this chain. */
+  List<BackupName> own(List<BackupName> existing) throws IOException {
+    Set<String> present = new HashSet<>(folder.names(""));
+    return existing.stream().filter(name -> present.contains(name.text() + POSITION)).toList();
+  }
+
+  /** Reads the positions of the chain's backups, and returns the oldest backup first. */
   List<BaseBackup> backups(List<BackupName> existing, Consumer<String> damage) throws IOException {
-    Set<String> names = new HashSet<>(folder.names(""));
     List<BaseBackup> backups = new ArrayList<>();
-    for (BackupName name : existing) {
-      if (names.contains(name.text() + POSITION)) {
-        try {
-          ChangeBatch header = format.read(folder, name.text() + POSITION, null);
-          backups.add(new BaseBackup(name, header.storeId(), header.to(), header.completeMillis()));
-        } catch (BrokenChainException e) {
-          damage.accept(String.valueOf(e.getMessage()));
-        }
+    for (BackupName name : own(existing)) {
+      try {
+        ChangeBatch header = format.read(folder, name.text() + POSITION, null);
+        backups.add(new BaseBackup(name, header.storeId(), header.to(), header.completeMillis()));
+      } catch (BrokenChainException e) {
+        damage.accept(String.valueOf(e.getMessage()));
       }
     }
     backups.sort(

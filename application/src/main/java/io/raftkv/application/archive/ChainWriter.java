@@ -117,8 +117,8 @@ final class ChainWriter {
     int id = environment.secureRandom().nextInt();
     last =
         last == null
-            ? new ChangeFile(0, id, 0, millis)
-            : new ChangeFile(last.number() + 1, id, last.id(), millis);
+            ? new ChangeFile(0, id, 0, millis, unsent.length)
+            : new ChangeFile(last.number() + 1, id, last.id(), millis, unsent.length);
     lastHeader = batch(List.of());
     records.clear();
     bytes = 0;

@@ -15,10 +15,11 @@ import java.util.regex.Pattern;
  * @param parent the id of the file before
  * @param millis the latest time in the file: that of a record, or the time up to which the file is
  *     complete
+ * @param bytes the size of the file
  */
-record ChangeFile(long number, int id, int parent, long millis) {
+record ChangeFile(long number, int id, int parent, long millis, long bytes) {
   private static final Pattern NAME =
-      Pattern.compile("([0-9]{12})-([0-9a-f]{8})-([0-9a-f]{8})-([0-9]{1,18})\\.chg");
+      Pattern.compile("([0-9]{12})-([0-9a-f]{8})-([0-9a-f]{8})-([0-9]{1,18})-([0-9]{1,10})\\.chg");
 
   static Optional<ChangeFile> parse(String name) {
     Matcher parts = NAME.matcher(name);
@@ -28,7 +29,8 @@ record ChangeFile(long number, int id, int parent, long millis) {
                 Long.parseLong(parts.group(1)),
                 HexFormat.fromHexDigits(parts.group(2)),
                 HexFormat.fromHexDigits(parts.group(3)),
-                Long.parseLong(parts.group(4))))
+                Long.parseLong(parts.group(4)),
+                Long.parseLong(parts.group(5))))
         : Optional.empty();
   }
 
@@ -49,6 +51,8 @@ record ChangeFile(long number, int id, int parent, long millis) {
         + HexFormat.of().toHexDigits(parent)
         + "-"
         + millis
+        + "-"
+        + bytes
         + ".chg";
   }
 }

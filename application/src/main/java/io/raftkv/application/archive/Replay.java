@@ -5,12 +5,21 @@ import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.PositionTracker;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The way from a full backup to a later state. {@link RestorePoints} finds it. */
 public final class Replay {
+  private static final int AHEAD_FILES = 16;
+  private static final long AHEAD_BYTES = 4 << 20;
+
   private final Chain chain;
   private final BaseBackup base;
   private final List<ChangeFile> files;
@@ -56,15 +65,32 @@ public final class Replay {
   }
 
   /**
-   * Passes the records that the backup lacks to the consumer, in order. Holds one file in memory.
-   * Blocks.
+   * Passes the records that the backup lacks to the consumer, in order. Blocks.
    *
    * @throws IOException if a file is damaged or missing; the message names it
    */
   public void run(Decryptor decryptor, Consumer<ChangeRecord> consumer) throws IOException {
+    run(decryptor, consumer, Runnable::run);
+  }
+
+  /**
+   * Works as the other method, and reads the next files on other threads, since a day has up to
+   * 43,200 small ones.
+   */
+  public void run(Decryptor decryptor, Consumer<ChangeRecord> consumer, Executor threads)
+      throws IOException {
+    Deque<CompletableFuture<ChangeBatch>> ahead = new ArrayDeque<>();
+    Iterator<ChangeFile> unread = files.iterator();
+    long aheadBytes = 0;
     PositionTracker tracker = new PositionTracker(base.position());
     for (ChangeFile file : files) {
-      ChangeBatch batch = chain.read(file, decryptor);
+      while (unread.hasNext() && ahead.size() < AHEAD_FILES && aheadBytes < AHEAD_BYTES) {
+        ChangeFile next = unread.next();
+        ahead.add(CompletableFuture.supplyAsync(() -> read(next, decryptor), threads));
+        aheadBytes += next.bytes();
+      }
+      ChangeBatch batch = await(ahead.remove());
+      aheadBytes -= file.bytes();
       if (batch.storeId() != base.storeId() || !tracker.position().covers(batch.from())) {
         throw new BrokenChainException(chain.missingBefore(file));
       }
@@ -78,6 +104,25 @@ public final class Replay {
         }
       }
       tracker.finish(batch);
+    }
+  }
+
+  private ChangeBatch read(ChangeFile file, Decryptor decryptor) {
+    try {
+      return chain.read(file, decryptor);
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  private static ChangeBatch await(CompletableFuture<ChangeBatch> read) throws IOException {
+    try {
+      return read.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof IOException cause) {
+        throw cause;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 }

@@ -73,9 +73,7 @@ public final class RestorePoints {
       int first = found == null ? 0 : files.indexOf(found);
       // An idle store has many files with one position, and the earlier ones prove the earlier
       // times.
-      while (first > 0
-          && files.get(first - 1).millis() > backup.storedMillis()
-          && files.get(first).continues(files.get(first - 1))) {
+      while (first > 0 && files.get(first - 1).millis() > backup.storedMillis()) {
         first--;
       }
       starts.add(new Start(chain, backup, files, first));

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.node;
 import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.storage.value.ValueScrubber;
+import io.raftkv.application.archive.ArchiveCleaner;
 import io.raftkv.application.archive.Archiver;
 import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.group.Group;
@@ -203,6 +204,7 @@ final class PeriodicTasks {
     encryption.period().ifPresent(period -> every(period, keys, encryption::tick));
     schedule.ifPresent(due -> every(BACKUPS, backups, () -> due.tick(status.status().notReady())));
     archiver.ifPresent(own -> every(Archiver.PERIOD, archiving, own::run));
+    archiver.ifPresent(own -> every(ArchiveCleaner.PERIOD, backups, own.newCleaner()::run));
     if (values.hasFiles()) {
       startValueTasks();
     }

@@ -86,4 +86,24 @@ public abstract class BackupStoreContract {
       assertEquals(List.of(), store.list());
     }
   }
+
+  @Test
+  void foldersAreListedByNameAndHideTheirFiles() throws IOException {
+    BackupStore store = create();
+    BackupStore inner = store.folder("a").folder("b");
+    assertEquals(List.of(), inner.names(""));
+    for (String name : List.of("3-x", "1-x", "2-x")) {
+      inner.write(name, out -> out.write(bytes(3)));
+    }
+    store.write("z", _ -> {});
+    assertEquals(List.of(new Stored("z", 0)), store.list());
+    assertEquals(List.of("a", "z"), store.names(""));
+    assertEquals(List.of("2-x", "3-x"), inner.names("2"));
+    assertArrayEquals(bytes(3), read(inner, "1-x"));
+    for (String name : inner.names("")) {
+      inner.remove(name);
+    }
+    store.folder("a").remove("b");
+    assertEquals(List.of(), store.folder("a").names(""));
+  }
 }

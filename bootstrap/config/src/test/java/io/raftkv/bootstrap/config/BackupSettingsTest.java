@@ -62,6 +62,7 @@ final class BackupSettingsTest {
             List.of("--backup.to=data/backups", "would be lost with it"),
             List.of("--backup.to=./data/../data", "would be lost with it"),
             List.of("--backup.to=/b", "--backup.every=10ms", "a second at least"),
+            List.of("--backup.continuous=true", "set backup.to as well"),
             List.of("--backup.recipients=" + PUBLIC, "set backup.to as well"),
             List.of("--backup.s3-access-key-id=a", "set both"),
             List.of("--backup.s3-secret-access-key=AGE-SECRET", "set both"),

@@ -191,7 +191,7 @@ final class BackupOptions {
     return readable(name, stored, UNKNOWN, Optional.empty()).contents();
   }
 
-  private DataKeys backupKeys() {
+  private synchronized DataKeys backupKeys() {
     if (backupKeys == null) {
       backupKeys = new DataKeys(key.masters());
     }

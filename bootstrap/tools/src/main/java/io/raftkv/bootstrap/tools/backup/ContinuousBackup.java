@@ -126,7 +126,7 @@ final class ContinuousBackup {
   }
 
   private ReplayedBackup.Records records(Replay replay) {
-    return consumer -> replay.run(options::decrypt, consumer);
+    return consumer -> replay.run(options::decrypt, consumer, Thread::startVirtualThread);
   }
 
   private ReplayedBackup.Result apply(

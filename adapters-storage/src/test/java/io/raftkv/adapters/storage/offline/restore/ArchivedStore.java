@@ -1,0 +1,231 @@
+package io.raftkv.adapters.storage.offline.restore;
+
+import io.raftkv.adapters.storage.codec.ChangeLogCodec;
+import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
+import io.raftkv.application.api.admin.BackupReply;
+import io.raftkv.application.api.admin.Backups;
+import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.api.admin.Snapshot;
+import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.archive.ArchiveCatalog;
+import io.raftkv.application.archive.ArchiveCleaner;
+import io.raftkv.application.archive.Archiver;
+import io.raftkv.application.backup.RetentionPolicy;
+import io.raftkv.application.backup.StoreBackups;
+import io.raftkv.application.backup.StoreIdentity;
+import io.raftkv.application.port.Environment;
+import io.raftkv.application.port.Scheduler;
+import io.raftkv.application.port.backup.BackupFormat;
+import io.raftkv.application.port.backup.BackupStore;
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.changelog.GroupChanges;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.snapshot.StateImage;
+import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.state.StateMachine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Condition;
+
+/** A state machine with scheduled and continuous backups. The test moves the clock. */
+final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups, Scheduler {
+  static final long ID = 0x0a1b_2c3d_4e5f_6071L;
+  static final ChangeLogCodec CODEC = new ChangeLogCodec();
+  static final Duration WINDOW = Duration.ofHours(1);
+
+  final StateMachine machine =
+      new StateMachine(new Retention(100_000, 64 << 20), ChangeListener.NONE);
+  long now = Instant.parse("2026-01-17T00:00:00Z").toEpochMilli();
+  long lostBelow;
+  boolean isDemoted;
+  int backupsTaken;
+  long readRevision;
+  Archiver archiver;
+  private ArchiveCleaner cleaner;
+  private long nanos;
+  private final Environment environment =
+      new Environment(() -> Instant.ofEpochMilli(now), this, new Random(1), new Random(2));
+  private final ArchiveCatalog catalog;
+  private final StoreBackups backups;
+
+  ArchivedStore(BackupStore place) {
+    catalog = new ArchiveCatalog(place, CODEC, WINDOW, environment.clock());
+    backups =
+        new StoreBackups(
+            place,
+            this,
+            this,
+            new RetentionPolicy(2, 0),
+            environment,
+            new StoreIdentity(() -> ID, _ -> new CompletableFuture<>(), new Random(3)),
+            catalog);
+    apply(new Command.SetStoreId(ID));
+    elect();
+    pass(3);
+  }
+
+  /** Replaces the archiver. The old one still believes that it leads. */
+  void elect() {
+    archiver =
+        new Archiver(
+            catalog,
+            this,
+            out -> out,
+            this,
+            () -> OptionalLong.of(1),
+            environment,
+            (_, _, _, _) -> {},
+            IOException::toString);
+    cleaner = archiver.newCleaner();
+  }
+
+  /** Applies a command a millisecond later, and returns that time. */
+  long apply(Command command) {
+    var _ =
+        machine.apply(
+            new LogEntry(
+                machine.view().appliedIndex() + 1, new CommandBatch(++now, List.of(command))));
+    return now;
+  }
+
+  long put(String key, String value) {
+    return apply(
+        new Command.Put(
+            Key.of(key), Value.wrap(value.getBytes(StandardCharsets.UTF_8)), 0, Precondition.NONE));
+  }
+
+  void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      now += 1_000;
+      nanos += 1_000_000_000;
+      archiver.run();
+      cleaner.run();
+    }
+  }
+
+  @Override
+  public long storeId() {
+    return ID;
+  }
+
+  @Override
+  public Reply read(long storeId, ChangePosition after) {
+    if (after.revision() < lostBelow) {
+      return new Reply.Gap("the history is gone");
+    }
+    GroupChanges changes = Objects.requireNonNull(machine.changesAfter(0, after.first(), 1 << 20));
+    readRevision = changes.to().revision();
+    return new Reply.Read(
+        new ChangeBatch(
+            ID,
+            after,
+            ChangePosition.of(Map.of(0L, changes.to())),
+            changes.end() == ChangeBatch.End.PARTIAL ? 0 : now,
+            isDemoted ? ChangeBatch.End.FINAL : changes.end(),
+            changes.records()));
+  }
+
+  @Override
+  public State state() {
+    return Backups.NONE.state();
+  }
+
+  @Override
+  public CompletableFuture<State> takeNow() {
+    try {
+      var _ =
+          backups.removeObsolete(((StoreBackups.Result.Kept) backups.take(false, _ -> {})).name());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    backupsTaken++;
+    return Backups.NONE.takeNow();
+  }
+
+  @Override
+  public CompletableFuture<BackupReply> backup(Executor files) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (StateImage image = machine.image()) {
+      long bytes = SnapshotWriter.write(image, now, Channels.newChannel(out)::write);
+      InputStream in = new ByteArrayInputStream(out.toByteArray());
+      AppliedState view = image.view();
+      return CompletableFuture.completedFuture(
+          new BackupReply.Opened(
+              new Snapshot("s", view.appliedIndex(), view.revision(), view.keys(), bytes, () -> in),
+              in,
+              null));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public Encryption encryption() {
+    return Encryption.NONE;
+  }
+
+  @Override
+  public void write(InputStream snapshot, OutputStream out) throws IOException {
+    snapshot.transferTo(out);
+  }
+
+  @Override
+  public long nanoTime() {
+    return nanos;
+  }
+
+  @Override
+  public CompletableFuture<SnapshotReply> take() {
+    throw new AssertionError("a backup needs an open snapshot");
+  }
+
+  @Override
+  public void runAfter(Duration delay, Runnable task) {
+    throw new AssertionError("the archiver sets no timer");
+  }
+
+  @Override
+  public <T> CompletableFuture<T> completeOnTimeout(
+      CompletableFuture<T> future, T value, Duration timeout) {
+    throw new AssertionError("the archiver sets no timer");
+  }
+
+  @Override
+  public Executor pool() {
+    return Runnable::run;
+  }
+
+  @Override
+  public void sleep(Duration time) {
+    throw new AssertionError("the archiver never waits");
+  }
+
+  @Override
+  public void await(Condition condition, Duration time) {
+    throw new AssertionError("the archiver never waits");
+  }
+}

@@ -1,0 +1,362 @@
+package io.raftkv.adapters.storage.offline.restore;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
+import io.raftkv.application.api.admin.Backups;
+import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.archive.Archive;
+import io.raftkv.application.archive.ArchiveSource;
+import io.raftkv.application.archive.Archiver;
+import io.raftkv.application.archive.BaseBackup;
+import io.raftkv.application.archive.Replay;
+import io.raftkv.application.archive.RestorePoints;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.backup.Decryptor;
+import io.raftkv.domain.access.AccessChange;
+import io.raftkv.domain.access.NamedRole;
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.changelog.PositionTracker;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.hash.StateDigest;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.TransferredKey;
+import io.raftkv.domain.snapshot.StateCheck;
+import io.raftkv.testkit.backup.MemoryBackupStore;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the writer and the readers of the continuous backup together, with the real formats. */
+final class ContinuousBackupTest {
+  private static final Decryptor PLAIN = (in, _) -> in;
+
+  private final MemoryBackupStore place = new MemoryBackupStore();
+  private final ArchivedStore store = new ArchivedStore(place);
+  private final ArchiveSource source =
+      new ArchiveSource(place, ArchivedStore.CODEC, PLAIN, SnapshotContents::load, store::nanoTime);
+  @TempDir Path folder;
+
+  private RestorePoints points() throws IOException {
+    return new RestorePoints(Archive.of(place, ArchivedStore.CODEC, ArchivedStore.ID), PLAIN);
+  }
+
+  private byte[] bytes(Replay replay) throws IOException, MalformedBytesException {
+    try (InputStream base = place.read(replay.base().name().text());
+        InputStream in =
+            ReplayedBackup.of(
+                    base,
+                    consumer -> replay.run(PLAIN, consumer),
+                    replay.millis(),
+                    folder,
+                    Progress.NONE)
+                .contents()) {
+      return in.readAllBytes();
+    }
+  }
+
+  private StateDigest hash(Replay replay) throws IOException, MalformedBytesException {
+    StateCheck check = new StateCheck();
+    SnapshotContents.load(new ByteArrayInputStream(bytes(replay)), check);
+    return check.hash();
+  }
+
+  private static long revision(Replay replay) throws IOException {
+    long[] revision = {replay.base().position().revision()};
+    replay.run(PLAIN, record -> assertEquals(++revision[0], record.end().revision()));
+    return revision[0];
+  }
+
+  private List<String> files() {
+    return place.names().stream().filter(name -> name.endsWith(".chg")).sorted().toList();
+  }
+
+  private long putAndStore() {
+    long time = store.put("k", "v");
+    store.pass(2);
+    return time;
+  }
+
+  private ChangeBatch read(ChangePosition position) throws IOException {
+    return assertInstanceOf(ChangeLog.Reply.Read.class, source.read(ArchivedStore.ID, position))
+        .batch();
+  }
+
+  /** Reads as a standby does, and checks that no revision is left out. */
+  private ChangePosition follow(ChangePosition from) throws IOException {
+    ChangeBatch batch = read(from);
+    assertTrue(from.covers(batch.from()));
+    PositionTracker tracker = new PositionTracker(from);
+    long count = batch.records().stream().filter(tracker::advance).count();
+    tracker.finish(batch);
+    assertEquals(from.revision() + count, tracker.position().revision());
+    return tracker.position().equals(from) ? from : follow(tracker.position());
+  }
+
+  private static void assertFails(String why, Executable call) {
+    String message = String.valueOf(assertThrows(IOException.class, call).getMessage());
+    assertTrue(message.contains(why), message);
+  }
+
+  private Command command(Random random) {
+    Key key = Key.of("k" + random.nextInt(8));
+    long lease = 1L + random.nextInt(3);
+    return switch (random.nextInt(10)) {
+      case 0 -> new Command.Delete(key, Precondition.NONE);
+      case 1, 2 -> new Command.GrantLease(lease, 5_000);
+      case 3 -> new Command.RevokeLease(lease);
+      case 4 -> new Command.SetDeadline(key, store.now + 9_000_000);
+      case 5 -> new Command.Compact(store.machine.view().revision());
+      case 6 ->
+          new Command.ChangeAccess(new AccessChange.AddRole(new NamedRole("r" + lease, List.of())));
+      default ->
+          new Command.Put(
+              key, Value.wrap(new byte[random.nextInt(9)]), 0, Precondition.NONE, lease - 1);
+    };
+  }
+
+  @Test
+  void everyMomentHasTheStateHashOfItsTime() throws Exception {
+    Random random = new Random(43);
+    Map<Long, StateDigest> states = new TreeMap<>();
+    for (int i = 1; i <= 100; i++) {
+      states.put(store.apply(command(random)), store.machine.view().hash());
+      store.pass(random.nextInt(2));
+      if (i % 17 == 0) {
+        store.elect();
+      }
+      if (i % 40 == 0) {
+        var _ = store.takeNow();
+      }
+    }
+    store.pass(11);
+    RestorePoints points = points();
+    assertEquals(1, points.spans().size());
+    for (Map.Entry<Long, StateDigest> state : states.entrySet()) {
+      assertEquals(state.getValue(), hash(points.toTime(state.getKey())));
+    }
+    assertEquals(store.machine.view().hash(), hash(points.toLatest()));
+    BaseBackup last = points.bases().getLast();
+    assertEquals(
+        hash(points.toTime(last.storedMillis())),
+        hash(Objects.requireNonNull(points.toBackup(last))));
+  }
+
+  @Test
+  void aMomentStaysTheSameWhileTheArchiveGrows() throws Exception {
+    long time = putAndStore() + 500;
+    byte[] first = bytes(points().toTime(time));
+    byte[] byRevision = bytes(points().toRevision(1));
+    var _ = store.takeNow();
+    long now = store.now;
+    store.now = time - 100; // a write that was stamped early, and is committed late
+    store.put("late", "v");
+    store.now = now;
+    store.pass(2);
+    assertArrayEquals(first, bytes(points().toTime(time)));
+    assertArrayEquals(byRevision, bytes(points().toRevision(1)));
+    assertFails("does not reach", () -> points().toTime(store.now));
+    assertFails("does not have revision 3", () -> points().toRevision(3));
+  }
+
+  @Test
+  void aBackupWithALaterWriteIsNotUsedWhateverItsClockSays() throws IOException {
+    long time = putAndStore();
+    store.put("later", "v");
+    store.now = time;
+    var _ = store.takeNow();
+    store.pass(5);
+    assertEquals(1, revision(points().toTime(time + 1)));
+  }
+
+  @Test
+  void aTimeThatTheClockHasPassedTwiceIsRefused() {
+    store.now += 3_600_000;
+    store.pass(10);
+    store.now -= 3_600_000;
+    store.pass(60);
+    long time = putAndStore();
+    assertFails("clock was set back", () -> points().toTime(time));
+  }
+
+  @Test
+  void aFailingDestinationIsReportedAndFillsOnlyTheBuffer() throws IOException {
+    place.unresponsive(true);
+    for (int i = 0; i < 20; i++) {
+      store.put("k", "v".repeat(1 << 20));
+      store.pass(1);
+    }
+    assertTrue(store.readRevision < 10);
+    assertTrue(store.archiver.progress().lagMillis() >= 19_000);
+    assertNotNull(store.archiver.progress().failure());
+    place.unresponsive(false);
+    place.broken(false);
+    store.pass(5);
+    assertEquals(new Backups.Continuous(true, store.now, 0, null), store.archiver.progress());
+    assertEquals(20, revision(points().toLatest()));
+  }
+
+  @Test
+  void theFilesOfADeposedLeaderAreHarmless() throws IOException {
+    ChangePosition position = source.base(0).position();
+    for (int i = 1; i <= 8; i++) {
+      Archiver deposed = store.archiver;
+      store.elect();
+      store.put("k", "v");
+      store.archiver.flush();
+      store.pass(1);
+      position = follow(position);
+      store.put("k", "v");
+      deposed.flush();
+      store.elect(); // it continues one of the two files
+      putAndStore();
+      position = follow(position);
+      assertEquals(3L * i, position.revision());
+      assertEquals(3L * i, revision(points().toLatest()));
+    }
+    assertNull(points().spans().getFirst().gap());
+  }
+
+  @Test
+  void aGapIsNamedAndANewChainBegins() throws IOException {
+    long before = putAndStore();
+    ChangePosition position = follow(source.base(0).position());
+    long lost = store.put("k", "lost");
+    store.lostBelow = 2;
+    store.pass(10);
+    long after = putAndStore();
+    assertEquals(
+        Arrays.asList("the history is gone", null),
+        points().spans().stream().map(RestorePoints.Span::gap).toList());
+    assertEquals(1, revision(points().toTime(before)));
+    assertFails("does not reach", () -> points().toTime(lost));
+    assertEquals(3, revision(points().toTime(after)));
+    assertEquals(position, follow(position));
+    store.pass(1);
+    assertInstanceOf(ChangeLog.Reply.Gap.class, source.read(ArchivedStore.ID, position));
+    assertEquals(3, follow(source.base(0).position()).revision());
+
+    store.pass(4_000);
+    assertEquals(
+        List.of(), place.names().stream().filter(name -> name.contains("/00000001/")).toList());
+  }
+
+  @Test
+  void endlessGapsCauseFewBackups() {
+    store.lostBelow = Long.MAX_VALUE;
+    store.pass(3_600);
+    assertEquals(10, store.backupsTaken);
+  }
+
+  @Test
+  void damagedAndMissingFilesAreNamed() throws IOException {
+    ChangePosition start = source.base(0).position();
+    putAndStore();
+    String name = files().getLast();
+    putAndStore();
+    byte[] sound = place.read(name).readAllBytes();
+    for (int i = 0; i < 2 * sound.length; i++) {
+      byte[] bytes = Arrays.copyOf(sound, Math.min(i, sound.length));
+      if (i >= sound.length) {
+        bytes[i - sound.length] ^= (byte) 0x81;
+      }
+      place.write(name, out -> out.write(bytes));
+      assertFails(name + " is damaged", () -> revision(points().toLatest()));
+    }
+    place.remove(name);
+    String missing = "the file before memory/" + files().getLast() + " is missing";
+    assertFails(missing, () -> revision(points().toLatest()));
+    assertEquals(missing, points().spans().getFirst().gap());
+    assertEquals(new ChangeLog.Reply.Gap(missing), source.read(ArchivedStore.ID, start));
+  }
+
+  @Test
+  void theWindowStaysReachableWithBoundedFilesAndRequests() throws IOException {
+    NavigableMap<Long, Long> revisions = new TreeMap<>();
+    for (long i = 1; i <= 4_500; i++) {
+      revisions.put(putAndStore(), i);
+      if (i % 100 == 0) {
+        var _ = store.takeNow();
+      }
+      Map.Entry<Long, Long> oldest =
+          revisions.ceilingEntry(store.now - ArchivedStore.WINDOW.toMillis());
+      if (i % 450 == 0) {
+        assertEquals(
+            Objects.requireNonNull(oldest).getValue(), revision(points().toTime(oldest.getKey())));
+      }
+    }
+    assertTrue(place.names().size() < 2_300, () -> place.names().size() + " files");
+    assertTrue(place.list().size() <= 11, place.list()::toString);
+    ChangePosition position = follow(source.base(0).position());
+    long before = place.requests();
+    for (int i = 0; i < 1_200; i++) {
+      store.pass(i % 10 == 0 ? 1 : 0);
+      position = follow(position);
+    }
+    assertTrue(
+        place.requests() - before < 5 * 120, () -> (place.requests() - before) + " requests");
+  }
+
+  @Test
+  void aDemotionAndItsEndAreStoredAtOnce() throws IOException {
+    ChangePosition position = source.base(0).position();
+    store.isDemoted = true;
+    store.pass(1);
+    assertEquals(ChangeBatch.End.FINAL, read(position).end());
+    store.isDemoted = false;
+    store.pass(1);
+    assertEquals(ChangeBatch.End.CURRENT, read(position).end());
+  }
+
+  @Test
+  void changesThatExceedTheMemoryAreMergedFromFiles() throws IOException {
+    WorkFolder work = WorkFolder.at(folder.resolve("work"));
+    ChangedKeys changed = new ChangedKeys(work, 4_000);
+    Map<Key, Long> expected = new TreeMap<>();
+    Random random = new Random(43);
+    for (long version = 1; version < 500; version++) {
+      Key key = Key.of("k" + random.nextInt(200));
+      if (random.nextInt(3) == 0) {
+        changed.add(new KeyWrite(KeyWrite.Kind.DELETE, key, null));
+        expected.remove(key);
+      } else {
+        changed.add(
+            new KeyWrite(
+                KeyWrite.Kind.PUT,
+                key,
+                new TransferredKey.Content(Value.wrap(new byte[0]), version, 1, 1, 0, 0)));
+        expected.put(key, version);
+      }
+    }
+    List<Map.Entry<Key, Long>> merged = new ArrayList<>();
+    changed
+        .applyTo(List.of())
+        .scan(
+            KeyRange.ALL, entry -> merged.add(Map.entry(entry.key(), entry.versioned().version())));
+    assertEquals(List.copyOf(expected.entrySet()), merged);
+  }
+}
