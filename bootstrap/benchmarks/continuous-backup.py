@@ -119,6 +119,12 @@ def fill(port, numbers):
     kvcli(port, "import", "keys.jsonl")
 
 
+def export(port):
+    kvcli(port, "export", f"export{port}.jsonl")
+    with open(f"export{port}.jsonl") as file:
+        return sorted(file)  # the shards come in any order
+
+
 def restore():
     nodes = start_store(range(PORT + 10, PORT + 13), "prod", "true")
     leader = await_backup(nodes)
@@ -132,7 +138,7 @@ def restore():
     await_backup(nodes)
     print(f"The leader was killed; its successor had stored all writes after {time.monotonic() - killed:.1f} s")
     fill(port, range(1, KEYS, 2))
-    expected = kvcli(port, "export")
+    expected = export(port)
     time.sleep(1)
     second = datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds")
     print(kvcli(port, "delete", "--prefix", "app/"))
@@ -155,7 +161,7 @@ def restore():
                     f"--initial-cluster={members(ports)}").splitlines()
         print(*lines[:2], f"within {time.monotonic() - began:.1f} s", sep="\n")
     start_store(ports, "restored", "false")
-    assert kvcli(port, "export") == expected and len(expected.splitlines()) == KEYS
+    assert export(port) == expected and len(expected) == KEYS
     print(f"The new cluster has the {KEYS} keys and values of {second}")
 
 

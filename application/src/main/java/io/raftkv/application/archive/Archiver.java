@@ -228,7 +228,10 @@ public final class Archiver implements Backups {
   private void requestBackup() {
     failure = "it waits for a full backup";
     retryNanos = after(RETRY);
-    if ((backup == null || backup.isDone()) && isPast(backupNanos)) {
+    // The schedule takes a store's first backup by itself.
+    if (backups.state().newest() != null
+        && (backup == null || backup.isDone())
+        && isPast(backupNanos)) {
       if (isPast(backupNanos + BACKUP_PAUSE_MAX.toNanos())) {
         backupPause = BACKUP_PAUSE_MIN;
       }

@@ -67,6 +67,7 @@ final class S3BackupStore implements BackupStore {
                   .contents()) {
             found.add(new Stored(object.key().substring(prefix.length()), object.size()));
           }
+          found.removeIf(file -> file.name().contains("/")); // some servers ignore the delimiter
           return found;
         });
   }
@@ -93,7 +94,7 @@ final class S3BackupStore implements BackupStore {
                         Stream.concat(
                             page.contents().stream().map(S3Object::key),
                             page.commonPrefixes().stream().map(CommonPrefix::prefix)))
-                .map(key -> key.substring(prefix.length()).replace("/", ""))
+                .map(key -> key.substring(prefix.length()).split("/", 2)[0])
                 .filter(name -> name.compareTo(after) > 0)
                 .distinct()
                 .sorted()

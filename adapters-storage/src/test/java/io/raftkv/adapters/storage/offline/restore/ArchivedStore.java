@@ -151,7 +151,7 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
 
   @Override
   public State state() {
-    return Backups.NONE.state();
+    return new State("memory", new Backups.Stored("one without a position", 0), null);
   }
 
   @Override

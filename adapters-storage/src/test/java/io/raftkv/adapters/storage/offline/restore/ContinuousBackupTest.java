@@ -312,6 +312,8 @@ final class ContinuousBackupTest {
     assertTrue(place.names().size() < 2_300, () -> place.names().size() + " files");
     assertTrue(place.list().size() <= 11, place.list()::toString);
     ChangePosition position = follow(source.base(0).position());
+    store.pass(4_000); // until no file is left to remove
+    position = follow(position);
     long before = place.requests();
     for (int i = 0; i < 1_200; i++) {
       store.pass(i % 10 == 0 ? 1 : 0);
