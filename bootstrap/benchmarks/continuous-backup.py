@@ -2,11 +2,12 @@
 """Shows a restore to the second before a deletion, or measures what the continuous backup costs a put.
 
 restore: three nodes with two shards and encryption take 100,000 keys, lose their leader, and delete the keys.
-cost: two stores of NODES nodes, one with the continuous backup, take puts in turns. A turn includes the last upload.
+cost: two stores of NODES nodes, one with the continuous backup, take puts at once, so that noise hits both alike.
 Both use an S3 server on loopback. They need Linux, weed (SeaweedFS), age-keygen and wrk.
-Usage: continuous-backup.py restore|cost DIST FOLDER    environment: PORT=18700 NODES=3 ROUNDS=7
+Usage: continuous-backup.py restore|cost DIST FOLDER    environment: PORT=18700 NODES=3 ROUNDS=5
 """
 import base64
+import concurrent.futures
 import contextlib
 import datetime
 import http.client
@@ -19,10 +20,10 @@ import sys
 import tempfile
 import time
 
-PORT, NODES, ROUNDS = (int(os.environ.get(*setting)) for setting in (("PORT", 18700), ("NODES", 3), ("ROUNDS", 7)))
+PORT, NODES, ROUNDS = (int(os.environ.get(*setting)) for setting in (("PORT", 18700), ("NODES", 3), ("ROUNDS", 5)))
 HOST = "127.0.0.1"
 KEYS = 100_000
-WARM_UP_SECONDS = 25
+WARM_UP_SECONDS = 25 * NODES
 PUTS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "load", "PUT.lua")
 ENVIRONMENT = os.environ | {
     "AWS_EC2_METADATA_DISABLED": "true", "RAFTKV_BACKUP__S3_ENDPOINT": f"http://{HOST}:{PORT}",
@@ -181,7 +182,7 @@ def turn(nodes, seconds):
     before = processor_seconds(nodes)
     report = run("wrk", "-t1", "-c64", f"-d{seconds}s", "-s", PUTS, f"http://{HOST}:{leader}")
     assert "Non-2xx" not in report, report
-    time.sleep(2.5)
+    time.sleep(2.5)  # for the last upload
     puts = int(re.search(r"(\d+) requests in", report)[1])
     return 1e6 * (processor_seconds(nodes) - before) / puts, puts / seconds
 
@@ -190,11 +191,11 @@ def cost():
     stores = [start_store(range(PORT + base, PORT + base + NODES), continuous, continuous)
               for base, continuous in ((10, "false"), (20, "true"))]
     await_backup(stores[1])
-    for nodes in stores:
-        turn(nodes, WARM_UP_SECONDS)
+    threads = concurrent.futures.ThreadPoolExecutor()
+    list(threads.map(lambda nodes: turn(nodes, WARM_UP_SECONDS), stores))
     ratios = []
     for _ in range(ROUNDS):
-        (off, off_rate), (on, on_rate) = (turn(nodes, 4) for nodes in stores)
+        (off, off_rate), (on, on_rate) = threads.map(lambda nodes: turn(nodes, 10), stores)
         ratios.append(on / off)
         print(f"without: {off:.1f} µs, {off_rate:.0f}/s; with: {on:.1f} µs, {on_rate:.0f}/s; ratio {on / off:.3f}")
     print(f"Median ratio of the processor time for a put: {statistics.median(ratios):.3f}")
