@@ -19,9 +19,8 @@ import io.raftkv.domain.snapshot.MergedState;
 import io.raftkv.domain.snapshot.StateMetadata;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
-import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -161,9 +160,8 @@ public final class ReplayedBackup {
       throws IOException, MalformedBytesException {
     DataKeys cipher = DataKeys.temporary();
     long bytes;
-    try (WritableByteChannel out =
-        Channels.newChannel(cipher.encrypt(Files.newOutputStream(file)))) {
-      bytes = SnapshotWriter.write(state, millis, out::write);
+    try (OutputStream out = cipher.encrypt(Files.newOutputStream(file))) {
+      bytes = SnapshotWriter.write(state, millis, SnapshotWriter.Sink.of(out));
     }
     StateHash keys = new StateHash();
     state.scan(

@@ -1,7 +1,8 @@
-package io.raftkv.adapters.storage.offline.restore;
+package io.raftkv.bootstrap.tools;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.ChangeLogCodec;
-import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
+import io.raftkv.adapters.storage.member.TemporarySnapshots;
 import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.ChangeLog;
@@ -18,6 +19,7 @@ import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.backup.BackupFormat;
 import io.raftkv.application.port.backup.BackupStore;
+import io.raftkv.application.port.backup.StateExport;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.GroupChanges;
@@ -25,21 +27,18 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
-import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -71,8 +70,10 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
       new Environment(() -> Instant.ofEpochMilli(now), this, new Random(1), new Random(2));
   private final ArchiveCatalog catalog;
   private final StoreBackups backups;
+  private final StateExport export;
 
-  ArchivedStore(BackupStore place) {
+  ArchivedStore(BackupStore place, Path folder) {
+    export = new TemporarySnapshots(folder, DataKeys.none());
     catalog = new ArchiveCatalog(place, CODEC, WINDOW, environment.clock());
     backups =
         new StoreBackups(
@@ -84,23 +85,27 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
             new StoreIdentity(() -> ID, _ -> new CompletableFuture<>(), new Random(3)),
             catalog);
     apply(new Command.SetStoreId(ID));
-    elect();
+    archiver = newArchiver();
+    cleaner = archiver.newCleaner();
     pass(3);
   }
 
   /** Replaces the archiver. The old one still believes that it leads. */
   void elect() {
-    archiver =
-        new Archiver(
-            catalog,
-            this,
-            out -> out,
-            this,
-            () -> OptionalLong.of(1),
-            environment,
-            (_, _, _, _) -> {},
-            IOException::toString);
+    archiver = newArchiver();
     cleaner = archiver.newCleaner();
+  }
+
+  private Archiver newArchiver() {
+    return new Archiver(
+        catalog,
+        this,
+        out -> out,
+        this,
+        () -> OptionalLong.of(1),
+        environment,
+        (_, _, _, _) -> {},
+        IOException::toString);
   }
 
   /** Applies a command a millisecond later, and returns that time. */
@@ -168,16 +173,10 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
 
   @Override
   public CompletableFuture<BackupReply> backup(Executor files) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (StateImage image = machine.image()) {
-      long bytes = SnapshotWriter.write(image, now, Channels.newChannel(out)::write);
-      InputStream in = new ByteArrayInputStream(out.toByteArray());
-      AppliedState view = image.view();
+      Snapshot written = export.write(image);
       return CompletableFuture.completedFuture(
-          new BackupReply.Opened(
-              new Snapshot("s", view.appliedIndex(), view.revision(), view.keys(), bytes, () -> in),
-              in,
-              null));
+          new BackupReply.Opened(written, written.contents().open(), null));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

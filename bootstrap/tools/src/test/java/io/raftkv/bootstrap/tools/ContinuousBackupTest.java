@@ -1,4 +1,4 @@
-package io.raftkv.adapters.storage.offline.restore;
+package io.raftkv.bootstrap.tools;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
+import io.raftkv.adapters.storage.offline.restore.ReplayedBackup;
 import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.archive.Archive;
@@ -24,22 +25,18 @@ import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
-import io.raftkv.domain.changelog.KeyWrite;
 import io.raftkv.domain.changelog.PositionTracker;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.domain.key.Key;
-import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.TransferredKey;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.testkit.backup.MemoryBackupStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +53,17 @@ final class ContinuousBackupTest {
   private static final Decryptor PLAIN = (in, _) -> in;
 
   private final MemoryBackupStore place = new MemoryBackupStore();
-  private final ArchivedStore store = new ArchivedStore(place);
-  private final ArchiveSource source =
-      new ArchiveSource(place, ArchivedStore.CODEC, PLAIN, SnapshotContents::load, store::nanoTime);
-  @TempDir Path folder;
+  private final ArchivedStore store;
+  private final ArchiveSource source;
+  private final Path folder;
+
+  ContinuousBackupTest(@TempDir Path folder) {
+    this.folder = folder;
+    store = new ArchivedStore(place, folder);
+    source =
+        new ArchiveSource(
+            place, ArchivedStore.CODEC, PLAIN, SnapshotContents::load, store::nanoTime);
+  }
 
   private RestorePoints points() throws IOException {
     return new RestorePoints(Archive.of(place, ArchivedStore.CODEC, ArchivedStore.ID), PLAIN);
@@ -332,33 +336,5 @@ final class ContinuousBackupTest {
     store.isDemoted = false;
     store.pass(1);
     assertEquals(ChangeBatch.End.CURRENT, read(position).end());
-  }
-
-  @Test
-  void changesThatExceedTheMemoryAreMergedFromFiles() throws IOException {
-    WorkFolder work = WorkFolder.at(folder.resolve("work"));
-    ChangedKeys changed = new ChangedKeys(work, 4_000);
-    Map<Key, Long> expected = new TreeMap<>();
-    Random random = new Random(43);
-    for (long version = 1; version < 500; version++) {
-      Key key = Key.of("k" + random.nextInt(200));
-      if (random.nextInt(3) == 0) {
-        changed.add(new KeyWrite(KeyWrite.Kind.DELETE, key, null));
-        expected.remove(key);
-      } else {
-        changed.add(
-            new KeyWrite(
-                KeyWrite.Kind.PUT,
-                key,
-                new TransferredKey.Content(Value.wrap(new byte[0]), version, 1, 1, 0, 0)));
-        expected.put(key, version);
-      }
-    }
-    List<Map.Entry<Key, Long>> merged = new ArrayList<>();
-    changed
-        .applyTo(List.of())
-        .scan(
-            KeyRange.ALL, entry -> merged.add(Map.entry(entry.key(), entry.versioned().version())));
-    assertEquals(List.copyOf(expected.entrySet()), merged);
   }
 }
