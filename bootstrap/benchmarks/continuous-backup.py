@@ -4,7 +4,7 @@
 restore: three nodes with two shards and encryption take 100,000 keys, lose their leader, and delete the keys.
 cost: two stores of NODES nodes, one with the continuous backup, take puts at once, so that noise hits both alike.
 Both use an S3 server on loopback. They need Linux, weed (SeaweedFS), age-keygen and wrk.
-Usage: continuous-backup.py restore|cost DIST FOLDER    environment: PORT=18700 NODES=3 ROUNDS=5
+Usage: continuous-backup.py restore|cost DIST FOLDER    environment: PORT=18700 NODES=3 ROUNDS=5 ENCRYPTION=age|master
 """
 import base64
 import concurrent.futures
@@ -21,6 +21,7 @@ import tempfile
 import time
 
 PORT, NODES, ROUNDS = (int(os.environ.get(*setting)) for setting in (("PORT", 18700), ("NODES", 3), ("ROUNDS", 5)))
+USES_AGE = os.environ.get("ENCRYPTION", "age") == "age"
 HOST = "127.0.0.1"
 KEYS = 100_000
 WARM_UP_SECONDS = 25 * NODES
@@ -93,7 +94,7 @@ def start_store(ports, place, continuous):
         nodes[port] = start(
             port, "kvstore", f"--server.http-addr={HOST}:{port}", "--server.enable-grpc=false", *raft,
             f"--storage.data-dir=data{port}", f"--backup.to=s3://backups/{place}", f"--backup.continuous={continuous}",
-            "--backup.recipients=" + run("age-keygen", "-y", "key.txt"))
+            "--backup.recipients=" + (run("age-keygen", "-y", "key.txt") if USES_AGE else ""))
     for port in ports:
         until(lambda: send(port, "GET", "/ready"))
     return nodes
