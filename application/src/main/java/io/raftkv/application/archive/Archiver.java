@@ -1,36 +1,35 @@
 package io.raftkv.application.archive;
 
-import java.time.Duration;
-import io.raftkv.application.port.ServerLog;
-import java.util.List;
-import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import io.raftkv.application.api.admin.Backups;
-import java.util.OptionalLong;
-import java.util.function.Supplier;
-import io.raftkv.application.port.Environment;
-import org.jspecify.annotations.Nullable;
-import java.util.Collections;
-import io.raftkv.application.port.backup.Encryptor;
 import io.raftkv.application.api.admin.ChangeLog;
-import io.raftkv.domain.command.Command;
-import java.util.function.Function;
+import io.raftkv.application.port.Environment;
+import io.raftkv.application.port.ServerLog;
+import io.raftkv.application.port.backup.Encryptor;
 import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.command.Command;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /**
- * Copies the change log to the backup store while this node leads. It only reads the store's history, so no write waits
- * for it. One thread calls {@link #run} once in a {@link #PERIOD}; any thread may call the methods of {@link Backups}.
+ * Copies the change log to the backup store while this node leads. It only reads the store's
+ * history, so no write waits for it. One thread calls {@link #run} once in a {@link #PERIOD}; any
+ * thread may call the methods of {@link Backups}.
  */
 public final class Archiver implements Backups {
   public static final Duration PERIOD = Duration.ofMillis(400);
 
   private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final Duration MAINTENANCE = Duration.ofMinutes(1);
+  private static final Duration CHECK = Duration.ofMinutes(1);
   private static final Duration BACKUP_PAUSE_MIN = Duration.ofSeconds(5);
   private static final Duration BACKUP_PAUSE_MAX = Duration.ofMinutes(30);
   private static final int READS_IN_RUN = 8;
-  private static final int REMOVALS_IN_RUN = 16;
 
   private final ArchiveCatalog catalog;
   private final ChangeLog changes;
@@ -40,15 +39,14 @@ public final class Archiver implements Backups {
   private final Environment environment;
   private final ServerLog log;
   private final Function<IOException, String> reasons;
-  private final Deque<Chain.Removal> removals = new ArrayDeque<>();
   private OptionalLong term = OptionalLong.empty();
-  private long storeId;
+  private volatile long storeId;
   private @Nullable ChainWriter writer;
   private @Nullable CompletableFuture<State> backup;
   private Duration backupPause = BACKUP_PAUSE_MIN;
   private long backupNanos;
   private long retryNanos;
-  private long maintenanceNanos;
+  private long checkNanos;
   private volatile long leadsSinceMillis;
   private volatile long storedMillis;
   private volatile @Nullable String failure;
@@ -57,10 +55,19 @@ public final class Archiver implements Backups {
    * Creates the archiver of a node.
    *
    * @param backups takes full backups, and adds them to the catalog
-   * @param leaderTerm returns the term in which this node leads the first group; empty if it does not lead
+   * @param leaderTerm returns the term in which this node leads the first group; empty if it does
+   *     not lead
    * @param reasons describes an error of the backup store for people
    */
-  public Archiver(ArchiveCatalog catalog, ChangeLog changes, Encryptor encryptor, Backups backups, Supplier<OptionalLong> leaderTerm, Environment environment, ServerLog log, Function<IOException, String> reasons) {
+  public Archiver(
+      ArchiveCatalog catalog,
+      ChangeLog changes,
+      Encryptor encryptor,
+      Backups backups,
+      Supplier<OptionalLong> leaderTerm,
+      Environment environment,
+      ServerLog log,
+      Function<IOException, String> reasons) {
     this.catalog = catalog;
     this.changes = changes;
     this.encryptor = encryptor;
@@ -87,15 +94,29 @@ public final class Archiver implements Backups {
   public Continuous progress() {
     long stored = storedMillis;
     long since = leadsSinceMillis;
-    return since == 0 ? new Continuous(false, 0, 0, null) : new Continuous(true, stored, Math.max(0, catalog.clock().millis() - (stored == 0 ? since : stored)), failure);
+    return since == 0
+        ? new Continuous(false, 0, 0, null)
+        : new Continuous(
+            true,
+            stored,
+            Math.max(0, catalog.clock().millis() - (stored == 0 ? since : stored)),
+            failure);
+  }
+
+  /** Returns a cleaner that works while this node writes the changes. */
+  public ArchiveCleaner newCleaner() {
+    return new ArchiveCleaner(
+        catalog,
+        () -> storedMillis == 0 ? Command.NO_STORE_ID : storeId,
+        error ->
+            log.warn(
+                ArchiveCleaner.class,
+                "Old files of the continuous backup cannot be removed: " + reasons.apply(error)));
   }
 
   /** Does what is due. Blocks. */
   public void run() {
     step(false);
-    if (writer != null && failure == null) {
-      maintain(writer.chain());
-    }
   }
 
   /** Stores all changes so far, before the node stops. Blocks. */
@@ -111,8 +132,7 @@ public final class Archiver implements Backups {
       failure = null;
       storedMillis = 0;
       leadsSinceMillis = term.isPresent() ? catalog.clock().millis() : 0;
-      removals.clear();
-      maintenanceNanos = after(MAINTENANCE);
+      checkNanos = after(CHECK);
     }
     try {
       if (writer == null && term.isPresent() && isPast(retryNanos)) {
@@ -122,6 +142,10 @@ public final class Archiver implements Backups {
         if (!copy(writer, force)) {
           break;
         }
+      }
+      if (writer != null && failure == null && isPast(checkNanos)) {
+        checkNanos = after(CHECK);
+        check(writer.chain());
       }
     } catch (IOException e) {
       failed(reasons.apply(e));
@@ -152,7 +176,14 @@ public final class Archiver implements Backups {
       return null;
     }
     BaseBackup base = bases.getLast();
-    ChangeBatch start = new ChangeBatch(storeId, base.position(), base.position(), base.name().takenAt().toEpochMilli(), ChangeBatch.End.PARTIAL, List.of());
+    ChangeBatch start =
+        new ChangeBatch(
+            storeId,
+            base.position(),
+            base.position(),
+            base.name().takenAt().toEpochMilli(),
+            ChangeBatch.End.PARTIAL,
+            List.of());
     return new ChainWriter(chain, null, start, encryptor, environment);
   }
 
@@ -187,7 +218,9 @@ public final class Archiver implements Backups {
 
   private void beginChainAfter(Chain ended, String why) throws IOException {
     catalog.archive(storeId).chain(ended.number() + 1).create(why);
-    log.warn(Archiver.class, "The continuous backup has a gap, and continues after a new full backup: " + why);
+    log.warn(
+        Archiver.class,
+        "The continuous backup has a gap, and continues after a new full backup: " + why);
     requestBackup();
   }
 
@@ -195,7 +228,10 @@ public final class Archiver implements Backups {
   private void requestBackup() {
     failure = "it waits for a full backup";
     retryNanos = after(RETRY);
-    if ((backup == null || backup.isDone()) && isPast(backupNanos)) {
+    // The schedule takes a store's first backup by itself.
+    if (backups.state().newest() != null
+        && (backup == null || backup.isDone())
+        && isPast(backupNanos)) {
       if (isPast(backupNanos + BACKUP_PAUSE_MAX.toNanos())) {
         backupPause = BACKUP_PAUSE_MIN;
       }
@@ -205,28 +241,13 @@ public final class Archiver implements Backups {
     }
   }
 
-  /** Checks that the chain is still of use, and removes a few old files. */
-  private void maintain(Chain chain) {
-    try {
-      if (removals.isEmpty() && isPast(maintenanceNanos)) {
-        maintenanceNanos = after(MAINTENANCE);
-        Archive archive = catalog.archive(storeId);
-        if (archive.chains().getLast().number() != chain.number()) {
-          writer = null; // a deposed leader has begun another chain, which gets the next backups
-        } else if (archive.backups(chain).isEmpty()) {
-          requestBackup();
-        } else {
-          removals.addAll(catalog.obsolete(archive));
-        }
-      }
-      long endNanos = after(PERIOD);
-      for (int i = 0; i < REMOVALS_IN_RUN && !removals.isEmpty() && !isPast(endNanos); i++) {
-        Chain.Removal removal = removals.remove();
-        removal.folder().remove(removal.name());
-      }
-    } catch (IOException e) {
-      removals.clear();
-      log.warn(Archiver.class, "Old files of the continuous backup cannot be removed: " + reasons.apply(e));
+  /** Checks that a restore can still use the chain. */
+  private void check(Chain chain) throws IOException {
+    Archive archive = catalog.archive(storeId);
+    if (archive.chains().getLast().number() != chain.number()) {
+      writer = null; // a deposed leader has begun another chain, which gets the next backups
+    } else if (chain.own(archive.backups()).isEmpty()) {
+      requestBackup();
     }
   }
 

@@ -1,15 +1,25 @@
 package io.raftkv.application.archive;
 
-import java.util.List;
-import java.io.IOException;
 import io.raftkv.application.port.backup.Decryptor;
-import io.raftkv.domain.changelog.PositionTracker;
 import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangeRecord;
+import io.raftkv.domain.changelog.PositionTracker;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import io.raftkv.domain.changelog.ChangeRecord;
+
 /** The way from a full backup to a later state. {@link RestorePoints} finds it. */
 public final class Replay {
+  private static final int AHEAD_FILES = 16;
+  private static final long AHEAD_BYTES = 4 << 20;
+
   private final Chain chain;
   private final BaseBackup base;
   private final List<ChangeFile> files;
@@ -22,7 +32,13 @@ public final class Replay {
    *
    * @param recordsOfLast the number of records that count in the last file
    */
-  Replay(Chain chain, BaseBackup base, List<ChangeFile> files, int recordsOfLast, Predicate<ChangeRecord> isWanted, long millis) {
+  Replay(
+      Chain chain,
+      BaseBackup base,
+      List<ChangeFile> files,
+      int recordsOfLast,
+      Predicate<ChangeRecord> isWanted,
+      long millis) {
     this.chain = chain;
     this.base = base;
     this.files = files;
@@ -40,30 +56,73 @@ public final class Replay {
     return millis;
   }
 
-  /** Returns whether no file follows those of this replay, so that a running store may still change its result. Blocks. */
+  /**
+   * Returns whether no file follows those of this replay, so that a running store may still change
+   * its result. Blocks.
+   */
   public boolean endsWithNewestFile() throws IOException {
     return files.isEmpty() ? chain.last() == null : chain.filesAfter(files.getLast()).isEmpty();
   }
 
   /**
-   * Passes the records that the backup lacks to the consumer, in order. Holds one file in memory. Blocks.
+   * Passes the records that the backup lacks to the consumer, in order. Blocks.
    *
    * @throws IOException if a file is damaged or missing; the message names it
    */
   public void run(Decryptor decryptor, Consumer<ChangeRecord> consumer) throws IOException {
+    run(decryptor, consumer, Runnable::run);
+  }
+
+  /**
+   * Works as the other method, and reads the next files on other threads, since a day has up to
+   * 43,200 small ones.
+   */
+  public void run(Decryptor decryptor, Consumer<ChangeRecord> consumer, Executor threads)
+      throws IOException {
+    Deque<CompletableFuture<ChangeBatch>> ahead = new ArrayDeque<>();
+    Iterator<ChangeFile> unread = files.iterator();
+    long aheadBytes = 0;
     PositionTracker tracker = new PositionTracker(base.position());
     for (ChangeFile file : files) {
-      ChangeBatch batch = chain.read(file, decryptor);
+      while (unread.hasNext() && ahead.size() < AHEAD_FILES && aheadBytes < AHEAD_BYTES) {
+        ChangeFile next = unread.next();
+        ahead.add(CompletableFuture.supplyAsync(() -> read(next, decryptor), threads));
+        aheadBytes += next.bytes();
+      }
+      ChangeBatch batch = await(ahead.remove());
+      aheadBytes -= file.bytes();
       if (batch.storeId() != base.storeId() || !tracker.position().covers(batch.from())) {
         throw new BrokenChainException(chain.missingBefore(file));
       }
-      int count = file.equals(files.getLast()) ? Math.min(recordsOfLast, batch.records().size()) : batch.records().size();
+      int count =
+          file.equals(files.getLast())
+              ? Math.min(recordsOfLast, batch.records().size())
+              : batch.records().size();
       for (ChangeRecord record : batch.records().subList(0, count)) {
         if (tracker.advance(record) && isWanted.test(record)) {
           consumer.accept(record);
         }
       }
       tracker.finish(batch);
+    }
+  }
+
+  private ChangeBatch read(ChangeFile file, Decryptor decryptor) {
+    try {
+      return chain.read(file, decryptor);
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  private static ChangeBatch await(CompletableFuture<ChangeBatch> read) throws IOException {
+    try {
+      return read.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof IOException cause) {
+        throw cause;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 }
