@@ -224,7 +224,7 @@ public final class ArchiveSource implements ChangeSource {
 
     @Override
     public long completeMillis() {
-      return backup.name().takenAt().toEpochMilli();
+      return backup.completeMillis();
     }
 
     @Override

@@ -181,7 +181,7 @@ public final class Archiver implements Backups {
             storeId,
             base.position(),
             base.position(),
-            base.name().takenAt().toEpochMilli(),
+            base.completeMillis(),
             ChangeBatch.End.PARTIAL,
             List.of());
     return new ChainWriter(chain, null, start, encryptor, environment);

@@ -9,4 +9,13 @@ import io.raftkv.domain.changelog.ChangePosition;
  * @param storedMillis the time after the backup was stored; the backup has no later write
  */
 public record BaseBackup(
-    BackupName name, long storeId, ChangePosition position, long storedMillis) {}
+    BackupName name, long storeId, ChangePosition position, long storedMillis) {
+  /**
+   * Returns a time such that the backup has all earlier writes; 0 if a wrong clock has dated its
+   * name ahead.
+   */
+  long completeMillis() {
+    long millis = name.takenAt().toEpochMilli();
+    return millis <= storedMillis ? millis : 0;
+  }
+}

@@ -212,13 +212,17 @@ public final class RestorePoints {
       if (end.covers(base) || base.covers(end)) {
         long millis =
             Math.max(
-                start.backup().name().takenAt().toEpochMilli(),
+                start.backup().completeMillis(),
                 start.all().isEmpty() ? 0 : start.all().getLast().millis());
         if (start.chain().number() < newestChainWithFiles) {
           break;
         }
         for (BackupName name : backups) {
-          if (name.takenAt().toEpochMilli() > millis) {
+          // The time in a name may be that of a wrong clock, so a position or a lower revision
+          // outweighs it.
+          if (name.takenAt().toEpochMilli() > millis
+              && name.revision() >= end.revision()
+              && bases().stream().noneMatch(known -> known.name().equals(name))) {
             throw new IOException(
                 "the full backup "
                     + name.text()

@@ -28,7 +28,6 @@ import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
-import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.StateMachine;

@@ -1,10 +1,9 @@
 package io.raftkv.application.standby;
 
-import io.raftkv.domain.mvcc.VersionedValue;
-import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.changelog.ChangeEvent;
+import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.domain.key.Key;
@@ -12,6 +11,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.TransferredKey;
@@ -39,11 +39,17 @@ import org.jspecify.annotations.Nullable;
 final class BaseCopy implements StateSink {
   private static final int SCAN_KEYS = 1_000;
 
-/** The steps that wait in memory. If they hold all differences, the standby stays usable until it has the whole backup. */
-private static final int WAITING_STEPS_MAX = 32;
+  /**
+   * The steps that wait in memory. If they hold all differences, the standby stays usable until it
+   * has the whole backup.
+   */
+  private static final int WAITING_STEPS_MAX = 32;
 
   private final StateMachine own;
-  private final StandbySteps steps; private final ChangePosition position; private final long revision; private final Deque<StandbyCommand.Copy> waiting = new ArrayDeque<>();
+  private final StandbySteps steps;
+  private final ChangePosition position;
+  private final long revision;
+  private final Deque<StandbyCommand.Copy> waiting = new ArrayDeque<>();
   private final StateCheck check = new StateCheck();
   private final Set<Long> wantedLeases = new HashSet<>();
   private final List<ChangeEvent> leases = new ArrayList<>();
@@ -51,12 +57,18 @@ private static final int WAITING_STEPS_MAX = 32;
   private final Deque<KeyEntry> ownKeys =
       new ArrayDeque<>(); // the next ones after the backup's last key
   private @Nullable KeyRange unscanned = KeyRange.ALL;
-  private long bytes; private boolean hasBegun;
+  private long bytes;
+  private boolean hasBegun;
 
-  private BaseCopy(StateMachine own, StandbySteps steps, ChangePosition position) { this.position = position;
-// The standby of a store with shards is ahead of it, and needs a new revision so that its watches end.
-long present = own.view().revision();
-this.revision = position.hasShards() || present > position.revision() ? Math.max(present + 1, position.revision()) : position.revision();
+  private BaseCopy(StateMachine own, StandbySteps steps, ChangePosition position) {
+    this.position = position;
+    // The standby of a store with shards is ahead of it, and needs a new revision so that its
+    // watches end.
+    long present = own.view().revision();
+    this.revision =
+        position.hasShards() || present > position.revision()
+            ? Math.max(present + 1, position.revision())
+            : position.revision();
     this.own = own;
     this.steps = steps;
   }
@@ -65,8 +77,10 @@ this.revision = position.hasShards() || present > position.revision() ? Math.max
   static void run(ChangeSource.Base base, StateMachine own, StandbySteps steps) throws IOException {
     BaseCopy copy = new BaseCopy(own, steps, base.position());
     try {
-if (steps.state().role() == StandbyState.Role.COPYING && !steps.hasRoom()) { copy.removeAllKeys(); }
-base.load(copy);
+      if (steps.state().role() == StandbyState.Role.COPYING && !steps.hasRoom()) {
+        copy.removeAllKeys();
+      }
+      base.load(copy);
       copy.finish();
     } catch (UncheckedIOException e) {
       throw e.getCause();
@@ -99,11 +113,19 @@ base.load(copy);
         new TransferredKey.Content(
             value, version, createRevision, modRevision, deadlineMillis, lease);
     KeyEntry next = removeOwnKeysBefore(key);
-    VersionedValue known = next != null && next.key().equals(key) ? ownKeys.remove().versioned() : null;
-if (known == null || !known.content().equals(content)) {
- boolean wouldGoBack = known != null && known.modRevision() >= modRevision && revision > position.revision();
- write(new TransferredKey(key, wouldGoBack ? new TransferredKey.Content(value, version, createRevision, revision, deadlineMillis, lease) : content));
-}
+    VersionedValue known =
+        next != null && next.key().equals(key) ? ownKeys.remove().versioned() : null;
+    if (known == null || !known.content().equals(content)) {
+      boolean wouldGoBack =
+          known != null && known.modRevision() >= modRevision && revision > position.revision();
+      write(
+          new TransferredKey(
+              key,
+              wouldGoBack
+                  ? new TransferredKey.Content(
+                      value, version, createRevision, revision, deadlineMillis, lease)
+                  : content));
+    }
   }
 
   @Override
@@ -150,9 +172,13 @@ if (known == null || !known.content().equals(content)) {
   }
 
   /** Makes room after an attempt that has added the new keys before it has reached the old ones. */
-private void removeAllKeys() throws IOException { var _ = removeOwnKeysBefore(null); endStep(); takeWaiting(); }
+  private void removeAllKeys() throws IOException {
+    var _ = removeOwnKeysBefore(null);
+    endStep();
+    takeWaiting();
+  }
 
-private @Nullable KeyEntry nextOwnKey() {
+  private @Nullable KeyEntry nextOwnKey() {
     if (ownKeys.isEmpty() && unscanned != null) {
       own.keySpace()
           .scan(
@@ -167,12 +193,19 @@ private @Nullable KeyEntry nextOwnKey() {
   }
 
   private void finish() throws IOException {
-    if (steps.state().completeMillis() == 0 && own.authState().hasAdmin() && !check.authState().hasAdmin()) {
- throw new IOException("the primary has no admin, so nobody could manage its standby; give both sites the same auth settings"); }
-var _ = removeOwnKeysBefore(null); endStep();
+    if (steps.state().completeMillis() == 0
+        && own.authState().hasAdmin()
+        && !check.authState().hasAdmin()) {
+      throw new IOException(
+          "the primary has no admin, so nobody could manage its standby; give both sites the same auth settings");
+    }
+    var _ = removeOwnKeysBefore(null);
+    endStep();
     own.leases().all().stream()
         .filter(lease -> !wantedLeases.contains(lease.id()))
-        .forEach(lease -> write(new ChangeEvent.LeaseEnded(lease.id()))); endStep(); takeWaiting();
+        .forEach(lease -> write(new ChangeEvent.LeaseEnded(lease.id())));
+    endStep();
+    takeWaiting();
     for (var step = nextAmendment();
         !step.added().isEmpty() || !step.removed().isEmpty();
         step = nextAmendment()) {
@@ -201,22 +234,43 @@ var _ = removeOwnKeysBefore(null); endStep();
   }
 
   private void makeRoom(int size) {
-    if (bytes + size > steps.bytesMax()) { endStep();
-try { if (hasBegun || waiting.size() >= WAITING_STEPS_MAX) { takeWaiting(); } } catch (IOException e) {
- throw new UncheckedIOException(e); // passes through the reader of the backup
-} }
+    if (bytes + size > steps.bytesMax()) {
+      endStep();
+      try {
+        if (hasBegun || waiting.size() >= WAITING_STEPS_MAX) {
+          takeWaiting();
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e); // passes through the reader of the backup
+      }
+    }
     bytes += size;
   }
 
   private void endStep() {
- if (bytes > 0) { waiting.add(new StandbyCommand.Copy(leases, keys)); }
- leases.clear(); keys.clear(); bytes = 0; }
+    if (bytes > 0) {
+      waiting.add(new StandbyCommand.Copy(leases, keys));
+    }
+    leases.clear();
+    keys.clear();
+    bytes = 0;
+  }
 
-private void takeWaiting() throws IOException {
- if (!hasBegun) { begin(); }
- while (!waiting.isEmpty()) { steps.take(waiting.remove()); } }
+  private void takeWaiting() throws IOException {
+    if (!hasBegun) {
+      begin();
+    }
+    while (!waiting.isEmpty()) {
+      steps.take(waiting.remove());
+    }
+  }
 
-private void begin() throws IOException {
- steps.take(new StandbyCommand.BeginCopy(revision), StandbyState.Role.COPYING, position, steps.state().completeMillis());
- hasBegun = true; }
+  private void begin() throws IOException {
+    steps.take(
+        new StandbyCommand.BeginCopy(revision),
+        StandbyState.Role.COPYING,
+        position,
+        steps.state().completeMillis());
+    hasBegun = true;
+  }
 }

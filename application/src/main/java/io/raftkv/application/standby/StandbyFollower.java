@@ -170,8 +170,10 @@ public final class StandbyFollower {
 
   private void copy(StandbySteps steps, String why) throws IOException {
     pause = RETRY_COPY;
-    StandbyState state = steps.state(); if (state.role() == StandbyState.Role.FOLLOWING) { steps.requireRoom(); // an old state is worth more than half a new one
-}
+    StandbyState state = steps.state();
+    if (state.role() == StandbyState.Role.FOLLOWING) {
+      steps.requireRoom(); // an old state is worth more than half a new one
+    }
     try (ChangeSource.Base base = source().base(state.peer())) {
       ChangePosition own = state.position();
       if (base.storeId() != state.peer()) {
@@ -199,14 +201,21 @@ public final class StandbyFollower {
     if (!state.equals(group.stateMachine().role().state())) {
       return; // the role was one of the past, and the other site may be the rightful primary again
     }
-    ChangeSource.Demotion demotion = source().demote(state.peer(), group.stateMachine().view().storeId());
+    ChangeSource.Demotion demotion =
+        source().demote(state.peer(), group.stateMachine().view().storeId());
     var _ =
         StandbySteps.isApplied(
             group
                 .commit()
                 .submit(new Command.StandbyOp(new StandbyCommand.EndRole(state.role())))
                 .join());
-    if (demotion != ChangeSource.Demotion.IMPOSSIBLE) { log.info(StandbyFollower.class, demotion == ChangeSource.Demotion.DONE ? "The former primary takes no more writes" : "The other site was not demoted: it is a standby or another store, or has another successor"); } else {
+    if (demotion != ChangeSource.Demotion.IMPOSSIBLE) {
+      log.info(
+          StandbyFollower.class,
+          demotion == ChangeSource.Demotion.DONE
+              ? "The former primary takes no more writes"
+              : "The other site was not demoted: it is a standby or another store, or has another successor");
+    } else {
       log.warn(
           StandbyFollower.class,
           "The former primary cannot be reached through its backups; run kvcli standby demote there");

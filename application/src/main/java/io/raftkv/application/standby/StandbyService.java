@@ -18,7 +18,6 @@ import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +34,13 @@ public final class StandbyService implements Standby {
    */
   private static final Duration SWITCH_LAG_MAX = Duration.ofSeconds(15);
 
-  /** The greatest age of the news that the primary is demoted. An idle continuous backup renews it every 10 s. */
-private static final Duration DEMOTION_AGE_MAX = Duration.ofSeconds(15);
+  /**
+   * The greatest age of the news that the primary is demoted. An idle continuous backup renews it
+   * every 10 s.
+   */
+  private static final Duration DEMOTION_AGE_MAX = Duration.ofSeconds(15);
 
-private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration POLL = Duration.ofMillis(50);
 
   private final LocalReplicas groups;
   private final Group group;
@@ -133,8 +135,10 @@ private static final Duration POLL = Duration.ofMillis(50);
             + base.position().revision()
             + "; take a newer backup there, or start this cluster with empty folders";
       }
-      if (group.stateMachine().view().keys() > 0 && refusesWrites(base)) { return "the other site is a standby or demoted, so this cluster may have the newer keys; run this at the other site"; }
-return submit(
+      if (group.stateMachine().view().keys() > 0 && refusesWrites(base)) {
+        return "the other site is a standby or demoted, so this cluster may have the newer keys; run this at the other site";
+      }
+      return submit(
               0,
               new StandbyCommand.Follow(
                   base.storeId(), group.environment().secureRandom().nextLong(), discard))
@@ -143,19 +147,27 @@ return submit(
     }
   }
 
-  /** Reads to the end of the other site's changes. A site with too many for that counts as a primary. */
-private boolean refusesWrites(ChangeSource.Base base) throws IOException {
- ChangePosition at = base.position();
- long endNanos = groups.nanoTime() + SWITCH_TIMEOUT.toNanos() / 4;
- while (groups.nanoTime() - endNanos < 0) {
-  ChangeBatch batch = read(base.storeId(), at);
-  if (batch.end() != ChangeBatch.End.PARTIAL) { return batch.end() != ChangeBatch.End.CURRENT; }
-  if (batch.records().isEmpty()) { var _ = group.environment().scheduler().after(POLL).join(); }
-  at = batch.to();
- }
- return false; }
+  /**
+   * Reads to the end of the other site's changes. A site with too many for that counts as a
+   * primary.
+   */
+  private boolean refusesWrites(ChangeSource.Base base) throws IOException {
+    ChangePosition at = base.position();
+    long endNanos = groups.nanoTime() + SWITCH_TIMEOUT.toNanos() / 4;
+    while (groups.nanoTime() - endNanos < 0) {
+      ChangeBatch batch = read(base.storeId(), at);
+      if (batch.end() != ChangeBatch.End.PARTIAL) {
+        return batch.end() != ChangeBatch.End.CURRENT;
+      }
+      if (batch.records().isEmpty()) {
+        var _ = group.environment().scheduler().after(POLL).join();
+      }
+      at = batch.to();
+    }
+    return false;
+  }
 
-@Override
+  @Override
   public Reply promote(boolean force) {
     return run("This cluster is the primary", () -> becomePrimary(force));
   }
@@ -192,7 +204,6 @@ private boolean refusesWrites(ChangeSource.Base base) throws IOException {
     }
     ChangeBatch missing = missing(state.peer());
     if (!missing.records().isEmpty()
-        
         && group.environment().clock().millis() - state.completeMillis()
             > SWITCH_LAG_MAX.toMillis()) {
       return "this standby is over "
@@ -204,16 +215,22 @@ private boolean refusesWrites(ChangeSource.Base base) throws IOException {
       return "the other site is not the primary any more, or has handed over to another standby";
     }
     long endNanos = groups.nanoTime() + SWITCH_TIMEOUT.toNanos();
-    String why = "its last writes have not arrived"; long firstMillis = Long.MAX_VALUE;
+    String why = "its last writes have not arrived";
+    long firstMillis = Long.MAX_VALUE;
     while (groups.nanoTime() - endNanos < 0) {
       try {
         ChangeBatch batch = missing(state.peer());
-if (hasLastWrites(batch)) {
- // A stalled backup may end with a demotion that was undone. Progress disproves that even if the clocks differ.
- if (batch.completeMillis() > firstMillis || group.environment().clock().millis() - batch.completeMillis() < DEMOTION_AGE_MAX.toMillis()) { return null; }
- firstMillis = batch.completeMillis();
- why = "its continuous backup has stopped";
-}
+        if (hasLastWrites(batch)) {
+          // A stalled backup may end with a demotion that was undone. Progress disproves that even
+          // if the clocks differ.
+          if (batch.completeMillis() > firstMillis
+              || group.environment().clock().millis() - batch.completeMillis()
+                  < DEMOTION_AGE_MAX.toMillis()) {
+            return null;
+          }
+          firstMillis = batch.completeMillis();
+          why = "its continuous backup has stopped";
+        }
       } catch (IOException e) {
         why = String.valueOf(e.getMessage());
       }
@@ -229,16 +246,19 @@ if (hasLastWrites(batch)) {
                 + "; run kvcli standby demote there first");
   }
 
-  private boolean hasLastWrites(ChangeBatch batch) throws IOException { PositionTracker tracker = new PositionTracker(position(batch.storeId()));
+  private boolean hasLastWrites(ChangeBatch batch) throws IOException {
+    PositionTracker tracker = new PositionTracker(position(batch.storeId()));
     return batch.end() == ChangeBatch.End.FINAL
         && batch.records().stream().noneMatch(tracker::advance);
   }
 
   private ChangeBatch missing(long primary) throws IOException {
     awaitCurrent();
-    return read(primary, position(primary)); }
+    return read(primary, position(primary));
+  }
 
-private ChangeBatch read(long primary, ChangePosition after) throws IOException { return switch (follower.source().read(primary, after)) {
+  private ChangeBatch read(long primary, ChangePosition after) throws IOException {
+    return switch (follower.source().read(primary, after)) {
       case ChangeLog.Reply.Read(ChangeBatch batch) -> batch;
       case ChangeLog.Reply.Gap(String why) -> throw new IOException(why);
       case ChangeLog.Reply.Unavailable(String why) -> throw new IOException(why);

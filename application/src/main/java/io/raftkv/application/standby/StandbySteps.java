@@ -57,7 +57,9 @@ final class StandbySteps {
       @Nullable ChangePosition position,
       long completeMillis)
       throws IOException {
-    if (addsKeys(step)) { requireRoom(); }
+    if (addsKeys(step)) {
+      requireRoom();
+    }
     StandbyState next =
         new StandbyState(
             role,
@@ -80,17 +82,29 @@ final class StandbySteps {
     awaitReadable(group, ReadConsistency.STALE);
   }
 
-  void requireRoom() throws IOException { if (!hasRoom()) { throw new IOException("this cluster or its disk is full; give it at least the quotas of its primary"); } }
+  void requireRoom() throws IOException {
+    if (!hasRoom()) {
+      throw new IOException(
+          "this cluster or its disk is full; give it at least the quotas of its primary");
+    }
+  }
 
-boolean hasRoom() { return group.store().hasRoomToFollow(); }
+  boolean hasRoom() {
+    return group.store().hasRoomToFollow();
+  }
 
-private static boolean addsKeys(StandbyCommand.Step step) {
- return switch (step) {
-  case StandbyCommand.Copy copy -> copy.keys().stream().anyMatch(key -> key.content() != null);
-  case StandbyCommand.Replay replay -> replay.records().stream().flatMap(record -> record.keys().stream()).anyMatch(key -> key.content() != null);
-  case StandbyCommand.BeginCopy _, StandbyCommand.CopyAuthState _ -> false; }; }
+  private static boolean addsKeys(StandbyCommand.Step step) {
+    return switch (step) {
+      case StandbyCommand.Copy copy -> copy.keys().stream().anyMatch(key -> key.content() != null);
+      case StandbyCommand.Replay replay ->
+          replay.records().stream()
+              .flatMap(record -> record.keys().stream())
+              .anyMatch(key -> key.content() != null);
+      case StandbyCommand.BeginCopy _, StandbyCommand.CopyAuthState _ -> false;
+    };
+  }
 
-/** Returns whether a command was applied, or else rejected. Any other reply is a failure. */
+  /** Returns whether a command was applied, or else rejected. Any other reply is a failure. */
   static boolean isApplied(WriteReply reply) throws IOException {
     return switch (reply) {
       case WriteReply.Applied(Outcome outcome) -> outcome instanceof Outcome.ShardCommandApplied;

@@ -1,10 +1,10 @@
 package io.raftkv.simulation;
 
-import io.raftkv.simulation.cluster.ContinuousBackup;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.snapshot.MergedState;
 import io.raftkv.simulation.clients.Workload;
 import io.raftkv.simulation.cluster.ClusterRules;
+import io.raftkv.simulation.cluster.ContinuousBackup;
 import io.raftkv.simulation.cluster.FaultInjector;
 import io.raftkv.simulation.cluster.Settings;
 import io.raftkv.simulation.cluster.ShardStepObserver;
@@ -123,7 +123,10 @@ final class Simulation {
     Workload workload =
         new Workload(clients, settings, cluster, judge, backup == null ? 0 : 1_000_000);
 
-    PrefixRules prefixes = new PrefixRules(simulator, judge.timeline(), settings.clockErrorMillis()); ContinuousBackup continuous = new ContinuousBackup(cluster, prefixes); cluster.start(backup);
+    PrefixRules prefixes =
+        new PrefixRules(simulator, judge.timeline(), settings.clockErrorMillis());
+    ContinuousBackup continuous = new ContinuousBackup(cluster, prefixes);
+    cluster.start(backup);
     if (backup != null) {
       workload.checkRestoredFrom(backup);
     }
@@ -131,14 +134,15 @@ final class Simulation {
     simulator.every(Duration.ofMillis(20), rules::checkMemoryIfSuspect);
     workload.start();
     faults.start();
-    
+
     Optional<StandbySite> standby =
         simulator.random().chance(0.6)
             ? Optional.of(new StandbySite(cluster, prefixes, continuous))
             : Optional.empty();
     standby.ifPresent(site -> site.start(clients));
     clients.sleep(backup == null ? WITH_FAULTS : AFTER_RESTORE);
-    faults.stop(); continuous.stopFaults();
+    faults.stop();
+    continuous.stopFaults();
     standby.ifPresent(StandbySite::stopFaults);
     clients.sleep(Duration.ofSeconds(3));
     workload.stop();

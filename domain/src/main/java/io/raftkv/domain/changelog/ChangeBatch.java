@@ -24,8 +24,9 @@ public record ChangeBatch(
     CURRENT,
     /** The store is demoted, and the batch has its last writes. */
     FINAL,
-/** The store is a standby itself, and the batch has all that it had. */
-RELAYED }
+    /** The store is a standby itself, and the batch has all that it had. */
+    RELAYED
+  }
 
   public ChangeBatch {
     records = List.copyOf(records);

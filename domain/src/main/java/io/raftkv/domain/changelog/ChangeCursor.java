@@ -38,7 +38,10 @@ public record ChangeCursor(long revision, long revisionMillis, long index, int o
 
   /** Returns the first place that covers both. */
   public ChangeCursor max(ChangeCursor other) {
-    ChangeCursor byRevision = other.revision > revision || (other.revision == revision && revisionMillis == 0) ? other : this;
+    ChangeCursor byRevision =
+        other.revision > revision || (other.revision == revision && revisionMillis == 0)
+            ? other
+            : this;
     ChangeCursor byEntry = BY_ENTRY.compare(other, this) > 0 ? other : this;
     return new ChangeCursor(
         byRevision.revision, byRevision.revisionMillis, byEntry.index, byEntry.ordinal);

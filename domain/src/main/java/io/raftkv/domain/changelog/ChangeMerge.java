@@ -94,7 +94,10 @@ public final class ChangeMerge {
         .anyMatch(input -> input.leftOfFirst > 0 || input.first.end() == ChangeBatch.End.PARTIAL)) {
       return batch(storeId, lastMillis(), ChangeBatch.End.PARTIAL);
     }
-    List<ChangeBatch.End> ends = inputs.values().stream().map(input -> input.first.end()).distinct().toList(); return batch(storeId, askedMillis, ends.size() == 1 ? ends.getFirst() : ChangeBatch.End.CURRENT);
+    List<ChangeBatch.End> ends =
+        inputs.values().stream().map(input -> input.first.end()).distinct().toList();
+    return batch(
+        storeId, askedMillis, ends.size() == 1 ? ends.getFirst() : ChangeBatch.End.CURRENT);
   }
 
   private long lastMillis() {

@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import java.util.function.Consumer;
 import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,8 @@ public final class ChangeHistory {
   private long count; // of the kept revisions
   private final AtomicLong bytes = new AtomicLong(); // other threads only read it
   private final AtomicLong evicted = new AtomicLong();
-  private volatile long evictedAtMillis; private Consumer<Changes> onEviction = _ -> {};
+  private volatile long evictedAtMillis;
+  private Consumer<Changes> onEviction = _ -> {};
   private final CompactedChanges compacted = new CompactedChanges();
 
   /**
@@ -293,9 +294,12 @@ public final class ChangeHistory {
   }
 
   /** Sets the listener for the changes that {@link #trim} drops. Apply thread only. */
-@DomainOnly public void onEviction(Consumer<Changes> listener) { onEviction = listener; }
+  @DomainOnly
+  public void onEviction(Consumer<Changes> listener) {
+    onEviction = listener;
+  }
 
-/** Drops the changes that exceed the limits. Apply thread only. */
+  /** Drops the changes that exceed the limits. Apply thread only. */
   public void trim() {
     Retention retention = limits.get();
     while (floor + 1 < newest
@@ -303,7 +307,8 @@ public final class ChangeHistory {
       Changes oldest = at(floor + 1);
       if (oldest != null) {
         evictedAtMillis = oldest.atMillis();
-        evicted.incrementAndGet(); onEviction.accept(oldest);
+        evicted.incrementAndGet();
+        onEviction.accept(oldest);
       }
       dropOldest();
     }

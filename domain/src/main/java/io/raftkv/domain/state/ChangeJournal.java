@@ -30,7 +30,10 @@ final class ChangeJournal {
   private static final int HISTORY_SHARE = 8;
   private static final int ENTRY_BYTES = 160;
 
-  /** The time for which readers still get a change that has left the history, if another eighth holds it. */
+  /**
+   * The time for which readers still get a change that has left the history, if another eighth
+   * holds it.
+   */
   private static final long GRACE_MILLIS = 10_000;
 
   /** The largest record. A message between nodes has 64 MiB at most. */
@@ -97,33 +100,50 @@ final class ChangeJournal {
     }
     revision = revisionAfter;
     lastMillis = atMillis;
-    trimDropped(); }
+    trimDropped();
+  }
 
-/** Keeps the recent changes up to this revision, before a command drops them from the history. */
-void keepRecent(long upTo) {
- for (Changes next = history.at(upTo); next != null; next = history.at(next.revision() - 1)) {
-  keepIfRecent(next);
-  if (!dropped.containsKey(next.revision())) { return; }
- } }
+  /** Keeps the recent changes up to this revision, before a command drops them from the history. */
+  void keepRecent(long upTo) {
+    for (Changes next = history.at(upTo); next != null; next = history.at(next.revision() - 1)) {
+      keepIfRecent(next);
+      if (!dropped.containsKey(next.revision())) {
+        return;
+      }
+    }
+  }
 
-/** A record lacks the replaced values, so a deletion that overflows the history takes little room here. */
-private void keepIfRecent(Changes changes) {
- if (isRecent(changes.atMillis())) {
-  ChangeRecord record = record(changes);
-  droppedBytes += dropped.put(changes.revision(), record) == null ? record.approximateBytes() : 0;
-  trimDropped();
- } }
+  /**
+   * A record lacks the replaced values, so a deletion that overflows the history takes little room
+   * here.
+   */
+  private void keepIfRecent(Changes changes) {
+    if (isRecent(changes.atMillis())) {
+      ChangeRecord record = record(changes);
+      droppedBytes +=
+          dropped.put(changes.revision(), record) == null ? record.approximateBytes() : 0;
+      trimDropped();
+    }
+  }
 
-private void trimDropped() {
- while (!dropped.isEmpty() && (droppedBytes > history.limitBytes() / HISTORY_SHARE || !isRecent(dropped.firstEntry().getValue().atMillis()))) { droppedBytes -= dropped.pollFirstEntry().getValue().approximateBytes(); } }
+  private void trimDropped() {
+    while (!dropped.isEmpty()
+        && (droppedBytes > history.limitBytes() / HISTORY_SHARE
+            || !isRecent(dropped.firstEntry().getValue().atMillis()))) {
+      droppedBytes -= dropped.pollFirstEntry().getValue().approximateBytes();
+    }
+  }
 
-private boolean isRecent(long millis) { return Math.abs(lastMillis - millis) <= GRACE_MILLIS; }
+  private boolean isRecent(long millis) {
+    return Math.abs(lastMillis - millis) <= GRACE_MILLIS;
+  }
 
   /** Lets the journal begin after this entry, which has changed the state without records. */
   void restart(long index, long revisionAfter) {
     events.clear();
     entries.clear();
-    dropped.clear(); droppedBytes = 0;
+    dropped.clear();
+    droppedBytes = 0;
     bytes = 0;
     revision = revisionAfter;
     floor = ChangeCursor.afterEntry(revisionAfter, index);
@@ -156,8 +176,10 @@ private boolean isRecent(long millis) { return Math.abs(lastMillis - millis) <= 
   @Nullable GroupChanges read(
       long group, ChangeCursor from, long bytesMax, ChangeCursor now, ChangeBatch.End atEnd) {
     history.onEviction(this::keepIfRecent); // a replica without readers saves that work
-long lastAt = millisOf(from.revision());
-if (!from.covers(floor) || !now.covers(from) || (lastAt != 0 && from.revisionMillis() != 0 && lastAt != from.revisionMillis())) {
+    long lastAt = millisOf(from.revision());
+    if (!from.covers(floor)
+        || !now.covers(from)
+        || (lastAt != 0 && from.revisionMillis() != 0 && lastAt != from.revisionMillis())) {
       return null;
     }
     List<ChangeRecord> records = new ArrayList<>();
@@ -220,13 +242,28 @@ if (!from.covers(floor) || !now.covers(from) || (lastAt != 0 && from.revisionMil
 
   private @Nullable ChangeRecord record(long group, long ofRevision) {
     Changes changes = history.at(ofRevision);
-ChangeRecord found = changes == null ? dropped.get(ofRevision) : record(changes);
-return found == null || group == 0 ? found : new ChangeRecord(group, found.end(), found.atMillis(), found.author(), found.keys(), List.of()); }
+    ChangeRecord found = changes == null ? dropped.get(ofRevision) : record(changes);
+    return found == null || group == 0
+        ? found
+        : new ChangeRecord(
+            group, found.end(), found.atMillis(), found.author(), found.keys(), List.of());
+  }
 
-private static ChangeRecord record(Changes changes) { return new ChangeRecord(0, new ChangeCursor(changes.revision(), changes.atMillis(), changes.index(), 0), changes.atMillis(), changes.author(), changes.changes().stream().map(ChangeJournal::write).toList(), List.of()); }
+  private static ChangeRecord record(Changes changes) {
+    return new ChangeRecord(
+        0,
+        new ChangeCursor(changes.revision(), changes.atMillis(), changes.index(), 0),
+        changes.atMillis(),
+        changes.author(),
+        changes.changes().stream().map(ChangeJournal::write).toList(),
+        List.of());
+  }
 
-/** Returns the time of a revision; 0 if the history lacks it. */
-private long millisOf(long ofRevision) { Changes changes = history.at(ofRevision); return changes == null ? 0 : changes.atMillis(); }
+  /** Returns the time of a revision; 0 if the history lacks it. */
+  private long millisOf(long ofRevision) {
+    Changes changes = history.at(ofRevision);
+    return changes == null ? 0 : changes.atMillis();
+  }
 
   private static KeyWrite write(KeyChange change) {
     KeyWrite.Kind kind =

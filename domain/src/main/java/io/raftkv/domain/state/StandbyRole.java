@@ -1,7 +1,7 @@
 package io.raftkv.domain.state;
 
-import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.command.Command;
@@ -50,9 +50,14 @@ public final class StandbyRole {
     }
   }
 
-  ChangeBatch.End endOfChanges() { if (is(StandbyState.Role.DEMOTED)) { return ChangeBatch.End.FINAL; } return refusesWrites() ? ChangeBatch.End.RELAYED : ChangeBatch.End.CURRENT; }
+  ChangeBatch.End endOfChanges() {
+    if (is(StandbyState.Role.DEMOTED)) {
+      return ChangeBatch.End.FINAL;
+    }
+    return refusesWrites() ? ChangeBatch.End.RELAYED : ChangeBatch.End.CURRENT;
+  }
 
-void set(@Nullable StandbyState next) {
+  void set(@Nullable StandbyState next) {
     state = next;
   }
 

@@ -243,8 +243,7 @@ public final class StateMachine {
    */
   public @Nullable GroupChanges changesAfter(long group, ChangeCursor place, long bytesMax) {
     checkWhole();
-    ChangeBatch.End end =
-        role.endOfChanges();
+    ChangeBatch.End end = role.endOfChanges();
     ChangeCursor from =
         place.equals(ChangeCursor.NEW_GROUP) ? keys.journal().beginningOfGroup() : place;
     if (from == null) {

@@ -1,9 +1,9 @@
 package io.raftkv.domain.state;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.NamedRole;
@@ -172,13 +172,16 @@ final class ChangeJournalTest {
     assertEquals(ChangeBatch.End.FINAL, read(START, 1).end());
   }
 
-@Test void aDeletionThatOverflowsTheHistoryIsNoGap() {
- Value large = Value.wrap(new byte[20_000]);
- LongStream.range(0, 200).forEach(i -> primary.apply(new Command.Put(Key.of("k" + i), large, 0, Precondition.NONE)));
- ChangeCursor before = read(START, 1 << 30).to();
- primary.apply(put("last", 0));
- LongStream.range(0, 200).forEach(i -> primary.apply(delete("k" + i)));
+  @Test
+  void aDeletionThatOverflowsTheHistoryIsNoGap() {
+    Value large = Value.wrap(new byte[20_000]);
+    LongStream.range(0, 200)
+        .forEach(i -> primary.apply(new Command.Put(Key.of("k" + i), large, 0, Precondition.NONE)));
+    ChangeCursor before = read(START, 1 << 30).to();
+    primary.apply(put("last", 0));
+    LongStream.range(0, 200).forEach(i -> primary.apply(delete("k" + i)));
 
- assertTrue(primary.machine.history().floor() > before.revision());
- assertEquals(201, read(before, 1 << 30).records().size()); }
+    assertTrue(primary.machine.history().floor() > before.revision());
+    assertEquals(201, read(before, 1 << 30).records().size());
+  }
 }

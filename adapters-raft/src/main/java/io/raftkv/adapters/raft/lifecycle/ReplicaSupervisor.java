@@ -148,7 +148,8 @@ public final class ReplicaSupervisor {
       return false;
     }
     identity.store(member);
-    replica.abstainBefore(identity.incarnation().admitted()); replica.createGroup(member.clusterId(), members);
+    replica.abstainBefore(identity.incarnation().admitted());
+    replica.createGroup(member.clusterId(), members);
     identity.change(Member::withLogCreated);
     return true;
   }

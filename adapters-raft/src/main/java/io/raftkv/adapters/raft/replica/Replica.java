@@ -202,9 +202,11 @@ public final class Replica implements Closeable {
   }
 
   /** Sets {@link ReplicaOptions#admitted} for a replica that was opened before its admission. */
-public void abstainBefore(long admitted) { Elections.abstainBefore(server.getProperties(), admitted); }
+  public void abstainBefore(long admitted) {
+    Elections.abstainBefore(server.getProperties(), admitted);
+  }
 
-/** Returns whether the replica takes part in a group. */
+  /** Returns whether the replica takes part in a group. */
   public boolean isOpen() {
     RaftServer.Division open = division;
     return open != null && open.getInfo().isAlive();

@@ -573,9 +573,17 @@ final class NewReplicaTest {
     }
   }
 
-/** A stale leader, which still lists the earlier n1, ends the state in which Ratis refuses votes. */
-@Test void aNodeAbstainsFromItsAdmissionOn() throws Exception { groups.add("shard-1", mock());
- try (Replica replica = open(Duration.ofHours(1), null)) { replica.abstainBefore(1); replica.createGroup(group.getUuid(), Map.of());
-  assertEquals(AppendResult.SUCCESS, send(append(1).setLeaderCommit(-1).addEntries(first(1))));
-  assertFalse(wouldStand(replica)); } }
+  /**
+   * A stale leader, which still lists the earlier n1, ends the state in which Ratis refuses votes.
+   */
+  @Test
+  void aNodeAbstainsFromItsAdmissionOn() throws Exception {
+    groups.add("shard-1", mock());
+    try (Replica replica = open(Duration.ofHours(1), null)) {
+      replica.abstainBefore(1);
+      replica.createGroup(group.getUuid(), Map.of());
+      assertEquals(AppendResult.SUCCESS, send(append(1).setLeaderCommit(-1).addEntries(first(1))));
+      assertFalse(wouldStand(replica));
+    }
+  }
 }

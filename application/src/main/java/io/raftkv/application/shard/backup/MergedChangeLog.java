@@ -1,9 +1,7 @@
 package io.raftkv.application.shard.backup;
 
-import io.raftkv.application.api.admin.Cluster;
-import java.time.Duration;
-import java.util.Objects;
 import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.backup.StoreIdentity;
 import io.raftkv.application.group.Group;
@@ -20,7 +18,9 @@ import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.domain.state.StateMachine;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -36,7 +36,7 @@ public final class MergedChangeLog implements ChangeLog {
 
   private static final Duration OTHER_NODE_TIMEOUT = Duration.ofSeconds(2);
 
-private final LocalReplicas groups;
+  private final LocalReplicas groups;
 
   public MergedChangeLog(LocalReplicas groups) {
     this.groups = groups;
@@ -99,7 +99,7 @@ private final LocalReplicas groups;
                 group,
                 ShardLocator.byId(group, groups)
                     .readChanges(new ShardRequest.ReadChanges(cursor, bytesMax))));
-    
+
     for (Map.Entry<Long, CompletableFuture<ShardResponse.Changed>> one : asked.entrySet()) {
       long group = one.getKey();
       ShardResponse.Changed response = one.getValue().join();
@@ -109,7 +109,12 @@ private final LocalReplicas groups;
         return new Reply.Unavailable(
             name + " cannot be read: " + Problems.of(response.refusal()).message());
       }
-      ChangeCursor cursor = Objects.requireNonNull(unread.remove(group)); GroupChanges changes = response.changes() != null ? response.changes() : readElsewhere(new ShardRequest(group, new ShardRequest.ReadChanges(cursor, bytesMax)));
+      ChangeCursor cursor = Objects.requireNonNull(unread.remove(group));
+      GroupChanges changes =
+          response.changes() != null
+              ? response.changes()
+              : readElsewhere(
+                  new ShardRequest(group, new ShardRequest.ReadChanges(cursor, bytesMax)));
       if (changes == null) {
         return new Reply.Gap("the history of " + name + " no longer has all changes");
       }
@@ -121,10 +126,20 @@ private final LocalReplicas groups;
     return null;
   }
 
-/** Asks all other nodes. A gap is costly, and a replica that has just loaded a snapshot has less than its peers. */
-private @Nullable GroupChanges readElsewhere(ShardRequest request) {
- for (Cluster.Member member : groups.first().replication().cluster().lastReported()) {
-  if (member.responds() && !member.id().equals(groups.shardClient().nodeId()) && groups.shardClient().sendToNode(member.address(), request, OTHER_NODE_TIMEOUT).join() instanceof ShardResponse.Changed(GroupChanges changes, _) && changes != null) { return changes; }
- }
- return null; }
+  /**
+   * Asks all other nodes. A gap is costly, and a replica that has just loaded a snapshot has less
+   * than its peers.
+   */
+  private @Nullable GroupChanges readElsewhere(ShardRequest request) {
+    for (Cluster.Member member : groups.first().replication().cluster().lastReported()) {
+      if (member.responds()
+          && !member.id().equals(groups.shardClient().nodeId())
+          && groups.shardClient().sendToNode(member.address(), request, OTHER_NODE_TIMEOUT).join()
+              instanceof ShardResponse.Changed(GroupChanges changes, _)
+          && changes != null) {
+        return changes;
+      }
+    }
+    return null;
+  }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.application.shard.routing;
 
-import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.KeyValueStore;
@@ -19,6 +18,7 @@ import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.ownership.ShardOwnership;
@@ -276,14 +276,17 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
         .whenCurrent(
             () ->
                 CompletableFuture.supplyAsync(
-                    () ->
-                        changes(request),
-                    groups.environment().scheduler().disk()),
+                    () -> changes(request), groups.environment().scheduler().disk()),
             why -> new ShardResponse.Changed(null, why));
   }
 
-private ShardResponse.Changed changes(ShardRequest.ReadChanges request) {
- try { return new ShardResponse.Changed(group.changesAfter(id, request.after(), request.bytesMax()), null); }
- catch (UnreadableValueException e) { // otherwise the value is damaged, or has left the history
- return new ShardResponse.Changed(null, e.isPassing() ? Refusal.OVERLOADED : null); } }
+  private ShardResponse.Changed changes(ShardRequest.ReadChanges request) {
+    try {
+      return new ShardResponse.Changed(
+          group.changesAfter(id, request.after(), request.bytesMax()), null);
+    } catch (
+        UnreadableValueException e) { // otherwise the value is damaged, or has left the history
+      return new ShardResponse.Changed(null, e.isPassing() ? Refusal.OVERLOADED : null);
+    }
+  }
 }

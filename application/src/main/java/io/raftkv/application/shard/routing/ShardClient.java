@@ -125,10 +125,14 @@ public final class ShardClient {
   /** Sends the request to the node at the address, without failover. */
   public CompletableFuture<ShardResponse> sendToNode(
       String address, Shard shard, ShardRequest.Body request, Duration timeout) {
-    return sendToNode(address, new ShardRequest(shard.id(), request), timeout); }
+    return sendToNode(address, new ShardRequest(shard.id(), request), timeout);
+  }
 
-/** Works as the other method, for any group. */
-public CompletableFuture<ShardResponse> sendToNode(String address, ShardRequest request, Duration timeout) { return transport.send(address, request, timeout); }
+  /** Works as the other method, for any group. */
+  public CompletableFuture<ShardResponse> sendToNode(
+      String address, ShardRequest request, Duration timeout) {
+    return transport.send(address, request, timeout);
+  }
 
   /** One request on its way from node to node. */
   private final class RemoteCall {

@@ -1,53 +1,55 @@
 package io.raftkv.simulation.cluster;
 
-import io.raftkv.application.port.changelog.ChangeCodec;
-import io.raftkv.application.port.Environment;
-import io.raftkv.simulation.engine.SimulatedProcess;
-import io.raftkv.application.api.admin.Cluster;
-import io.raftkv.application.archive.Archiver;
-import io.raftkv.domain.key.KeyRange;
-import io.raftkv.application.port.backup.Decryptor;
-import io.raftkv.domain.mvcc.Retention;
-import io.raftkv.application.backup.BackupSchedule;
-import io.raftkv.domain.mvcc.VersionedValue;
-import io.raftkv.application.backup.StoreBackups;
-import io.raftkv.domain.changelog.KeyWrite;
-import io.raftkv.application.archive.ArchiveCatalog;
 import io.raftkv.adapters.storage.codec.ChangeLogCodec;
-import io.raftkv.simulation.model.PrefixRules;
-import java.io.InputStream;
 import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
-import io.raftkv.application.archive.ArchiveSource;
-import io.raftkv.simulation.engine.Simulator;
-import java.util.List;
-import java.util.Optional;
-import io.raftkv.testkit.backup.MemoryBackupStore;
-import java.util.OptionalLong;
-import io.raftkv.application.backup.StoreIdentity;
-import java.io.IOException;
-import io.raftkv.application.group.Group;
-import io.raftkv.simulation.engine.RareEvent;
-import io.raftkv.application.port.backup.BackupObserver;
-import java.util.Map;
-import io.raftkv.application.port.changelog.ChangeSource;
-import io.raftkv.simulation.log.StoredSnapshot;
-import java.io.OutputStream;
-import io.raftkv.application.archive.RestorePoints;
+import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.archive.Archive;
-import io.raftkv.domain.key.Key;
-import io.raftkv.application.port.backup.BackupFormat;
-import java.time.Duration;
-import java.util.TreeMap;
-import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.ChangeListener;
-import io.raftkv.application.port.backup.BackupStore;
-import io.raftkv.domain.shard.TransferredKey;
-import io.raftkv.application.port.log.ReplicatedState;
-import java.time.Instant;
-import io.raftkv.application.backup.RetentionPolicy;
+import io.raftkv.application.archive.ArchiveCatalog;
+import io.raftkv.application.archive.ArchiveSource;
+import io.raftkv.application.archive.Archiver;
 import io.raftkv.application.archive.Replay;
+import io.raftkv.application.archive.RestorePoints;
+import io.raftkv.application.backup.BackupSchedule;
+import io.raftkv.application.backup.RetentionPolicy;
+import io.raftkv.application.backup.StoreBackups;
+import io.raftkv.application.backup.StoreIdentity;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.port.Environment;
+import io.raftkv.application.port.backup.BackupFormat;
+import io.raftkv.application.port.backup.BackupObserver;
+import io.raftkv.application.port.backup.BackupStore;
+import io.raftkv.application.port.backup.Decryptor;
+import io.raftkv.application.port.changelog.ChangeCodec;
+import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.shard.TransferredKey;
+import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.state.StateMachine;
+import io.raftkv.simulation.engine.RareEvent;
+import io.raftkv.simulation.engine.SimulatedProcess;
+import io.raftkv.simulation.engine.Simulator;
+import io.raftkv.simulation.log.StoredSnapshot;
+import io.raftkv.simulation.model.PrefixRules;
+import io.raftkv.testkit.backup.MemoryBackupStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 
-/** The continuous backup of a cluster. Each moment that it restores must be a state that existed. */
+/**
+ * The continuous backup of a cluster. Each moment that it restores must be a state that existed.
+ */
 public final class ContinuousBackup {
   private static final ChangeCodec CODEC = new ChangeLogCodec();
   private static final Decryptor PLAIN = (stored, _) -> stored;
@@ -60,19 +62,38 @@ public final class ContinuousBackup {
   private boolean hasFaults = true;
 
   private record PlainFormat() implements BackupFormat {
-    @Override public Encryption encryption() { return Encryption.NONE; }
+    @Override
+    public Encryption encryption() {
+      return Encryption.NONE;
+    }
 
-    @Override public void write(InputStream snapshot, OutputStream out) throws IOException { snapshot.transferTo(out); }
+    @Override
+    public void write(InputStream snapshot, OutputStream out) throws IOException {
+      snapshot.transferTo(out);
+    }
   }
 
   private record Unobserved() implements BackupObserver {
-    @Override public void found(Optional<Instant> newest, int count) {}
-    @Override public void advanced(long bytes) {}
-    @Override public void kept(String name, long bytes, Duration took) {}
-    @Override public void removed(int count) {}
-    @Override public void spared(int count) {}
-    @Override public void refused(String why) {}
-    @Override public void failed(IOException error) {}
+    @Override
+    public void found(Optional<Instant> newest, int count) {}
+
+    @Override
+    public void advanced(long bytes) {}
+
+    @Override
+    public void kept(String name, long bytes, Duration took) {}
+
+    @Override
+    public void removed(int count) {}
+
+    @Override
+    public void spared(int count) {}
+
+    @Override
+    public void refused(String why) {}
+
+    @Override
+    public void failed(IOException error) {}
   }
 
   /** Switches the backup on, in a cluster that has not started yet. */
@@ -91,19 +112,56 @@ public final class ContinuousBackup {
     Cluster members = first.replication().cluster();
     BackupStore bucket = new SimulatedBucket(files, server.process(), () -> hasFaults);
     ArchiveCatalog catalog = new ArchiveCatalog(bucket, CODEC, window, first.replication().clock());
-    StoreIdentity identity = new StoreIdentity(() -> first.stateMachine().view().storeId(), first.commit()::submit, environment.secureRandom());
-    BackupSchedule schedule = new BackupSchedule(new StoreBackups(bucket, new PlainFormat(), server.snapshots(), new RetentionPolicy(1, 0), environment, identity, catalog), Duration.ofSeconds(25), environment, members::leads, new Unobserved(), IOException::toString);
-    Archiver archiver = new Archiver(catalog, server.changeLog(), out -> out, schedule, () -> members.leads() ? OptionalLong.of(first.replication().leaderTerm().current()) : OptionalLong.empty(), environment, server::log, IOException::toString);
+    StoreIdentity identity =
+        new StoreIdentity(
+            () -> first.stateMachine().view().storeId(),
+            first.commit()::submit,
+            environment.secureRandom());
+    BackupSchedule schedule =
+        new BackupSchedule(
+            new StoreBackups(
+                bucket,
+                new PlainFormat(),
+                server.snapshots(),
+                new RetentionPolicy(1, 0),
+                environment,
+                identity,
+                catalog),
+            Duration.ofSeconds(25),
+            environment,
+            members::leads,
+            new Unobserved(),
+            IOException::toString);
+    Archiver archiver =
+        new Archiver(
+            catalog,
+            server.changeLog(),
+            out -> out,
+            schedule,
+            () ->
+                members.leads()
+                    ? OptionalLong.of(first.replication().leaderTerm().current())
+                    : OptionalLong.empty(),
+            environment,
+            server::log,
+            IOException::toString);
     server.repeat(Duration.ofMillis(500), () -> schedule.takeIfDue(true));
     server.repeat(Archiver.PERIOD, archiver::run);
   }
 
-  public void stopFaults() { hasFaults = false; }
+  public void stopFaults() {
+    hasFaults = false;
+  }
 
   /** Returns the backup as the other site of a standby's server. */
   ChangeSource source(SimulatedProcess process) {
     simulator.count(RareEvent.STANDBY_BEHIND_BUCKET);
-    return new ArchiveSource(new SimulatedBucket(files, process, () -> hasFaults), CODEC, PLAIN, SnapshotContents::load, process::nanoTime);
+    return new ArchiveSource(
+        new SimulatedBucket(files, process, () -> hasFaults),
+        CODEC,
+        PLAIN,
+        SnapshotContents::load,
+        process::nanoTime);
   }
 
   private void checkRandomMoment() {
@@ -113,18 +171,28 @@ public final class ContinuousBackup {
         simulator.countIf(points.spans().size() > 1, RareEvent.CONTINUOUS_BACKUP_HAS_GAP);
         if (!points.spans().isEmpty()) {
           RestorePoints.Span span = simulator.random().pick(points.spans());
-          simulator.check(span.gap() == null || !span.gap().contains("is missing"), () -> "a chain is broken: " + span.gap());
-          checkMoment(points, span, simulator.random().nextLong(span.fromMillis(), span.toMillis() + 1));
+          simulator.check(
+              span.gap() == null || !span.gap().contains("is missing"),
+              () -> "a chain is broken: " + span.gap());
+          checkMoment(
+              points, span, simulator.random().nextLong(span.fromMillis(), span.toMillis() + 1));
         }
       }
-    } catch (IOException e) { simulator.fail(e); }
+    } catch (IOException e) {
+      simulator.fail(e);
+    }
   }
 
-  private void checkMoment(RestorePoints points, RestorePoints.Span span, long millis) throws IOException {
+  private void checkMoment(RestorePoints points, RestorePoints.Span span, long millis)
+      throws IOException {
     Replay replay;
-    try { replay = points.toTime(millis); } catch (IOException e) {
+    try {
+      replay = points.toTime(millis);
+    } catch (IOException e) {
       // The first backup of a span may have a write that another clock has dated later.
-      simulator.check(millis - span.fromMillis() <= 2L * cluster.settings().clockErrorMillis(), () -> e + " in " + span);
+      simulator.check(
+          millis - span.fromMillis() <= 2L * cluster.settings().clockErrorMillis(),
+          () -> e + " in " + span);
       return;
     }
     simulator.count(RareEvent.MOMENT_RESTORED);
@@ -133,29 +201,60 @@ public final class ContinuousBackup {
 
   private Map<Key, VersionedValue> restore(Replay replay) throws IOException {
     StateMachine base = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
-    try (InputStream in = files.read(replay.base().name().text())) { StoredSnapshot.of(in.readAllBytes()).installInto(ReplicatedState.of(base)); }
+    try (InputStream in = files.read(replay.base().name().text())) {
+      StoredSnapshot.of(in.readAllBytes()).installInto(ReplicatedState.of(base));
+    }
     Map<Key, VersionedValue> keys = new TreeMap<>();
-    base.keySpace().scan(KeyRange.ALL, Long.MAX_VALUE, false, entry -> keys.put(entry.key(), entry.versioned()) == null);
+    base.keySpace()
+        .scan(
+            KeyRange.ALL,
+            Long.MAX_VALUE,
+            false,
+            entry -> keys.put(entry.key(), entry.versioned()) == null);
     long[] revision = {base.view().revision()};
-    replay.run(PLAIN, record -> {
-      revision[0] = record.end().revision();
-      for (KeyWrite write : record.keys()) {
-        TransferredKey.Content now = write.content();
-        keys.compute(write.key(), (_, _) -> now == null ? null : VersionedValue.copy(now.value(), now.version(), now.createRevision(), now.modRevision(), now.deadlineMillis(), now.lease()));
-      }
-    });
+    replay.run(
+        PLAIN,
+        record -> {
+          revision[0] = record.end().revision();
+          for (KeyWrite write : record.keys()) {
+            TransferredKey.Content now = write.content();
+            keys.compute(
+                write.key(),
+                (_, _) ->
+                    now == null
+                        ? null
+                        : VersionedValue.copy(
+                            now.value(),
+                            now.version(),
+                            now.createRevision(),
+                            now.modRevision(),
+                            now.deadlineMillis(),
+                            now.lease()));
+          }
+        });
     rules.check(keys, replay.millis(), "a restored moment");
-    if (cluster.first().ownership().isUndivided()) { rules.checkAt(revision[0], keys, "a restored moment"); }
+    if (cluster.first().ownership().isUndivided()) {
+      rules.checkAt(revision[0], keys, "a restored moment");
+    }
     return keys;
   }
 
   /** Returns why the backup does not yet restore a cluster that is at rest. */
   public Optional<String> missing() {
     try {
-      RestorePoints points = new RestorePoints(Archive.of(files, CODEC, cluster.first().view().storeId()), PLAIN);
-      return contents(restore(points.toLatest())).equals(contents(cluster.keys())) ? Optional.empty() : Optional.of("the continuous backup has other keys");
-    } catch (IOException e) { return Optional.of(e.toString()); }
+      RestorePoints points =
+          new RestorePoints(Archive.of(files, CODEC, cluster.first().view().storeId()), PLAIN);
+      return contents(restore(points.toLatest())).equals(contents(cluster.keys()))
+          ? Optional.empty()
+          : Optional.of("the continuous backup has other keys");
+    } catch (IOException e) {
+      return Optional.of(e.toString());
+    }
   }
 
-  private static List<TransferredKey> contents(Map<Key, VersionedValue> keys) { return keys.entrySet().stream().map(key -> new TransferredKey(key.getKey(), key.getValue().content())).toList(); }
+  private static List<TransferredKey> contents(Map<Key, VersionedValue> keys) {
+    return keys.entrySet().stream()
+        .map(key -> new TransferredKey(key.getKey(), key.getValue().content()))
+        .toList();
+  }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.simulation.cluster;
 
-import java.util.Objects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -33,6 +32,7 @@ import io.raftkv.testkit.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -160,19 +160,22 @@ class PromotionTest {
           });
     }
 
-    void cut() { west.nodes().forEach(from -> east.nodes().forEach(to -> east.network().cut(from.name(), to.name()))); }
+    void cut() {
+      west.nodes()
+          .forEach(from -> east.nodes().forEach(to -> east.network().cut(from.name(), to.name())));
+    }
 
-/** Ends a cut after the primary has dropped the history that the standby needs. */
-void reconnectWithGap() {
- var _ = submit(east, put("gap", 0));
- rest();
- var _ = submit(east, new Command.Compact(east.first().view().revision()));
- east.network().reconnect();
- rest();
- assertTrue(simulator.counts().containsKey(RareEvent.STANDBY_FELL_BEHIND));
-}
+    /** Ends a cut after the primary has dropped the history that the standby needs. */
+    void reconnectWithGap() {
+      var _ = submit(east, put("gap", 0));
+      rest();
+      var _ = submit(east, new Command.Compact(east.first().view().revision()));
+      east.network().reconnect();
+      rest();
+      assertTrue(simulator.counts().containsKey(RareEvent.STANDBY_FELL_BEHIND));
+    }
 
-void split() {
+    void split() {
       east.servers()
           .getFirst()
           .shards()
@@ -239,7 +242,9 @@ void split() {
     new Sites(1, true)
         .play(
             sites -> {
-              sites.hasOnePrimary = false; sites.cut(); long cutMillis = sites.simulator.millis();
+              sites.hasOnePrimary = false;
+              sites.cut();
+              long cutMillis = sites.simulator.millis();
               sites.operator.sleep(CALM);
               assertInstanceOf(
                   Standby.Reply.Failed.class, once(sites.west, standby -> standby.promote(false)));
@@ -335,44 +340,91 @@ void split() {
             });
   }
 
-@Test void aCopyThatChangesKeysTakesANewRevision() {
- new Sites(1, true).play(sites -> {
-  sites.split(); sites.rest();
-  Server server = sites.east.servers().getFirst();
-  for (int i = 0; i < 40; i++) {
-   KvRequest.Put put = new KvRequest.Put(put(i % 2 == 0 ? "s" : "a", 0), null);
-   var _ = server.serve(SimulatedUser.ADMIN, Action.WRITE_KEYS, put::toString, granted -> granted.store().execute(put)).join();
+  @Test
+  void aCopyThatChangesKeysTakesANewRevision() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.split();
+              sites.rest();
+              Server server = sites.east.servers().getFirst();
+              for (int i = 0; i < 40; i++) {
+                KvRequest.Put put = new KvRequest.Put(put(i % 2 == 0 ? "s" : "a", 0), null);
+                var _ =
+                    server
+                        .serve(
+                            SimulatedUser.ADMIN,
+                            Action.WRITE_KEYS,
+                            put::toString,
+                            granted -> granted.store().execute(put))
+                        .join();
+              }
+              sites.rest();
+              long before = sites.west.first().view().revision();
+              sites.cut();
+              var _ = submit(sites.east, put("a", 0));
+              sites.reconnectWithGap();
+
+              assertEquals(before + 1, sites.west.first().history().floor());
+              assertEquals(
+                  before + 1,
+                  Objects.requireNonNull(sites.west.keys().get(Key.of("a"))).modRevision());
+            });
   }
-  sites.rest();
-  long before = sites.west.first().view().revision();
-  sites.cut();
-  var _ = submit(sites.east, put("a", 0));
-  sites.reconnectWithGap();
 
-  assertEquals(before + 1, sites.west.first().history().floor());
-  assertEquals(before + 1, Objects.requireNonNull(sites.west.keys().get(Key.of("a"))).modRevision());
- }); }
+  @Test
+  void aCopyEndsAlthoughOldAndNewKeysDoNotFitTogether() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.rest();
+              sites
+                  .west
+                  .servers()
+                  .forEach(
+                      server ->
+                          server
+                              .process()
+                              .every(
+                                  Duration.ofMillis(1),
+                                  () -> server.first().store().limit(450_000)));
+              Value large = Value.wrap(new byte[4_000]);
+              LongStream.range(0, 100)
+                  .forEach(
+                      i ->
+                          submit(
+                              sites.east,
+                              new Command.Put(Key.of("z" + i), large, 0, Precondition.NONE)));
+              sites.operator.sleep(CALM);
+              sites.cut();
+              LongStream.range(0, 100)
+                  .forEach(
+                      i ->
+                          submit(
+                              sites.east,
+                              new Command.Batch(
+                                  List.of(
+                                      new Command.Delete(Key.of("z" + i), Precondition.NONE),
+                                      new Command.Put(
+                                          Key.of("b" + i), large, 0, Precondition.NONE)))));
+              sites.reconnectWithGap();
 
-@Test void aCopyEndsAlthoughOldAndNewKeysDoNotFitTogether() {
- new Sites(1, true).play(sites -> {
-  sites.rest();
-  sites.west.servers().forEach(server -> server.process().every(Duration.ofMillis(1), () -> server.first().store().limit(450_000)));
-  Value large = Value.wrap(new byte[4_000]);
-  LongStream.range(0, 100).forEach(i -> submit(sites.east, new Command.Put(Key.of("z" + i), large, 0, Precondition.NONE)));
-  sites.operator.sleep(CALM);
-  sites.cut();
-  LongStream.range(0, 100).forEach(i -> submit(sites.east, new Command.Batch(List.of(new Command.Delete(Key.of("z" + i), Precondition.NONE), new Command.Put(Key.of("b" + i), large, 0, Precondition.NONE)))));
-  sites.reconnectWithGap();
+              assertEquals(contents(sites.east), contents(sites.west));
+            });
+  }
 
-  assertEquals(contents(sites.east), contents(sites.west));
- }); }
-
-@Test void aPrimaryFollowsNeitherItsStandbyNorItsPredecessor() {
- new Sites(1, true).play(sites -> {
-  sites.rest();
-  assertInstanceOf(Standby.Reply.Rejected.class, once(sites.east, standby -> standby.follow(true)));
-  sites.split();
-  sites.switchTo(sites.west);
-  assertInstanceOf(Standby.Reply.Rejected.class, once(sites.west, standby -> standby.follow(true)));
- }); }
+  @Test
+  void aPrimaryFollowsNeitherItsStandbyNorItsPredecessor() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.rest();
+              assertInstanceOf(
+                  Standby.Reply.Rejected.class, once(sites.east, standby -> standby.follow(true)));
+              sites.split();
+              sites.switchTo(sites.west);
+              assertInstanceOf(
+                  Standby.Reply.Rejected.class, once(sites.west, standby -> standby.follow(true)));
+            });
+  }
 }

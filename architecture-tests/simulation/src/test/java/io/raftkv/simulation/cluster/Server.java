@@ -193,8 +193,7 @@ public final class Server implements ReplicaFactory {
     return cluster.group(shard).removalCheck(process);
   }
 
-  void log(
-      ServerLog.Level level, Class<?> source, String message, @Nullable Throwable cause) {
+  void log(ServerLog.Level level, Class<?> source, String message, @Nullable Throwable cause) {
     note(level + " " + source.getSimpleName() + ": " + message);
     if (cause != null) {
       process.simulator().fail(cause);
@@ -218,7 +217,8 @@ public final class Server implements ReplicaFactory {
     first.watches().start();
     startGroupTasks();
     startShardTasks();
-    process.start(this::joinWhileNoMember); cluster.started(this);
+    process.start(this::joinWhileNoMember);
+    cluster.started(this);
     if (cluster.otherSite(process) != null) {
       repeat(StandbyFollower.PERIOD, follower::run);
     }

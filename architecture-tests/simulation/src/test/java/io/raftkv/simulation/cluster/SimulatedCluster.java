@@ -1,6 +1,5 @@
 package io.raftkv.simulation.cluster;
 
-import java.util.function.Consumer;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.domain.key.Key;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,8 @@ public final class SimulatedCluster {
   private final Network network;
   private final SortedMap<String, Node> nodes = new TreeMap<>();
   private final SortedMap<Long, SimulatedGroup> groups = new TreeMap<>();
-  private final CommitObserver observer; private Consumer<Server> onStart = _ -> {};
+  private final CommitObserver observer;
+  private Consumer<Server> onStart = _ -> {};
   private @Nullable Function<SimulatedProcess, ChangeSource> otherSite;
 
   /** Creates nodes with empty disks, which are down. */
@@ -141,11 +142,15 @@ public final class SimulatedCluster {
   }
 
   /** Gives further tasks to the servers that start from now on. */
-void onStart(Consumer<Server> tasks) { onStart = tasks; }
+  void onStart(Consumer<Server> tasks) {
+    onStart = tasks;
+  }
 
-void started(Server server) { onStart.accept(server); }
+  void started(Server server) {
+    onStart.accept(server);
+  }
 
-/** Names the other site for the servers that start from now on. */
+  /** Names the other site for the servers that start from now on. */
   void connectTo(Function<SimulatedProcess, ChangeSource> site) {
     otherSite = site;
   }

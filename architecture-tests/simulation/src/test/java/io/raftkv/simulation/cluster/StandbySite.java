@@ -1,7 +1,5 @@
 package io.raftkv.simulation.cluster;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.command.Command;
@@ -18,9 +16,11 @@ import io.raftkv.simulation.engine.SimulatedProcess;
 import io.raftkv.simulation.engine.Simulator;
 import io.raftkv.simulation.log.CommitObserver;
 import io.raftkv.simulation.model.PrefixRules;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A second cluster with faults of its own, which follows the first one and must always be a prefix
@@ -33,8 +33,10 @@ public final class StandbySite implements CommitObserver {
   private final FaultInjector faults;
   private final PrefixRules rules;
 
-/** The leases from backups with shards, which may have ended before. They stay until a promotion. */
-private final Set<Long> copiedLeases = new HashSet<>();
+  /**
+   * The leases from backups with shards, which may have ended before. They stay until a promotion.
+   */
+  private final Set<Long> copiedLeases = new HashSet<>();
 
   public StandbySite(SimulatedCluster primary, PrefixRules rules, ContinuousBackup backup) {
     this.primary = primary;
@@ -42,7 +44,10 @@ private final Set<Long> copiedLeases = new HashSet<>();
     this.rules = rules;
     this.cluster = new SimulatedCluster(simulator, primary.settings().ofStandby(), this, "s");
     this.faults = new FaultInjector(cluster);
-    cluster.connectTo(simulator.random().chance(0.3) ? backup::source : process -> new SimulatedPeerSite(process, primary));
+    cluster.connectTo(
+        simulator.random().chance(0.3)
+            ? backup::source
+            : process -> new SimulatedPeerSite(process, primary));
   }
 
   /** Starts the cluster, and tells it to follow after a while. Does not block. */
@@ -65,7 +70,11 @@ private final Set<Long> copiedLeases = new HashSet<>();
 
   @Override
   public void committed(long group, LogEntry entry, List<Outcome> outcomes) {
-    for (Command command : entry.batch().commands()) { if (command instanceof Command.StandbyOp(StandbyCommand.Advance(_, _, StandbyCommand.Copy _)) && !primary.first().ownership().isUndivided()) { cluster.first().leases().all().forEach(lease -> copiedLeases.add(lease.id())); }
+    for (Command command : entry.batch().commands()) {
+      if (command instanceof Command.StandbyOp(StandbyCommand.Advance(_, _, StandbyCommand.Copy _))
+          && !primary.first().ownership().isUndivided()) {
+        cluster.first().leases().all().forEach(lease -> copiedLeases.add(lease.id()));
+      }
 
       if (command
           instanceof
@@ -105,7 +114,10 @@ private final Set<Long> copiedLeases = new HashSet<>();
     if (!state.authState().entries().equals(primary.first().authState().entries())) {
       return Optional.of("the standby has other users");
     }
-    return state.leases().all().stream().filter(lease -> !copiedLeases.contains(lease.id())).findFirst().map(lease -> "the standby keeps " + lease);
+    return state.leases().all().stream()
+        .filter(lease -> !copiedLeases.contains(lease.id()))
+        .findFirst()
+        .map(lease -> "the standby keeps " + lease);
   }
 
   private static List<Map.Entry<Key, Value>> values(SimulatedCluster of) {

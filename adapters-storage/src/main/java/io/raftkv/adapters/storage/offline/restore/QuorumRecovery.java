@@ -1,6 +1,5 @@
 package io.raftkv.adapters.storage.offline.restore;
 
-import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
@@ -14,6 +13,7 @@ import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.OfflineMember;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.standby.StandbyState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -170,9 +170,15 @@ public final class QuorumRecovery {
           yield refused(
               "the store has shards, and one node may lack some: run raftkv recover --to-backup FILE with the data folders of all nodes that are left, and restore that file");
         }
-        if (state.role().is(StandbyState.Role.COPYING)) { yield refused("this standby was copying its primary, so its keys are incomplete: let a new cluster follow"); }
-if (state.role().refusesWrites()) { notes.add("this was a standby or demoted; the recovered store takes writes, so demote the other site"); }
-Report report =
+        if (state.role().is(StandbyState.Role.COPYING)) {
+          yield refused(
+              "this standby was copying its primary, so its keys are incomplete: let a new cluster follow");
+        }
+        if (state.role().refusesWrites()) {
+          notes.add(
+              "this was a standby or demoted; the recovered store takes writes, so demote the other site");
+        }
+        Report report =
             new Report(
                 identity,
                 covered,

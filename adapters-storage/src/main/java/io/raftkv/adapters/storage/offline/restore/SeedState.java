@@ -1,6 +1,5 @@
 package io.raftkv.adapters.storage.offline.restore;
 
-import io.raftkv.domain.state.StandbyRole;
 import io.raftkv.adapters.storage.recovery.RecoveryTarget;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
@@ -15,6 +14,7 @@ import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.state.StandbyRole;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 
@@ -46,9 +46,11 @@ final class SeedState {
     return machine.ownership();
   }
 
-  StandbyRole role() { return machine.role(); }
+  StandbyRole role() {
+    return machine.role();
+  }
 
-AppliedState view() {
+  AppliedState view() {
     return machine.view();
   }
 

@@ -1,7 +1,5 @@
 package io.raftkv.adapters.storage.offline.restore;
 
-import io.raftkv.domain.standby.StandbyCommand;
-import io.raftkv.domain.command.CommandBatch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -17,11 +15,13 @@ import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.log.OfflineMember;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateImage;
+import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import java.io.Closeable;
@@ -258,12 +258,24 @@ final class QuorumRecoveryTest {
     }
   }
 
-private void snapshotAfter(StandbyCommand command) throws IOException {
- StateMachine machine = stateAt(9);
- machine.apply(new LogEntry(TERM, 10, new CommandBatch(1, List.of(new Command.StandbyOp(command)))));
- try (StateImage image = machine.image()) { var _ = snapshots().write(image, 5); } }
+  private void snapshotAfter(StandbyCommand command) throws IOException {
+    StateMachine machine = stateAt(9);
+    machine.apply(
+        new LogEntry(TERM, 10, new CommandBatch(1, List.of(new Command.StandbyOp(command)))));
+    try (StateImage image = machine.image()) {
+      var _ = snapshots().write(image, 5);
+    }
+  }
 
-@Test void aStandbyThatWasCopyingIsRefused() throws IOException { snapshotAfter(new StandbyCommand.Follow(5, 1, true)); assertTrue(refused().contains("incomplete")); }
+  @Test
+  void aStandbyThatWasCopyingIsRefused() throws IOException {
+    snapshotAfter(new StandbyCommand.Follow(5, 1, true));
+    assertTrue(refused().contains("incomplete"));
+  }
 
-@Test void aDemotedStoreGetsAWarning() throws IOException { snapshotAfter(new StandbyCommand.Demote(5)); assertTrue(recovered(true).report().notes().getFirst().contains("demote the other site")); }
+  @Test
+  void aDemotedStoreGetsAWarning() throws IOException {
+    snapshotAfter(new StandbyCommand.Demote(5));
+    assertTrue(recovered(true).report().notes().getFirst().contains("demote the other site"));
+  }
 }
