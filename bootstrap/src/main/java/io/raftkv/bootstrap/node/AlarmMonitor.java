@@ -98,7 +98,7 @@ final class AlarmMonitor {
     if (groups.first().store().isOpen()) { // while the log is replayed, the size is one of the past
       rules.store(statistics, ShardedStatistics.refusedForRoom(groups));
     }
-    rules.disk(freeBytes, disk == null ? -1 : disk.sizeBytes());
+    rules.disk(freeBytes, disk == null || freeBytes < 0 ? -1 : disk.sizeBytes());
     rules.diskFull(groups.first().isDiskFull());
     rules.connections(connections.warning());
     tls.expiresAt().ifPresent(end -> rules.certificate(end, clock.instant()));

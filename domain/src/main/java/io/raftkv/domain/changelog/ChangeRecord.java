@@ -1,5 +1,6 @@
 package io.raftkv.domain.changelog;
 
+import io.raftkv.domain.key.StoredValue;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -54,5 +55,14 @@ public record ChangeRecord(
       bytes += event.approximateBytes();
     }
     return bytes;
+  }
+
+  ChangeRecord inMemory() {
+    for (KeyWrite write : keys) {
+      if (write.content() != null && write.content().value() instanceof StoredValue) {
+        return withKeys(keys.stream().map(KeyWrite::inMemory).toList());
+      }
+    }
+    return this;
   }
 }

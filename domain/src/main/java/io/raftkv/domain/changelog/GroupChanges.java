@@ -25,8 +25,6 @@ public record GroupChanges(
   }
 
   private static List<ChangeRecord> inMemory(List<ChangeRecord> records) {
-    return records.stream()
-        .map(record -> record.withKeys(record.keys().stream().map(KeyWrite::inMemory).toList()))
-        .toList();
+    return records.stream().map(ChangeRecord::inMemory).toList();
   }
 }

@@ -10,7 +10,11 @@ import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.shard.RangeTransfer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +35,11 @@ final class ChangeJournal {
   private static final int ENTRY_BYTES = 160;
 
   /**
+   * The reads that count as recent: those of some seconds, by a standby and a continuous backup.
+   */
+  private static final int RECENT_READS = 16;
+
+  /**
    * The time for which readers still get a change that has left the history, if another eighth
    * holds it.
    */
@@ -44,6 +53,9 @@ final class ChangeJournal {
   private final NavigableMap<Long, ChangeRecord> dropped = new TreeMap<>();
   private final Map<UUID, Long> prepared = new HashMap<>();
   private final List<ChangeEvent> events = new ArrayList<>(); // of the current command
+  private final Deque<Long> recentReads =
+      new ArrayDeque<>(); // the revisions after which they began
+  private long oldestRead = Long.MAX_VALUE;
   private ChangeCursor floor;
   private long revision;
   private long lastMillis;
@@ -66,6 +78,12 @@ final class ChangeJournal {
     this.history = history;
     this.floor = from;
     this.revision = from.revision();
+    history.onEviction(
+        evicted -> {
+          if (evicted.revision() > oldestRead) {
+            keepIfRecent(evicted);
+          }
+        });
   }
 
   /** Notes an effect of the current command. */
@@ -175,7 +193,7 @@ final class ChangeJournal {
    */
   @Nullable GroupChanges read(
       long group, ChangeCursor from, long bytesMax, ChangeCursor now, ChangeBatch.End atEnd) {
-    history.onEviction(this::keepIfRecent); // a replica without readers saves that work
+    noteRead(from.revision());
     long lastAt = millisOf(from.revision());
     if (!from.covers(floor)
         || !now.covers(from)
@@ -201,6 +219,14 @@ final class ChangeJournal {
       at = at.max(record.end());
     }
     return new GroupChanges(records, at.max(now), atEnd, List.of());
+  }
+
+  private void noteRead(long after) {
+    if (recentReads.size() == RECENT_READS) {
+      recentReads.remove();
+    }
+    recentReads.add(after);
+    oldestRead = Collections.min(recentReads);
   }
 
   private @Nullable Entry after(ChangeCursor place) {
@@ -250,12 +276,14 @@ final class ChangeJournal {
   }
 
   private static ChangeRecord record(Changes changes) {
+    KeyWrite[] keys = new KeyWrite[changes.changes().size()];
+    Arrays.setAll(keys, i -> write(changes.changes().get(i)));
     return new ChangeRecord(
         0,
         new ChangeCursor(changes.revision(), changes.atMillis(), changes.index(), 0),
         changes.atMillis(),
         changes.author(),
-        changes.changes().stream().map(ChangeJournal::write).toList(),
+        List.of(keys),
         List.of());
   }
 

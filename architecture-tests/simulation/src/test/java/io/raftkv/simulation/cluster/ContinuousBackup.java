@@ -5,6 +5,7 @@ import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.archive.Archive;
 import io.raftkv.application.archive.ArchiveCatalog;
+import io.raftkv.application.archive.ArchiveCleaner;
 import io.raftkv.application.archive.ArchiveSource;
 import io.raftkv.application.archive.Archiver;
 import io.raftkv.application.archive.Replay;
@@ -147,6 +148,7 @@ public final class ContinuousBackup {
             IOException::toString);
     server.repeat(Duration.ofMillis(500), () -> schedule.takeIfDue(true));
     server.repeat(Archiver.PERIOD, archiver::run);
+    server.repeat(ArchiveCleaner.PERIOD, archiver.newCleaner()::run);
   }
 
   public void stopFaults() {

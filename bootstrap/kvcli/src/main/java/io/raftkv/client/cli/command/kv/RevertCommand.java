@@ -31,8 +31,6 @@ public final class RevertCommand implements Runnable {
   /** The number of keys that a plan shows, except in a dry run. */
   private static final int SHOWN_MAX = 20;
 
-  private static final int ANSWER_CHARS_MAX = 100;
-
   private final CliContext cli;
 
   @Parameters(paramLabel = "PREFIX", description = "revert the keys that begin with this text")
@@ -192,27 +190,8 @@ public final class RevertCommand implements Runnable {
 
   private void confirm() {
     cli.out().flush();
-    if (yes) {
-      return;
-    }
-    cli.err().print("Revert these keys? [y/N] ");
-    cli.err().flush();
-    if (!answer().strip().matches("(?i)y|yes")) {
-      throw new CliException(CliException.REFUSED, "nothing was changed; answer y, or give --yes");
-    }
-  }
-
-  private String answer() {
-    StringBuilder line = new StringBuilder();
-    try {
-      for (int next = cli.in().read();
-          next >= 0 && next != '\n' && line.length() < ANSWER_CHARS_MAX;
-          next = cli.in().read()) {
-        line.append((char) next);
-      }
-      return line.toString();
-    } catch (IOException _) {
-      return ""; // a closed input has not agreed
+    if (!yes) {
+      cli.confirm("Revert these keys?");
     }
   }
 
