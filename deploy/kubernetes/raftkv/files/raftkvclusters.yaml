@@ -373,7 +373,7 @@ spec:
                       message: set either to or toRevision
                     - rule: >-
                         !(has(self.to) || has(self.toRevision)) ||
-                        (self.from != '' && !self.from.endsWith('.rkv') && !self.from.endsWith('.age'))
+                        (self.from != '' && !self.from.endsWith('.rkv') && !self.from.endsWith('.age') && !self.from.endsWith('.enc'))
                       message: to and toRevision need the folder or bucket in from, without the name of a backup
                     # The first restored nodes may back up to the same place while another node still restores.
                     - rule: "!(has(self.to) || has(self.toRevision)) || self.store != ''"

@@ -5,6 +5,7 @@ import io.raftkv.application.backup.BackupName;
 import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.port.changelog.ChangeCodec;
 import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.command.CommandBatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -46,7 +47,7 @@ public record ArchiveCatalog(
     List<Chain> chains = archive.chains();
     List<BackupName> needed = new ArrayList<>();
     for (Chain chain : chains) {
-      if (chain.equals(chains.getLast()) || !hasExpired(chain)) {
+      if (!hasExpired(archive, chain, chains)) {
         Set<Long> parts = new HashSet<>();
         for (BaseBackup backup : inWindow(archive, chain)) {
           if (parts.add(backup.storedMillis() / Math.max(1, window.toMillis() / WINDOW_PARTS))) {
@@ -62,9 +63,21 @@ public record ArchiveCatalog(
     return clock.millis() - window.toMillis();
   }
 
-  private boolean hasExpired(Chain chain) throws IOException {
-    ChangeFile last = chain.last();
-    return last == null || last.millis() < windowStart();
+  /**
+   * Returns whether the chain has left the window, and a later one can be restored in its place.
+   */
+  private boolean hasExpired(Archive archive, Chain chain, List<Chain> all) throws IOException {
+    List<Chain> later = all.subList(all.indexOf(chain) + 1, all.size());
+    ChangeFile last = later.isEmpty() ? null : chain.last();
+    if (last != null && last.millis() >= windowStart()) {
+      return false;
+    }
+    for (Chain next : later) {
+      if (!next.own(archive.backups()).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -73,9 +86,19 @@ public record ArchiveCatalog(
    */
   private List<BaseBackup> inWindow(Archive archive, Chain chain) throws IOException {
     List<BaseBackup> backups = new ArrayList<>(archive.backups(chain));
-    while (backups.size() > 1
-        && (backups.get(1).storedMillis() <= windowStart()
-            || chain.seek(backups.getFirst().position()) == null)) {
+    // A wrong clock may have dated some. One from the future keeps no other, and none displaces a
+    // backup of the window.
+    int first = 0;
+    for (int i = 0; i < backups.size(); i++) {
+      long millis = backups.get(i).storedMillis();
+      if (millis <= windowStart()) {
+        first = i;
+      } else if (millis <= clock.millis() + CommandBatch.CLOCKS_APART_MILLIS) {
+        break;
+      }
+    }
+    backups.subList(0, first).clear();
+    while (backups.size() > 1 && chain.seek(backups.getFirst().position()) == null) {
       backups.removeFirst();
     }
     return backups;
@@ -88,7 +111,7 @@ public record ArchiveCatalog(
     List<Chain> chains = archive.chains();
     List<Chain.Removal> removals = new ArrayList<>();
     for (Chain chain : chains) {
-      if (chain.equals(chains.getLast()) || !hasExpired(chain)) {
+      if (!hasExpired(archive, chain, chains)) {
         List<BaseBackup> kept = inWindow(archive, chain);
         ChangeFile first = kept.isEmpty() ? null : chain.seek(kept.getFirst().position());
         if (first != null) {

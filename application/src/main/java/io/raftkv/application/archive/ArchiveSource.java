@@ -70,7 +70,7 @@ public final class ArchiveSource implements ChangeSource {
   }
 
   @Override
-  public Base base(long storeId) throws IOException {
+  public Backup base(long storeId) throws IOException {
     List<Archive> archives =
         storeId == Command.NO_STORE_ID
             ? Archive.all(backupStore, codec)
@@ -87,7 +87,7 @@ public final class ArchiveSource implements ChangeSource {
         List<BaseBackup> backups = archive.backups(chain);
         if (!backups.isEmpty()) {
           cached = null;
-          return new StoredBase(backups.getLast());
+          return new StoredBackup(backups.getLast());
         }
       }
     }
@@ -205,10 +205,10 @@ public final class ArchiveSource implements ChangeSource {
     return Demotion.IMPOSSIBLE;
   }
 
-  private final class StoredBase implements Base {
+  private final class StoredBackup implements Backup {
     private final BaseBackup backup;
 
-    StoredBase(BaseBackup backup) {
+    StoredBackup(BaseBackup backup) {
       this.backup = backup;
     }
 

@@ -35,6 +35,7 @@ public final class RestorePoints {
   private final List<Span> spans = new ArrayList<>();
   private final List<String> damage = new ArrayList<>();
   private long newestChainWithFiles;
+  private @Nullable String brokenEnd;
 
   /**
    * A time in which every moment can be restored. Both ends belong to it.
@@ -86,6 +87,7 @@ public final class RestorePoints {
           end++;
         }
         String why = end + 1 < files.size() ? chain.missingBefore(files.get(end + 1)) : gap;
+        brokenEnd = end + 1 < files.size() ? why : null;
         if (backup.storedMillis() < files.get(end).millis()) {
           spans.add(new Span(backup.storedMillis(), files.get(end).millis() - 1, why));
         } else if (why != null) {
@@ -98,6 +100,11 @@ public final class RestorePoints {
   /** Returns the times that can be restored if the files are sound, oldest first. */
   public List<Span> spans() {
     return List.copyOf(spans);
+  }
+
+  /** Returns which missing file keeps the newest changes from being restored; null if none does. */
+  public @Nullable String brokenEnd() {
+    return brokenEnd;
   }
 
   /** Returns the backups from which a replay can begin, oldest first. */
@@ -130,6 +137,7 @@ public final class RestorePoints {
       ChangeBatch batch = start.chain().read(start.all().get(last), decryptor);
       int count =
           (int) batch.records().stream().takeWhile(record -> record.atMillis() <= millis).count();
+      long endMillis = start.all().get(last).millis();
       // The clock that has dated the backup is not that of every shard.
       ChangePosition base = start.backup().position();
       if (batch.to().covers(base)
@@ -139,7 +147,7 @@ public final class RestorePoints {
             .anyMatch(
                 file ->
                     file.millis() > start.backup().storedMillis()
-                        && file.millis() < millis - CLOCK_STEP_MILLIS)) {
+                        && file.millis() < endMillis - CLOCK_STEP_MILLIS)) {
           throw new IOException(
               "the store's clock was set back, and has passed "
                   + Instant.ofEpochMilli(millis)

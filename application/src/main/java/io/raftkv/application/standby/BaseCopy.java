@@ -74,7 +74,8 @@ final class BaseCopy implements StateSink {
   }
 
   /** Copies the backup, and lets the standby follow from its position. */
-  static void run(ChangeSource.Base base, StateMachine own, StandbySteps steps) throws IOException {
+  static void run(ChangeSource.Backup base, StateMachine own, StandbySteps steps)
+      throws IOException {
     BaseCopy copy = new BaseCopy(own, steps, base.position());
     try {
       if (steps.state().role() == StandbyState.Role.COPYING && !steps.hasRoom()) {

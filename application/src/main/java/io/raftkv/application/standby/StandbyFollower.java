@@ -174,7 +174,7 @@ public final class StandbyFollower {
     if (state.role() == StandbyState.Role.FOLLOWING) {
       steps.requireRoom(); // an old state is worth more than half a new one
     }
-    try (ChangeSource.Base base = source().base(state.peer())) {
+    try (ChangeSource.Backup base = source().base(state.peer())) {
       ChangePosition own = state.position();
       if (base.storeId() != state.peer()) {
         throw new IOException(

@@ -121,7 +121,7 @@ public final class StandbyService implements Standby {
       throw new IOException("this cluster cannot write to its log");
     }
     StandbyState state = state();
-    try (ChangeSource.Base base = follower.source().base(Command.NO_STORE_ID)) {
+    try (ChangeSource.Backup base = follower.source().base(Command.NO_STORE_ID)) {
       if (base.storeId() == own) {
         return "standby.peer names this store itself, or a copy of its folders";
       }
@@ -151,7 +151,7 @@ public final class StandbyService implements Standby {
    * Reads to the end of the other site's changes. A site with too many for that counts as a
    * primary.
    */
-  private boolean refusesWrites(ChangeSource.Base base) throws IOException {
+  private boolean refusesWrites(ChangeSource.Backup base) throws IOException {
     ChangePosition at = base.position();
     long endNanos = groups.nanoTime() + SWITCH_TIMEOUT.toNanos() / 4;
     while (groups.nanoTime() - endNanos < 0) {
@@ -210,6 +210,9 @@ public final class StandbyService implements Standby {
           + SWITCH_LAG_MAX.toSeconds()
           + " seconds behind; wait until it has caught up";
     }
+    if (!isAdvancing(missing)) {
+      return "no news of the primary arrive, so its last writes would not either; check its continuous backup";
+    }
     ChangeSource.Demotion demotion = follower.source().demote(state.peer(), status().storeId());
     if (demotion == ChangeSource.Demotion.REJECTED) {
       return "the other site is not the primary any more, or has handed over to another standby";
@@ -244,6 +247,21 @@ public final class StandbyService implements Standby {
             : "the backups do not show a demoted primary: "
                 + why
                 + "; run kvcli standby demote there first");
+  }
+
+  /**
+   * Returns whether the batch is recent, or a newer one follows it. The latter holds even if the
+   * clocks differ.
+   */
+  private boolean isAdvancing(ChangeBatch batch) throws IOException {
+    long endNanos = groups.nanoTime() + SWITCH_LAG_MAX.toNanos();
+    boolean isRecent =
+        group.environment().clock().millis() - batch.completeMillis() <= SWITCH_LAG_MAX.toMillis();
+    while (!isRecent && groups.nanoTime() - endNanos < 0) {
+      var _ = group.environment().scheduler().after(POLL).join();
+      isRecent = missing(batch.storeId()).completeMillis() > batch.completeMillis();
+    }
+    return isRecent;
   }
 
   private boolean hasLastWrites(ChangeBatch batch) throws IOException {

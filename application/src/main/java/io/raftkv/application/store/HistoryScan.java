@@ -36,7 +36,7 @@ final class HistoryScan {
       if (event != null) {
         events.add(event);
       }
-      version = revision > floor ? version.previous() : null;
+      version = revision > floor ? version.at(revision - 1) : null;
     }
     if (!wasOwned || !state.ownership().owns(request.key())) {
       return request.refused(Refusal.MOVED);

@@ -8,7 +8,7 @@ import java.io.IOException;
 /** A site whose changes come from its continuous backup, while a demotion goes to its cluster. */
 public record ArchiveWithPeer(ChangeSource archive, ChangeSource peer) implements ChangeSource {
   @Override
-  public Base base(long storeId) throws IOException {
+  public Backup base(long storeId) throws IOException {
     return archive.base(storeId);
   }
 

@@ -38,7 +38,7 @@ public final class HttpChangeSource implements ChangeSource {
 
   private record Download(
       long storeId, ChangePosition position, long completeMillis, InputStream backup)
-      implements Base {
+      implements Backup {
     @Override
     public void load(StateSink sink) throws IOException {
       try {
@@ -56,7 +56,7 @@ public final class HttpChangeSource implements ChangeSource {
   }
 
   @Override
-  public Base base(long storeId) throws IOException {
+  public Backup base(long storeId) throws IOException {
     return site.call(
         "/admin/standby/base",
         null,

@@ -153,7 +153,7 @@ public final class ChangeMerge {
       return false;
     }
     ChangeRecord written = parts.get(part);
-    return written != null && written.ordering() instanceof ChangeEvent.Resolved(_, long prepared)
+    return (written != null && written.ordering() instanceof ChangeEvent.Resolved(_, long prepared))
         ? cursor.revision() >= prepared
         : !input.hasUnread();
   }

@@ -1,7 +1,7 @@
 package io.raftkv.domain.changelog;
 
 import io.raftkv.domain.key.Key;
-import io.raftkv.domain.shard.TransferredKey;
+import io.raftkv.domain.shard.TransferredKey.Content;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param content the key after the change; null if it was removed
  */
-public record KeyWrite(Kind kind, Key key, TransferredKey.@Nullable Content content) {
+public record KeyWrite(Kind kind, Key key, @Nullable Content content) {
   /** The cause of a change, as watches report it. Files store the ordinals. */
   public enum Kind {
     PUT,

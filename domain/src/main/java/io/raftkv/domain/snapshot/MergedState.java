@@ -4,6 +4,8 @@ import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.hash.StateDigest;
+import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -180,5 +182,16 @@ public final class MergedState implements StateSource {
   @Override
   public List<ClientSession> clients() {
     return metadata.clients();
+  }
+
+  /** Returns a hash over only the keys, with their values and numbers. Reads all keys. */
+  public StateDigest keysHash() {
+    StateHash keys = new StateHash();
+    scan(
+        entry -> {
+          keys.add(entry.key(), entry.versioned());
+          return true;
+        });
+    return keys.current();
   }
 }

@@ -33,8 +33,8 @@ final class NewerFormatTest {
   @Test
   void newerEntryIsRefused() throws IOException {
     SegmentBytes segment = CraftedFolder.entries(1, 1);
-    folder.segment(1, segment.record(2, 1, new byte[] {7, 0}).bytes());
-    folder.assertNewer("entry 2 in " + CraftedFolder.path(1), 7, 6);
+    folder.segment(1, segment.record(2, 1, new byte[] {8, 0}).bytes());
+    folder.assertNewer("entry 2 in " + CraftedFolder.path(1), 8, 7);
   }
 
   @Test
@@ -49,7 +49,7 @@ final class NewerFormatTest {
   void newerSnapshotIsRefused() throws IOException {
     folder.segment(1, CraftedFolder.entries(1, 4).bytes()).snapshot(2).snapshot(3);
     String name = CraftedFolder.snapshotName(3);
-    folder.file("snapshots", name, with(folder.bytes("snapshots", name), 7, (char) 13, 72));
-    folder.assertNewer("snapshots/" + name, 13, 12);
+    folder.file("snapshots", name, with(folder.bytes("snapshots", name), 7, (char) 14, 72));
+    folder.assertNewer("snapshots/" + name, 14, 13);
   }
 }

@@ -12,7 +12,7 @@ import java.io.IOException;
  */
 public interface ChangeSource {
   /** An open backup, after which the change log continues. */
-  interface Base extends Closeable {
+  interface Backup extends Closeable {
     long storeId();
 
     ChangePosition position();
@@ -41,7 +41,7 @@ public interface ChangeSource {
    *
    * @param storeId the store whose backup is wanted; 0 if the source must have only one
    */
-  Base base(long storeId) throws IOException;
+  Backup base(long storeId) throws IOException;
 
   /**
    * Works as {@link ChangeLog#read}. A batch is {@code FINAL} only if the source knows nothing

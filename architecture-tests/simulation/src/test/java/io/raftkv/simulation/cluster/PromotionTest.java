@@ -8,10 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.domain.access.Action;
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
@@ -29,6 +33,7 @@ import io.raftkv.simulation.engine.Simulator;
 import io.raftkv.simulation.log.CommitObserver;
 import io.raftkv.simulation.model.SimulatedUser;
 import io.raftkv.testkit.Seeds;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -410,6 +415,44 @@ class PromotionTest {
               sites.reconnectWithGap();
 
               assertEquals(contents(sites.east), contents(sites.west));
+            });
+  }
+
+  /** A continuous backup that has stopped at a time, beside a working connection to the cluster. */
+  private record Stalled(ChangeSource peer, long millis) implements ChangeSource {
+    @Override
+    public Backup base(long storeId) throws IOException {
+      return peer.base(storeId);
+    }
+
+    @Override
+    public ChangeLog.Reply read(long storeId, ChangePosition after) {
+      return new ChangeLog.Reply.Read(
+          new ChangeBatch(storeId, after, after, millis, ChangeBatch.End.CURRENT, List.of()));
+    }
+
+    @Override
+    public Demotion demote(long storeId, long successor) throws IOException {
+      return peer.demote(storeId, successor);
+    }
+  }
+
+  @Test
+  void aStandbyBehindAStalledBackupDoesNotStopItsPrimary() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              long millis = sites.simulator.millis();
+              sites.west.connectTo(
+                  process -> new Stalled(new SimulatedPeerSite(process, sites.east), millis));
+              sites.west.nodes().forEach(Node::crash);
+              sites.west.nodes().forEach(Node::start);
+              sites.rest();
+
+              assertInstanceOf(
+                  Standby.Reply.Rejected.class,
+                  once(sites.west, standby -> standby.promote(false)));
+              assertFalse(sites.east.first().role().refusesWrites());
             });
   }
 

@@ -29,9 +29,9 @@ record SimulatedPeerSite(SimulatedProcess own, SimulatedCluster other) implement
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final ChangeCodec CODEC = new ChangeLogCodec();
 
-  private record Backup(
+  private record Download(
       long storeId, ChangePosition position, long completeMillis, InputStream contents)
-      implements Base {
+      implements Backup {
     @Override
     public void load(StateSink sink) throws IOException {
       try {
@@ -59,18 +59,18 @@ record SimulatedPeerSite(SimulatedProcess own, SimulatedCluster other) implement
   }
 
   @Override
-  public Base base(long storeId) throws IOException {
+  public Backup base(long storeId) throws IOException {
     return call(this::backup).orElseThrow(() -> new IOException("the other site gives no backup"));
   }
 
-  private Optional<Base> backup(Server server) {
+  private Optional<Backup> backup(Server server) {
     long id = server.changeLog().storeId();
     long millis = own.simulator().millis();
     return id != 0
             && server.snapshots().backup(server.process()::start).join()
                 instanceof BackupReply.Opened opened
             && opened.position() != null
-        ? Optional.of(new Backup(id, opened.position(), millis, opened.contents()))
+        ? Optional.of(new Download(id, opened.position(), millis, opened.contents()))
         : Optional.empty();
   }
 

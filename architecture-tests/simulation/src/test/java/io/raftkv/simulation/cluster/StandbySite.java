@@ -94,8 +94,8 @@ public final class StandbySite implements CommitObserver {
 
   private void check() {
     StateMachine state = cluster.first();
-    if (state.role().state() instanceof StandbyState role
-        && role.role() == StandbyState.Role.FOLLOWING) {
+    StandbyState role = state.role().state();
+    if (role != null && role.role() == StandbyState.Role.FOLLOWING) {
       Map<Key, VersionedValue> keys = cluster.keys();
       rules.check(keys, role.completeMillis(), "the standby");
       if (primary.first().ownership().isUndivided()) {

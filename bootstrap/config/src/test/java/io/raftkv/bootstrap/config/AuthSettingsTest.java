@@ -160,7 +160,8 @@ final class AuthSettingsTest {
     }
     for (Setting<?> setting : Settings.all()) {
       String key = setting.name().substring(setting.name().indexOf('.') + 1);
-      boolean hasSecretName = key.matches(".*(secret|password|token|admin_key|access_key(_id)?)");
+      boolean hasSecretName =
+          key.matches(".*(secret|password|token|admin_key|api_key|access_key(_id)?)");
       assertEquals(hasSecretName, setting.isSecret(), setting.name());
     }
     // An empty secret is printed as empty.

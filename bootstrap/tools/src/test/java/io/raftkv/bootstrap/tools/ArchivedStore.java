@@ -61,6 +61,7 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
   long now = Instant.parse("2026-01-17T00:00:00Z").toEpochMilli();
   long lostBelow;
   boolean isDemoted;
+  boolean failsBackups;
   int backupsTaken;
   long readRevision;
   Archiver archiver;
@@ -161,6 +162,9 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
 
   @Override
   public CompletableFuture<State> takeNow() {
+    if (failsBackups) {
+      return Backups.NONE.takeNow();
+    }
     try {
       var _ =
           backups.removeObsolete(((StoreBackups.Result.Kept) backups.take(false, _ -> {})).name());

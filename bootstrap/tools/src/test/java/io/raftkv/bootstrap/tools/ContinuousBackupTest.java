@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.tools;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -37,6 +38,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -295,6 +297,7 @@ final class ContinuousBackupTest {
     String missing = "the file before memory/" + files().getLast() + " is missing";
     assertFails(missing, () -> revision(points().toLatest()));
     assertEquals(missing, points().spans().getFirst().gap());
+    assertEquals(missing, points().brokenEnd());
     assertEquals(new ChangeLog.Reply.Gap(missing), source.read(ArchivedStore.ID, start));
   }
 
@@ -336,5 +339,55 @@ final class ContinuousBackupTest {
     store.isDemoted = false;
     store.pass(1);
     assertEquals(ChangeBatch.End.CURRENT, read(position).end());
+  }
+
+  @Test
+  void aTimeAtWhichTheClockWasAheadIsRefused() {
+    long before = putAndStore();
+    store.now += 3_600_000;
+    putAndStore();
+    putAndStore();
+    store.now -= 3_600_000;
+    putAndStore();
+    assertFails("clock was set back", () -> points().toTime(before + 5_000));
+  }
+
+  private void backUpWithClockError(long millis) {
+    putAndStore();
+    store.now += millis;
+    var _ = store.takeNow();
+    store.now -= millis;
+    putAndStore();
+  }
+
+  @Test
+  void aBackupThatIsDatedAheadBlocksNeitherTheLatestStateNorRetention() throws IOException {
+    backUpWithClockError(Duration.ofDays(30).toMillis());
+    assertEquals(2, revision(points().toLatest()));
+    String early = files().getLast();
+    for (int i = 0; i < 4; i++) {
+      store.pass(2_000);
+      backUpWithClockError(0);
+    }
+    assertFalse(files().contains(early));
+  }
+
+  @Test
+  void aBackupThatIsDatedBehindRemovesNoMomentOfTheWindow() throws IOException {
+    long time = putAndStore();
+    backUpWithClockError(-Duration.ofDays(1).toMillis());
+    backUpWithClockError(0);
+    store.pass(240);
+    assertEquals(1, revision(points().toTime(time)));
+  }
+
+  @Test
+  void anOldChainStaysUntilTheNextOneHasABackup() throws IOException {
+    putAndStore();
+    store.put("k", "lost");
+    store.lostBelow = 2;
+    store.failsBackups = true;
+    store.pass(4_000);
+    assertEquals(1, revision(points().toLatest()));
   }
 }

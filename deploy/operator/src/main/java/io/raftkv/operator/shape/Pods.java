@@ -3,6 +3,7 @@ package io.raftkv.operator.shape;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.EmptyDirVolumeSource;
 import io.fabric8.kubernetes.api.model.EnvFromSourceBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.LabelSelector;
@@ -191,6 +192,12 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
     Pod pod = template(0);
     Container restore = restorer(pod, "check", sourceOptions());
     restore.getVolumeMounts().removeIf(mount -> mount.getName().equals("data"));
+    if (spec.restore()
+        .hasMoment()) { // a replay sorts all keys in encrypted files, which need a disk
+      pod.getSpec().getVolumes().stream()
+          .filter(volume -> volume.getName().equals("tmp"))
+          .forEach(volume -> volume.setEmptyDir(new EmptyDirVolumeSource()));
+    }
     ObjectMeta own = names.metadata(names.check());
     own.getLabels()
         .putAll(

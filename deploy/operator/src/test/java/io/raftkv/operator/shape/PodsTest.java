@@ -282,6 +282,8 @@ final class PodsTest {
   void theCheckAndTheNodesRestoreTheSameMoment(String moment, String option) {
     String fields = "restore: {from: 's3://a', store: 56e6efa7, " + moment + "}";
     List<String> source = List.of("--from=s3://a", "--store=56e6efa7", option);
+    assertNull(
+        pods(fields).check("a").getSpec().getVolumes().getFirst().getEmptyDir().getSizeLimit());
     assertEquals(source, pods(fields).check("a").getSpec().getContainers().getFirst().getArgs());
     assertEquals(
         source,

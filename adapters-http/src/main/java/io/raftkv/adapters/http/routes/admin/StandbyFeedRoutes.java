@@ -120,6 +120,10 @@ public final class StandbyFeedRoutes {
 
   private void changes(HttpCall call, byte[] position) {
     long store = StandbyRoutes.storeId(call, "store");
+    if (store == Command.NO_STORE_ID) {
+      throw RequestException.badRequest(
+          "invalid_query", "store is missing: the identity of this store");
+    }
     acquire(call, batches);
     audit(call.admission().caller());
     call.onWorker(

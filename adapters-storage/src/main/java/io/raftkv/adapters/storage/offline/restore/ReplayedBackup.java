@@ -12,7 +12,6 @@ import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.KeyWrite;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.StateDigest;
-import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.snapshot.MergedState;
@@ -163,13 +162,8 @@ public final class ReplayedBackup {
     try (OutputStream out = cipher.encrypt(Files.newOutputStream(file))) {
       bytes = SnapshotWriter.write(state, millis, SnapshotWriter.Sink.of(out));
     }
-    StateHash keys = new StateHash();
-    state.scan(
-        entry -> {
-          keys.add(entry.key(), entry.versioned());
-          return true;
-        });
+
     return new Result(
-        cipher.decrypt(Files.newInputStream(file), file.toString()), bytes, keys.current());
+        cipher.decrypt(Files.newInputStream(file), file.toString()), bytes, state.keysHash());
   }
 }

@@ -104,6 +104,12 @@ public final class DrillCommand implements Callable<Integer> {
 
   private void drillMoment(ContinuousBackup continuous, Path folder) throws IOException {
     tools.print(continuous.describe());
+    String broken = continuous.points().brokenEnd();
+    if (broken != null) {
+      throw new ToolException(
+          ToolException.FAILED,
+          "the newest changes cannot be restored: " + broken + "; take a full backup");
+    }
     List<RestorePoints.Span> spans = continuous.points().spans();
     if (!spans.isEmpty()) {
       long began = System.nanoTime();
