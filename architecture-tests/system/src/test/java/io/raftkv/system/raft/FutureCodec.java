@@ -11,11 +11,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The codec of a later version. It has a format 7, which only a new command needs. Here that
+ * The codec of a later version. It has one more format, which only a new command needs. Here that
  * command is the one that sets a deadline.
  */
 final class FutureCodec implements BatchCodec {
-  private static final int FORMAT = 7;
+  static final int FORMAT = new StorageBatchCodec().newestFormat() + 1;
 
   private final BatchCodec known = new StorageBatchCodec();
   private final int newest;

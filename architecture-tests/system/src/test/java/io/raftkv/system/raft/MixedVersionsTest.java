@@ -32,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 @RunsConcurrently
 final class MixedVersionsTest {
   private static final AppendReply HELD_BACK = new AppendReply.Refused(Refusal.UPGRADING);
+  private static final String LATER = FutureCodec.FORMAT + ".0.0";
+  private static final String PRESENT = (FutureCodec.FORMAT - 1) + ".0.0";
 
   @TempDir private Path folder;
 
@@ -89,7 +91,7 @@ final class MixedVersionsTest {
       assertEquals(HELD_BACK, writeNew("n2"), leader);
     }
     assertEquals(
-        List.of("7.0.0", "7.0.0", "6.0.0"),
+        List.of(LATER, LATER, PRESENT),
         nodes.get("n1").node().cluster().members().join().stream()
             .map(Cluster.Member::version)
             .toList());
@@ -109,7 +111,10 @@ final class MixedVersionsTest {
         "n3 stops", () -> nodes.get("n3").node().unavailableReason() == Refusal.OUTDATED);
     String trouble = String.valueOf(nodes.get("n3").node().participation().trouble());
     assertTrue(
-        trouble.matches("entry [0-9]+ of the log was written by a newer RaftKV \\(format 7.*"),
+        trouble.matches(
+            "entry [0-9]+ of the log was written by a newer RaftKV \\(format "
+                + FutureCodec.FORMAT
+                + ".*"),
         trouble);
     write("n1");
     TestNodes.await("the leader knows the version", () -> HELD_BACK.equals(writeNew("n1")));
@@ -132,6 +137,7 @@ final class MixedVersionsTest {
     ChangeReply.Refused refused =
         assertInstanceOf(
             ChangeReply.Refused.class, nodes.get("n1").node().cluster().join(older).join());
-    assertTrue(refused.reason().contains("it runs version 6.0.0, which"), refused.reason());
+    assertTrue(
+        refused.reason().contains("it runs version " + PRESENT + ", which"), refused.reason());
   }
 }
