@@ -50,6 +50,7 @@ final class StandbyIT {
             List.of(
                 "--server.http-addr=127.0.0.1:" + port,
                 "--server.grpc-addr=127.0.0.1:0",
+                "--etcd.addr=127.0.0.1:0",
                 "--storage.data-dir=" + folder.resolve("data" + port),
                 "--observability.audit-file=" + folder.resolve("audit" + port),
                 "--auth.enabled=true",
@@ -100,6 +101,9 @@ final class StandbyIT {
     await(west, "/keys/followed", "second");
     assertEquals(revision, west.read("followed").revision());
     checkStandby();
+    assertEquals("following", rangeByJson(westNode).header("X-Raft-Stale"));
+    assertTrue(rangeByJson(westNode).header("X-Raft-Lag-Ms").matches("\\d+"));
+    assertEquals("", rangeByJson(eastNode).header("X-Raft-Stale"));
     checkGrpc(westNode.grpcAddress().orElseThrow(), eastNode.grpcAddress().orElseThrow());
 
     expect(201, east.put("last", "third"));
@@ -127,6 +131,15 @@ final class StandbyIT {
             .filter(line -> line.contains("/standby/changes"))
             .count();
     assertTrue(polls == 1 || polls == 2, "one in each hour, not " + polls);
+  }
+
+  private NodeResponse rangeByJson(InProcessNode node) throws IOException {
+    NodeResponse response =
+        new NodeClient(http, node.etcdUri().orElseThrow())
+            .with("X-API-Key", KEY)
+            .post("/v3/kv/range", "{\"key\":\"aw==\"}");
+    expect(200, response);
+    return response;
   }
 
   private void checkStandby() throws IOException {

@@ -83,6 +83,7 @@ public final class JsonConnection extends ChannelDuplexHandler {
     pipeline.addLast(
         new UnfoldedRequestDecoder(),
         new HttpResponseEncoder(),
+        new StandbyHeaders(server.standby()),
         connection.requests,
         new IdleStateHandler(0, 0, IDLE_SECONDS),
         connection);

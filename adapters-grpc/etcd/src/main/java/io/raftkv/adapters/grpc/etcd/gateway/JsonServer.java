@@ -9,6 +9,7 @@ import io.raftkv.adapters.grpc.etcd.health.HealthChecks;
 import io.raftkv.adapters.grpc.etcd.health.HealthChecks.Check;
 import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.budget.ByteBudget;
 import java.util.HashMap;
 import java.util.List;
@@ -77,6 +78,10 @@ public final class JsonServer {
   /** Returns the size of the largest body. Base64 takes four bytes for three. */
   int maxBodyBytes() {
     return hasApi() ? options.maxMessageBytes() / 3 * 4 : ByteBudget.SMALL_BYTES;
+  }
+
+  Standby standby() {
+    return useCases.standby();
   }
 
   ByteBudget requestMemory() {
