@@ -296,50 +296,35 @@ final class WallsTest {
 
   @Test
   void onlySomeClassesCreateThreads() {
+    String owners =
+        String.join(
+            "|",
+            "io.raftkv.adapters.storage.wal.(WriteAheadLog|WalThreads)",
+            "io.raftkv.adapters.storage.member.MemberSnapshots",
+            "io.raftkv.adapters.keys.ServiceCall",
+            "io.raftkv.adapters.backup.MultipartUpload",
+            "io.raftkv.bootstrap.wiring.StandbyModule",
+            "io.raftkv.adapters.http.routes.admin.StandbyRoutes",
+            "io.raftkv.adapters.grpc.server.ServerSockets",
+            "io.raftkv.adapters.raft.group.RaftThreads",
+            "io.raftkv.adapters.raft.replica.ServerShutdown",
+            "io.raftkv.adapters.raft.link.PeerThreads",
+            "io.raftkv.bootstrap.node.PeriodicTasks",
+            "io.raftkv.bootstrap.node.Endpoints",
+            "io.raftkv.bootstrap.node.GroupFactory",
+            "io.raftkv.bootstrap.time.SystemScheduler", // end when idle
+            "io.raftkv.client.ClientThreads",
+            "io.raftkv.client.testing.FakeRaftKv",
+            "io.raftkv.client.cli.command.lock.LeaseKeepAlive",
+            "io.raftkv.client.cli.command.lock.LockSession",
+            "io.raftkv.client.cli.migrate.CopiedLeases",
+            "io.raftkv.client.cli.migrate.raftkv.RaftKvChanges",
+            "io.raftkv.bootstrap.access.BcryptPasswords",
+            "io.raftkv.bootstrap.Main",
+            "io.raftkv.bootstrap.tools.backup.DrillCommand"); // a shutdown hook
     noClasses()
         .that()
-        .haveNameNotMatching("io.raftkv.adapters.storage.wal.(WriteAheadLog|WalThreads)")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.adapters.storage.member.MemberSnapshots")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.adapters.keys.ServiceCall")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.adapters.http.routes.admin.StandbyRoutes")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.adapters.grpc.server.ServerSockets")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.adapters.raft.group.RaftThreads")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.adapters.raft.replica.ServerShutdown")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.adapters.raft.link.PeerThreads")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.node.PeriodicTasks")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.node.Endpoints")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.node.GroupFactory")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.time.SystemScheduler") // end when idle
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.client.ClientThreads")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.client.testing.FakeRaftKv")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.client.cli.command.lock.LeaseKeepAlive")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.client.cli.command.lock.LockSession")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.client.cli.migrate.CopiedLeases")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.client.cli.migrate.raftkv.RaftKvChanges")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.access.BcryptPasswords")
-        .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.Main")
-        .and()
-        .doNotHaveFullyQualifiedName(
-            "io.raftkv.bootstrap.tools.backup.DrillCommand") // a shutdown hook
+        .haveNameNotMatching(owners)
         .and()
         .resideOutsideOfPackages(
             "io.raftkv.testkit..", // the suites stop their threads

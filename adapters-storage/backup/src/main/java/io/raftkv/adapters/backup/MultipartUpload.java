@@ -4,11 +4,17 @@ import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -28,16 +34,18 @@ final class MultipartUpload extends OutputStream {
   private final S3Client s3;
   private final String bucket;
   private final String key;
+  private final Duration partTimeout;
   private final List<CompletedPart> parts = new ArrayList<>();
   private byte[] part = new byte[0]; // grows, because most objects are small
   private int filled;
   private @Nullable String id;
   private boolean complete;
 
-  MultipartUpload(S3Client s3, String bucket, String key) {
+  MultipartUpload(S3Client s3, String bucket, String key, Duration partTimeout) {
     this.s3 = s3;
     this.bucket = bucket;
     this.key = key;
+    this.partTimeout = partTimeout;
   }
 
   @Override
@@ -84,6 +92,31 @@ final class MultipartUpload extends OutputStream {
     }
   }
 
+  private AwsRequestOverrideConfiguration timeout() {
+    return AwsRequestOverrideConfiguration.builder().apiCallAttemptTimeout(partTimeout).build();
+  }
+
+  /**
+   * Sends on a virtual thread. A write to a socket has no timeout, and only there does the SDK's
+   * interrupt end it.
+   */
+  private static <T> T interruptibly(Supplier<T> request) {
+    FutureTask<T> task = new FutureTask<>(request::get);
+    Thread.ofVirtual().name("raftkv-upload").start(task);
+    try {
+      return task.get();
+    } catch (InterruptedException e) {
+      task.cancel(true);
+      Thread.currentThread().interrupt();
+      throw AbortedException.create("the upload was interrupted", e);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    }
+  }
+
   private void sendPart() {
     if (id == null) {
       id = s3.createMultipartUpload(begin -> begin.bucket(bucket).key(key)).uploadId();
@@ -91,14 +124,17 @@ final class MultipartUpload extends OutputStream {
     String upload = id;
     int number = parts.size() + 1;
     String tag =
-        s3.uploadPart(
-                next ->
-                    next.bucket(bucket)
-                        .key(key)
-                        .uploadId(upload)
-                        .partNumber(number)
-                        .contentMD5(checksum()),
-                body())
+        interruptibly(
+                () ->
+                    s3.uploadPart(
+                        next ->
+                            next.bucket(bucket)
+                                .key(key)
+                                .uploadId(upload)
+                                .partNumber(number)
+                                .contentMD5(checksum())
+                                .overrideConfiguration(timeout()),
+                        body()))
             .eTag();
     parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     filled = 0;
@@ -107,7 +143,16 @@ final class MultipartUpload extends OutputStream {
   /** Completes the upload, which makes the object visible. */
   void complete() {
     if (id == null) {
-      var _ = s3.putObject(put -> put.bucket(bucket).key(key).contentMD5(checksum()), body());
+      var _ =
+          interruptibly(
+              () ->
+                  s3.putObject(
+                      put ->
+                          put.bucket(bucket)
+                              .key(key)
+                              .contentMD5(checksum())
+                              .overrideConfiguration(timeout()),
+                      body()));
     } else {
       sendPart();
       String upload = id;

@@ -5,6 +5,7 @@ import java.io.FileNotFoundException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 /** Stores backups under one prefix of a bucket, in S3 or S3-compatible storage. */
 final class S3BackupStore implements BackupStore {
   private static final int DENIED = 403;
+  private static final Duration PART_TIMEOUT = Duration.ofMinutes(2);
 
   private final BackupLocation.Bucket bucket;
   private final S3Access access;
@@ -104,7 +106,8 @@ final class S3BackupStore implements BackupStore {
   @Override
   public void write(String name, Content content) throws IOException {
     S3Client s3 = call(this::client);
-    try (MultipartUpload upload = new MultipartUpload(s3, bucket.name(), prefix + name)) {
+    try (MultipartUpload upload =
+        new MultipartUpload(s3, bucket.name(), prefix + name, PART_TIMEOUT)) {
       content.writeTo(upload);
       upload.complete();
     } catch (SdkException e) {

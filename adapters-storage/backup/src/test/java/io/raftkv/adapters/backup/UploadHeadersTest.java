@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -19,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /**
  * Tests the headers of uploads with a server on loopback that refuses an upload without a checksum,
@@ -37,6 +40,7 @@ final class UploadHeadersTest {
   private final List<String> tokens = new CopyOnWriteArrayList<>();
   private Optional<S3Key> key = Optional.empty();
   private HttpServer server;
+  private final AtomicBoolean stalls = new AtomicBoolean();
 
   @BeforeEach
   void serve() throws IOException {
@@ -54,6 +58,9 @@ final class UploadHeadersTest {
   }
 
   private void answer(HttpExchange exchange) throws IOException {
+    if (stalls.getAndSet(false)) {
+      return; // the connection stays open, and nobody reads it
+    }
     try (exchange) {
       authorizations.add(exchange.getRequestHeaders().getFirst("Authorization"));
       tokens.add(String.valueOf(exchange.getRequestHeaders().getFirst("X-Amz-Security-Token")));
@@ -125,5 +132,18 @@ final class UploadHeadersTest {
             .map(header -> header.replaceFirst(".*Credential=([^/]*)/.*", "$1"))
             .toList());
     assertEquals(List.of("null", "null", "session"), tokens);
+  }
+
+  @Test
+  void aStalledUploadIsSentAgain() throws Exception {
+    stalls.set(true);
+    byte[] content = new byte[PART_BYTES];
+    try (S3Client s3 =
+            S3Access.of("http://127.0.0.1:" + server.getAddress().getPort(), "", key).client();
+        MultipartUpload upload = new MultipartUpload(s3, "locked", "a", Duration.ofSeconds(4))) {
+      upload.write(content);
+      upload.complete();
+    }
+    assertEquals(md5(content, 0, PART_BYTES), checksums.getLast());
   }
 }
