@@ -26,6 +26,16 @@ import org.jspecify.annotations.Nullable;
 record ArchiveFormat(ChangeCodec codec) {
   private static final int MAGIC = 0x524B5643; // RKVC
   private static final int SECTION_BYTES_MAX = 1 << 30;
+  private static final int DOWNLOADS_MAX = 3;
+
+  /** The failure of a file that was already open. The backup store does not retry that. */
+  private static final class DownloadException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    DownloadException(IOException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
 
   /** Returns a file that has only a header. */
   byte[] encodeHeader(ChangeBatch batch) {
@@ -66,6 +76,20 @@ record ArchiveFormat(ChangeCodec codec) {
    * @param decryptor null to read only the header
    */
   ChangeBatch read(BackupStore folder, String name, @Nullable Decryptor decryptor)
+      throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return readOnce(folder, name, decryptor);
+      } catch (DownloadException e) {
+        if (attempt == DOWNLOADS_MAX) {
+          throw new IOException(
+              folder.describe() + "/" + name + " cannot be read: " + e.getMessage(), e);
+        }
+      }
+    }
+  }
+
+  private ChangeBatch readOnce(BackupStore folder, String name, @Nullable Decryptor decryptor)
       throws IOException {
     String path = folder.describe() + "/" + name;
     try (InputStream in = folder.read(name)) {
@@ -108,7 +132,12 @@ record ArchiveFormat(ChangeCodec codec) {
 
   private static byte[] readBytes(InputStream in, int length)
       throws IOException, MalformedBytesException {
-    byte[] bytes = in.readNBytes(Math.clamp(length, 0, SECTION_BYTES_MAX));
+    byte[] bytes;
+    try {
+      bytes = in.readNBytes(Math.clamp(length, 0, SECTION_BYTES_MAX));
+    } catch (IOException e) {
+      throw new DownloadException(e);
+    }
     if (bytes.length != length) {
       throw new MalformedBytesException("it ends too early");
     }

@@ -115,7 +115,11 @@ record Chain(long number, BackupStore folder, ArchiveFormat format) {
   }
 
   private List<Long> blocks() throws IOException {
-    return folder.names("").stream().filter(BLOCK.asMatchPredicate()).map(Long::valueOf).toList();
+    return blocksAfter("");
+  }
+
+  private List<Long> blocksAfter(String name) throws IOException {
+    return folder.names(name).stream().filter(BLOCK.asMatchPredicate()).map(Long::valueOf).toList();
   }
 
   /** Returns the files from this number to the end of its block, with one request. */
@@ -130,8 +134,10 @@ record Chain(long number, BackupStore folder, ArchiveFormat format) {
   List<ChangeFile> filesAfter(ChangeFile file) throws IOException {
     List<ChangeFile> files = filesFrom(file.number() + 1);
     if (files.isEmpty()) {
-      for (long block : blocks()) {
-        if (files.isEmpty() && block > file.number()) {
+      // In a versioned bucket, a listing from the beginning would pass the markers of all removed
+      // files.
+      for (long block : blocksAfter(ChangeFile.prefix(file.number()))) {
+        if (files.isEmpty()) {
           files = filesFrom(block);
         }
       }

@@ -67,7 +67,10 @@ public final class RestorePoints {
 
   private void add(Chain chain, @Nullable String gap) throws IOException {
     List<ChangeFile> files = chain.files();
-    newestChainWithFiles = files.isEmpty() ? newestChainWithFiles : chain.number();
+    if (!files.isEmpty()) {
+      newestChainWithFiles = chain.number();
+      brokenEnd = "no full backup leads to the files in " + chain.folder().describe();
+    }
     int end = -1; // the last file of the last span
     for (BaseBackup backup : chain.backups(backups, damage::add)) {
       ChangeFile found = chain.seek(files, backup.position());

@@ -21,6 +21,7 @@ public final class MemoryBackupStore implements BackupStore {
   private boolean corrupting;
   private boolean unresponsive;
   private boolean unreadable;
+  private int cutDownloads;
 
   public MemoryBackupStore() {}
 
@@ -45,6 +46,11 @@ public final class MemoryBackupStore implements BackupStore {
   /** Sets whether files can be listed and written, but not read. */
   public synchronized void unreadable(boolean now) {
     unreadable = now;
+  }
+
+  /** Lets this many of the next downloads fail after they have begun. */
+  public synchronized void cutDownloads(int count) {
+    cutDownloads = count;
   }
 
   /** Returns the names of all files. */
@@ -122,6 +128,12 @@ public final class MemoryBackupStore implements BackupStore {
     byte[] bytes = files.get(name);
     if (bytes == null) {
       throw new FileNotFoundException(name);
+    }
+    if (cutDownloads > 0) {
+      cutDownloads--;
+      InputStream cut = InputStream.nullInputStream();
+      cut.close();
+      return cut;
     }
     return new ByteArrayInputStream(bytes);
   }

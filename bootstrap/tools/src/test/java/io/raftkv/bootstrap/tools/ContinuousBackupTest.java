@@ -390,4 +390,26 @@ final class ContinuousBackupTest {
     store.pass(4_000);
     assertEquals(1, revision(points().toLatest()));
   }
+
+  @Test
+  void aChainWithoutItsFirstFilesHasABrokenEnd() throws IOException {
+    putAndStore();
+    List<String> first = files();
+    putAndStore();
+    assertNull(points().brokenEnd());
+    for (String name : first) {
+      place.remove(name);
+    }
+    assertNotNull(points().brokenEnd());
+  }
+
+  @Test
+  void aCutDownloadIsRepeatedAndThenNamed() throws IOException {
+    putAndStore();
+    Replay replay = points().toLatest();
+    place.cutDownloads(2);
+    assertEquals(1, revision(replay));
+    place.cutDownloads(3);
+    assertFails(".chg cannot be read", () -> revision(replay));
+  }
 }
