@@ -80,7 +80,7 @@ public final class ArchiveSource implements ChangeSource {
           backupStore.describe()
               + " has continuous backups of several stores, "
               + archives.stream().map(Archive::store).toList()
-              + "; give each store a place of its own");
+              + "; give the primary a new backup.to, or move the folders changes-* of former stores away");
     }
     for (Archive archive : archives) {
       for (Chain chain : archive.chains().reversed()) {
@@ -198,6 +198,11 @@ public final class ArchiveSource implements ChangeSource {
       }
     }
     return batch;
+  }
+
+  @Override
+  public boolean isArchive() {
+    return true;
   }
 
   @Override

@@ -19,6 +19,8 @@ import io.raftkv.domain.standby.StandbyState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,14 +49,25 @@ public final class StandbyService implements Standby {
   private final ChangeLog changes;
   private final StandbyFollower follower;
   private final ServerLog log;
+  private final Executor threads;
 
+  /**
+   * Creates the service of a node.
+   *
+   * @param threads runs tasks that may wait long for the other site
+   */
   public StandbyService(
-      LocalReplicas groups, ChangeLog changes, StandbyFollower follower, ServerLog log) {
+      LocalReplicas groups,
+      ChangeLog changes,
+      StandbyFollower follower,
+      ServerLog log,
+      Executor threads) {
     this.groups = groups;
     this.group = groups.first();
     this.changes = changes;
     this.follower = follower;
     this.log = log;
+    this.threads = threads;
   }
 
   /** A change of the role, which returns why it is rejected, or null. */
@@ -123,7 +136,7 @@ public final class StandbyService implements Standby {
     StandbyState state = state();
     try (ChangeSource.Backup base = follower.source().base(Command.NO_STORE_ID)) {
       if (base.storeId() == own) {
-        return "standby.peer names this store itself, or a copy of its folders";
+        return "the other site is this store itself, or a copy of its folders";
       }
       if (!discard && state != null && state.isStandby() && state.peer() == base.storeId()) {
         return null;
@@ -133,7 +146,7 @@ public final class StandbyService implements Standby {
             + status().revision()
             + ", ahead of the other site's backup at "
             + base.position().revision()
-            + "; take a newer backup there, or start this cluster with empty folders";
+            + "; take a newer backup there (POST /admin/backups), or start this cluster with empty folders";
       }
       if (group.stateMachine().view().keys() > 0 && refusesWrites(base)) {
         return "the other site is a standby or demoted, so this cluster may have the newer keys; run this at the other site";
@@ -182,7 +195,7 @@ public final class StandbyService implements Standby {
                 force
                     ? null
                     : "this cluster is demoted, and another may have taken over; let it follow that one, or use --force";
-            default -> force ? null : takeLastWrites(state);
+            default -> force ? takeArchivedWrites(state) : takeLastWrites(state);
           };
       if (rejection != null) {
         return rejection;
@@ -195,6 +208,49 @@ public final class StandbyService implements Standby {
       var _ = submit(shard.id(), new StandbyCommand.EndRole(StandbyState.Role.DEMOTED));
     }
     return null;
+  }
+
+  /**
+   * Waits until the leader has applied the writes in the primary's continuous backup. Neither a
+   * lost backup nor a stuck standby prevents the promotion.
+   */
+  private @Nullable String takeArchivedWrites(StandbyState state) throws IOException {
+    if (!follower.hasSource() || !follower.source().isArchive()) {
+      return null;
+    }
+    long endNanos = groups.nanoTime() + SWITCH_TIMEOUT.toNanos();
+    while (groups.nanoTime() - endNanos < 0) {
+      if (!hasChangesAfter(state.peer(), position(state.peer()))) {
+        return null;
+      }
+      var _ = group.environment().scheduler().after(POLL).join();
+    }
+    return position(state.peer()).equals(state.position())
+        ? null
+        : "this standby is still applying writes from the primary's continuous backup; repeat this";
+  }
+
+  /** Returns false also if the other site fails, or is silent. */
+  private boolean hasChangesAfter(long primary, ChangePosition position) {
+    CompletableFuture<Boolean> found =
+        CompletableFuture.supplyAsync(
+            () -> {
+              try {
+                ChangeBatch batch = read(primary, position);
+                return batch.end() == ChangeBatch.End.PARTIAL || !position.covers(batch.to());
+              } catch (IOException e) {
+                log.warn(
+                    StandbyService.class,
+                    "The primary's last writes cannot be read: " + e.getMessage());
+                return false;
+              }
+            },
+            threads);
+    return group
+        .environment()
+        .scheduler()
+        .completeOnTimeout(found, false, SWITCH_TIMEOUT.dividedBy(2))
+        .join();
   }
 
   /** Demotes the primary, and waits until the leader has applied its last writes. */

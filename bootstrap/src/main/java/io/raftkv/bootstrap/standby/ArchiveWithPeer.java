@@ -18,6 +18,11 @@ public record ArchiveWithPeer(ChangeSource archive, ChangeSource peer) implement
   }
 
   @Override
+  public boolean isArchive() {
+    return true;
+  }
+
+  @Override
   public Demotion demote(long storeId, long successor) throws IOException {
     return peer.demote(storeId, successor);
   }

@@ -47,7 +47,13 @@ final class StandbyModule {
   @Singleton
   static Standby standby(
       ReplicaHost groups, StandbyFeed feed, StandbyFollower follower, MeterRegistry registry) {
-    Standby standby = new StandbyService(groups, feed.changes(), follower, new Log4jServerLog());
+    Standby standby =
+        new StandbyService(
+            groups,
+            feed.changes(),
+            follower,
+            new Log4jServerLog(),
+            task -> Thread.ofVirtual().name("raftkv-promotion").start(task));
     StandbyGauges.bind(registry, standby);
     return standby;
   }

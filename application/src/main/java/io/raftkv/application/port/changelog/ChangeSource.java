@@ -49,6 +49,11 @@ public interface ChangeSource {
    */
   ChangeLog.Reply read(long storeId, ChangePosition after) throws IOException;
 
+  /** Returns whether the changes can still be read after the other site's cluster is lost. */
+  default boolean isArchive() {
+    return false;
+  }
+
   /** Calls {@code Standby.demote} at the other site. */
   Demotion demote(long storeId, long successor) throws IOException;
 }

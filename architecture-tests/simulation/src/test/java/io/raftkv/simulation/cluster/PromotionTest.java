@@ -470,4 +470,59 @@ class PromotionTest {
                   Standby.Reply.Rejected.class, once(sites.west, standby -> standby.follow(true)));
             });
   }
+
+  /** A continuous backup that has all changes, and takes its time for each read. */
+  private record SlowArchive(SimulatedPeerSite peer, Duration delay) implements ChangeSource {
+    @Override
+    public Backup base(long storeId) throws IOException {
+      return peer.base(storeId);
+    }
+
+    @Override
+    public ChangeLog.Reply read(long storeId, ChangePosition after) throws IOException {
+      peer.own().sleep(delay);
+      return peer.read(storeId, after);
+    }
+
+    @Override
+    public boolean isArchive() {
+      return true;
+    }
+
+    @Override
+    public Demotion demote(long storeId, long successor) {
+      return Demotion.IMPOSSIBLE;
+    }
+  }
+
+  private static void forceBehindArchive(Sites sites, Duration delay) {
+    sites.hasOnePrimary = false;
+    sites.west.nodes().forEach(Node::crash);
+    sites.operator.sleep(CALM);
+    sites.rest();
+    sites.west.connectTo(
+        process -> new SlowArchive(new SimulatedPeerSite(process, sites.east), delay));
+    sites.west.nodes().forEach(Node::start);
+    var _ = sites.west.changeRole(sites.operator, standby -> standby.promote(true));
+  }
+
+  @Test
+  void aForcedPromotionFirstTakesTheWritesInTheBackup() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              forceBehindArchive(sites, Duration.ofSeconds(5));
+              sites.checkWrites(sites.west, Long.MAX_VALUE);
+            });
+  }
+
+  @Test
+  void aSilentBackupDoesNotPreventAForcedPromotion() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              forceBehindArchive(sites, RUN_MAX);
+              assertFalse(sites.west.first().role().refusesWrites());
+            });
+  }
 }

@@ -390,7 +390,7 @@ public final class Server implements ReplicaFactory {
   }
 
   Standby standby() {
-    return new StandbyService(host, changeLog(), follower, this::log);
+    return new StandbyService(host, changeLog(), follower, this::log, process::start);
   }
 
   /** Runs a call that blocks on a thread of this server. */
