@@ -93,10 +93,17 @@ public final class StandbyService implements Standby {
   }
 
   private Reply run(String result, Change change) {
+    return run(result, () -> null, change);
+  }
+
+  private Reply run(String result, Change preparation, Change change) {
     try {
       awaitCurrent();
+      String rejection = preparation.make();
       StandbyState before = state();
-      String rejection = change.make();
+      if (rejection == null) {
+        rejection = change.make();
+      }
       if (rejection != null) {
         return new Reply.Rejected(rejection);
       }
@@ -182,7 +189,10 @@ public final class StandbyService implements Standby {
 
   @Override
   public Reply promote(boolean force) {
-    return run("This cluster is the primary", () -> becomePrimary(force));
+    return run(
+        "This cluster is the primary",
+        () -> force ? takeArchivedWrites() : null,
+        () -> becomePrimary(force));
   }
 
   private @Nullable String becomePrimary(boolean force) throws IOException {
@@ -195,7 +205,7 @@ public final class StandbyService implements Standby {
                 force
                     ? null
                     : "this cluster is demoted, and another may have taken over; let it follow that one, or use --force";
-            default -> force ? takeArchivedWrites(state) : takeLastWrites(state);
+            default -> force ? null : takeLastWrites(state);
           };
       if (rejection != null) {
         return rejection;
@@ -214,8 +224,12 @@ public final class StandbyService implements Standby {
    * Waits until the leader has applied the writes in the primary's continuous backup. Neither a
    * lost backup nor a stuck standby prevents the promotion.
    */
-  private @Nullable String takeArchivedWrites(StandbyState state) throws IOException {
-    if (!follower.hasSource() || !follower.source().isArchive()) {
+  private @Nullable String takeArchivedWrites() throws IOException {
+    StandbyState state = state();
+    if (state == null
+        || state.role() != StandbyState.Role.FOLLOWING
+        || !follower.hasSource()
+        || !follower.source().isArchive()) {
       return null;
     }
     long endNanos = groups.nanoTime() + SWITCH_TIMEOUT.toNanos();

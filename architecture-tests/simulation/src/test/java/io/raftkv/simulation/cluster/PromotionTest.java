@@ -495,7 +495,7 @@ class PromotionTest {
     }
   }
 
-  private static void forceBehindArchive(Sites sites, Duration delay) {
+  private static Standby.Reply.Done forceBehindArchive(Sites sites, Duration delay) {
     sites.hasOnePrimary = false;
     sites.west.nodes().forEach(Node::crash);
     sites.operator.sleep(CALM);
@@ -503,7 +503,7 @@ class PromotionTest {
     sites.west.connectTo(
         process -> new SlowArchive(new SimulatedPeerSite(process, sites.east), delay));
     sites.west.nodes().forEach(Node::start);
-    var _ = sites.west.changeRole(sites.operator, standby -> standby.promote(true));
+    return sites.west.changeRole(sites.operator, standby -> standby.promote(true));
   }
 
   @Test
@@ -511,7 +511,10 @@ class PromotionTest {
     new Sites(1, true)
         .play(
             sites -> {
-              forceBehindArchive(sites, Duration.ofSeconds(5));
+              Standby.Reply.Done done = forceBehindArchive(sites, Duration.ofSeconds(5));
+              assertTrue(
+                  sites.replyMillis.values().stream()
+                      .allMatch(millis -> millis <= done.completeMillis()));
               sites.checkWrites(sites.west, Long.MAX_VALUE);
             });
   }
@@ -521,7 +524,7 @@ class PromotionTest {
     new Sites(1, true)
         .play(
             sites -> {
-              forceBehindArchive(sites, RUN_MAX);
+              var _ = forceBehindArchive(sites, RUN_MAX);
               assertFalse(sites.west.first().role().refusesWrites());
             });
   }
