@@ -302,7 +302,7 @@ final class WallsTest {
             "io.raftkv.adapters.storage.wal.(WriteAheadLog|WalThreads)",
             "io.raftkv.adapters.storage.member.MemberSnapshots",
             "io.raftkv.adapters.keys.ServiceCall",
-            "io.raftkv.adapters.backup.MultipartUpload",
+            "io.raftkv.adapters.backup.PartSender",
             "io.raftkv.bootstrap.wiring.StandbyModule",
             "io.raftkv.adapters.http.routes.admin.StandbyRoutes",
             "io.raftkv.adapters.grpc.server.ServerSockets",

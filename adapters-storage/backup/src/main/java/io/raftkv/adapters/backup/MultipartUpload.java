@@ -1,6 +1,5 @@
 package io.raftkv.adapters.backup;
 
-import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -9,12 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
-import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -34,18 +29,18 @@ final class MultipartUpload extends OutputStream {
   private final S3Client s3;
   private final String bucket;
   private final String key;
-  private final Duration partTimeout;
+  private final Duration stallTimeout;
   private final List<CompletedPart> parts = new ArrayList<>();
   private byte[] part = new byte[0]; // grows, because most objects are small
   private int filled;
   private @Nullable String id;
   private boolean complete;
 
-  MultipartUpload(S3Client s3, String bucket, String key, Duration partTimeout) {
+  MultipartUpload(S3Client s3, String bucket, String key, Duration stallTimeout) {
     this.s3 = s3;
     this.bucket = bucket;
     this.key = key;
-    this.partTimeout = partTimeout;
+    this.stallTimeout = stallTimeout;
   }
 
   @Override
@@ -70,8 +65,8 @@ final class MultipartUpload extends OutputStream {
     }
   }
 
-  private RequestBody body() {
-    return RequestBody.fromInputStream(new ByteArrayInputStream(part, 0, filled), filled);
+  private <T> T send(Function<RequestBody, T> request) {
+    return new PartSender(part, filled, stallTimeout).send(request);
   }
 
   /**
@@ -92,31 +87,6 @@ final class MultipartUpload extends OutputStream {
     }
   }
 
-  private AwsRequestOverrideConfiguration timeout() {
-    return AwsRequestOverrideConfiguration.builder().apiCallAttemptTimeout(partTimeout).build();
-  }
-
-  /**
-   * Sends on a virtual thread. A write to a socket has no timeout, and only there does the SDK's
-   * interrupt end it.
-   */
-  private static <T> T interruptibly(Supplier<T> request) {
-    FutureTask<T> task = new FutureTask<>(request::get);
-    Thread.ofVirtual().name("raftkv-upload").start(task);
-    try {
-      return task.get();
-    } catch (InterruptedException e) {
-      task.cancel(true);
-      Thread.currentThread().interrupt();
-      throw AbortedException.create("the upload was interrupted", e);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof Error error) {
-        throw error;
-      }
-      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
-    }
-  }
-
   private void sendPart() {
     if (id == null) {
       id = s3.createMultipartUpload(begin -> begin.bucket(bucket).key(key)).uploadId();
@@ -124,17 +94,15 @@ final class MultipartUpload extends OutputStream {
     String upload = id;
     int number = parts.size() + 1;
     String tag =
-        interruptibly(
-                () ->
-                    s3.uploadPart(
-                        next ->
-                            next.bucket(bucket)
-                                .key(key)
-                                .uploadId(upload)
-                                .partNumber(number)
-                                .contentMD5(checksum())
-                                .overrideConfiguration(timeout()),
-                        body()))
+        send(body ->
+                s3.uploadPart(
+                    next ->
+                        next.bucket(bucket)
+                            .key(key)
+                            .uploadId(upload)
+                            .partNumber(number)
+                            .contentMD5(checksum()),
+                    body))
             .eTag();
     parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     filled = 0;
@@ -144,15 +112,9 @@ final class MultipartUpload extends OutputStream {
   void complete() {
     if (id == null) {
       var _ =
-          interruptibly(
-              () ->
-                  s3.putObject(
-                      put ->
-                          put.bucket(bucket)
-                              .key(key)
-                              .contentMD5(checksum())
-                              .overrideConfiguration(timeout()),
-                      body()));
+          send(
+              body ->
+                  s3.putObject(put -> put.bucket(bucket).key(key).contentMD5(checksum()), body));
     } else {
       sendPart();
       String upload = id;

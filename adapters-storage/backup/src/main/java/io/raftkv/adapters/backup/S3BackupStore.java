@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 /** Stores backups under one prefix of a bucket, in S3 or S3-compatible storage. */
 final class S3BackupStore implements BackupStore {
   private static final int DENIED = 403;
-  private static final Duration PART_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
   private final BackupLocation.Bucket bucket;
   private final S3Access access;
@@ -107,7 +107,7 @@ final class S3BackupStore implements BackupStore {
   public void write(String name, Content content) throws IOException {
     S3Client s3 = call(this::client);
     try (MultipartUpload upload =
-        new MultipartUpload(s3, bucket.name(), prefix + name, PART_TIMEOUT)) {
+        new MultipartUpload(s3, bucket.name(), prefix + name, STALL_TIMEOUT)) {
       content.writeTo(upload);
       upload.complete();
     } catch (SdkException e) {

@@ -140,7 +140,7 @@ final class UploadHeadersTest {
     byte[] content = new byte[PART_BYTES];
     try (S3Client s3 =
             S3Access.of("http://127.0.0.1:" + server.getAddress().getPort(), "", key).client();
-        MultipartUpload upload = new MultipartUpload(s3, "locked", "a", Duration.ofSeconds(4))) {
+        MultipartUpload upload = new MultipartUpload(s3, "locked", "a", Duration.ofSeconds(2))) {
       upload.write(content);
       upload.complete();
     }
