@@ -10,11 +10,8 @@ import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.shard.RangeTransfer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +32,6 @@ final class ChangeJournal {
   private static final int ENTRY_BYTES = 160;
 
   /**
-   * The reads that count as recent: those of some seconds, by a standby and a continuous backup.
-   */
-  private static final int RECENT_READS = 16;
-
-  /**
    * The time for which readers still get a change that has left the history, if another eighth
    * holds it.
    */
@@ -53,9 +45,7 @@ final class ChangeJournal {
   private final NavigableMap<Long, ChangeRecord> dropped = new TreeMap<>();
   private final Map<UUID, Long> prepared = new HashMap<>();
   private final List<ChangeEvent> events = new ArrayList<>(); // of the current command
-  private final Deque<Long> recentReads =
-      new ArrayDeque<>(); // the revisions after which they began
-  private long oldestRead = Long.MAX_VALUE;
+  private final RecentReads reads = new RecentReads();
   private ChangeCursor floor;
   private long revision;
   private long lastMillis;
@@ -80,7 +70,7 @@ final class ChangeJournal {
     this.revision = from.revision();
     history.onEviction(
         evicted -> {
-          if (evicted.revision() > oldestRead) {
+          if (evicted.revision() > reads.oldestRevision()) {
             keepIfRecent(evicted);
           }
         });
@@ -193,7 +183,7 @@ final class ChangeJournal {
    */
   @Nullable GroupChanges read(
       long group, ChangeCursor from, long bytesMax, ChangeCursor now, ChangeBatch.End atEnd) {
-    noteRead(from.revision());
+    reads.add(from.revision(), lastMillis);
     long lastAt = millisOf(from.revision());
     if (!from.covers(floor)
         || !now.covers(from)
@@ -219,14 +209,6 @@ final class ChangeJournal {
       at = at.max(record.end());
     }
     return new GroupChanges(records, at.max(now), atEnd, List.of());
-  }
-
-  private void noteRead(long after) {
-    if (recentReads.size() == RECENT_READS) {
-      recentReads.remove();
-    }
-    recentReads.add(after);
-    oldestRead = Collections.min(recentReads);
   }
 
   private @Nullable Entry after(ChangeCursor place) {

@@ -179,6 +179,8 @@ final class ChangeJournalTest {
         .forEach(i -> primary.apply(new Command.Put(Key.of("k" + i), large, 0, Precondition.NONE)));
     ChangeCursor before = read(START, 1 << 30).to();
     primary.apply(put("last", 0));
+    ChangeCursor ahead = read(before, 1 << 30).to();
+    LongStream.range(0, 100).forEach(_ -> read(ahead, 1)); // a faster reader
     LongStream.range(0, 200).forEach(i -> primary.apply(delete("k" + i)));
 
     assertTrue(primary.machine.history().floor() > before.revision());
