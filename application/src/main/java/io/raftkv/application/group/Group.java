@@ -104,7 +104,8 @@ public final class Group {
             environment,
             options.quotaBytes(),
             this.replication.leaseRenewer(leaseExpirer),
-            options.values());
+            options.values(),
+            this.replication.clock());
     store.limitHeap(options.heapQuotaBytes());
     BooleanSupplier leads =
         () -> !stateMachine.role().refusesWrites() && this.replication.cluster().leads();

@@ -120,7 +120,8 @@ public final class ReplicatedStore implements KeyValueStore {
         environment,
         quotaBytes,
         leaseRenewer,
-        ValueLog.NONE);
+        ValueLog.NONE,
+        environment.clock());
   }
 
   /** Creates a store whose state keeps its large values in the value log. */
@@ -132,14 +133,15 @@ public final class ReplicatedStore implements KeyValueStore {
       Environment environment,
       long quotaBytes,
       LeaseRenewer leaseRenewer,
-      ValueLog values) {
+      ValueLog values,
+      InstantSource clusterClock) {
     this.groupCommit = groupCommit;
     this.readGate = readGate;
     this.stateMachine = stateMachine;
     this.cache = cache;
     this.clock = environment.clock();
     this.environment = environment;
-    this.deadlines = new Deadlines(clock);
+    this.deadlines = new Deadlines(clock, clusterClock);
     this.quota = new Quota(stateMachine, values, quotaBytes);
     Scheduler scheduler = environment.scheduler();
     this.throttle = new HistoryThrottle(stateMachine, quota, readGate, clock, scheduler);

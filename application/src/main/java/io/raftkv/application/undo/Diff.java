@@ -147,7 +147,7 @@ public final class Diff {
   private CompletableFuture<Difference> withObstacle(
       Difference plain, Map<Long, CompletableFuture<Boolean>> ended) {
     VersionedValue old = plain.old();
-    if (old != null && Revert.isOver(old.deadlineMillis(), store.deadlines())) {
+    if (old != null && store.deadlines().isOver(old.deadlineMillis())) {
       return CompletableFuture.completedFuture(
           new Difference(plain.key(), old, plain.now(), Obstacle.EXPIRED));
     }

@@ -1,6 +1,5 @@
 package io.raftkv.application.undo;
 
-import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.KeyValueStore;
@@ -47,10 +46,6 @@ public final class Revert {
     this.worker = worker;
   }
 
-  static boolean isOver(long deadlineMillis, Deadlines deadlines) {
-    return deadlineMillis != Command.NO_DEADLINE && deadlines.remaining(deadlineMillis).isZero();
-  }
-
   /**
    * Applies changes of distinct keys. Call this method once.
    *
@@ -60,7 +55,7 @@ public final class Revert {
   public CompletableFuture<Result> run(List<Command.Change> changes, ToLongFunction<Key> groupOf) {
     Map<Long, List<Command.Change>> batches = new TreeMap<>();
     for (Command.Change change : changes) {
-      if (change instanceof Command.Put put && isOver(put.deadlineMillis(), store.deadlines())) {
+      if (change instanceof Command.Put put && store.deadlines().isOver(put.deadlineMillis())) {
         skipped.put(put.key(), Obstacle.EXPIRED);
       } else {
         batches
@@ -81,7 +76,7 @@ public final class Revert {
   /** Writes a batch. If a key prevents that, halves the batch until the key is alone. */
   private CompletableFuture<Void> write(List<Command.Change> batch) {
     return store
-        .batch(batch, null)
+        .batch(batch.stream().map(store.deadlines()::toLocal).toList(), null)
         .thenComposeAsync(
             reply -> {
               Obstacle obstacle = obstacle(reply);

@@ -111,7 +111,8 @@ final class StoredValuesTest {
             RealTime.environment(clock),
             1L << 30,
             LeaseRenewer.NONE,
-            disk);
+            disk,
+            clock);
     store.open();
   }
 

@@ -19,6 +19,7 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.LeaseReply;
 import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.undo.Revert;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
@@ -141,6 +142,27 @@ class ScenarioTest {
           for (Server server : cluster.servers()) {
             checkTimeToLive(server, "s1");
             checkTimeToLive(server, "a", "s2");
+          }
+        });
+  }
+
+  @ParameterizedTest(name = "a clock is off by {0} hours")
+  @ValueSource(ints = {-2, 2})
+  void aRevertKeepsDeadlinesAtANodeWithAWrongClock(int hours) {
+    play(
+        () -> {
+          cluster.nodes().getFirst().setClockError(Duration.ofHours(hours).toMillis());
+          Server server = cluster.servers().getFirst();
+          for (String key : List.of("a", "s1")) {
+            var old =
+                new Command.Put(
+                    Key.of(key), Value.EMPTY, simulator.millis() + 60_000, Precondition.NONE);
+            var _ =
+                as(
+                    SimulatedUser.ADMIN,
+                    server,
+                    store -> new Revert(store, server.process().pool()).run(List.of(old), _ -> 0));
+            checkMinuteLeft(server, key);
           }
         });
   }
@@ -396,6 +418,10 @@ class ScenarioTest {
             granted -> granted.store().execute(batch));
 
     assertInstanceOf(WriteReply.Applied.class, reply.join().orElseThrow());
+    checkMinuteLeft(server, keys);
+  }
+
+  private void checkMinuteLeft(Server server, String... keys) {
     for (String key : keys) {
       VersionedValue stored =
           cluster.group(key.startsWith("s") ? SHARD : 0).reference().keySpace().newest(Key.of(key));
