@@ -100,7 +100,7 @@ public final class Workload {
         List.of(
             new KeyClient(this, SimulatedUser.ADMIN), new LockClient(this), new LockClient(this)));
     clients.addAll(List.of(new EtcdWatchClient(this), new CompactionClient(this), backups));
-    clients.add(new PastClient(this));
+    clients.addAll(List.of(new PastClient(this), new UndoClient(this)));
     if (settings.hasShards()) {
       clients.add(new ShardAdminClient(this));
     }

@@ -39,6 +39,7 @@ final class Evaluation {
 
   private final Timeline timeline;
   private final SimulatedUser user;
+  private final boolean keepsDeadlines;
   private final int before;
   private final int after;
   private boolean lacksKey;
@@ -51,6 +52,7 @@ final class Evaluation {
   Evaluation(Timeline timeline, Operation operation, int before, int after) {
     this.timeline = timeline;
     this.user = operation.user;
+    this.keepsDeadlines = operation.timeToLive.isZero();
     this.before = before;
     this.after = after;
     switch (operation.request) {
@@ -94,7 +96,8 @@ final class Evaluation {
 
   private long put(Command.Put put) {
     Version old = found(put.key());
-    long deadline = put.deadlineMillis() == 0 ? 0 : NEW_DEADLINE;
+    long deadline =
+        put.deadlineMillis() == 0 || keepsDeadlines ? put.deadlineMillis() : NEW_DEADLINE;
     writes.put(
         old.key, new Version(old.key, after, put.value(), old.version + 1, deadline, put.lease()));
     if (put.lease() != 0) {

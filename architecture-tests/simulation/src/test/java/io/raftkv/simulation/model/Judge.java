@@ -21,6 +21,7 @@ public final class Judge {
   private final ReadRules reads;
   private final PastRules past;
   private final LogReader logs;
+  private final long clockErrorMillis;
   private int operations;
 
   /**
@@ -30,6 +31,7 @@ public final class Judge {
    */
   public Judge(Simulator simulator, long clockErrorMillis) {
     this.simulator = simulator;
+    this.clockErrorMillis = clockErrorMillis;
     leases = new LeaseRules(simulator);
     rights = new RightsRules(simulator);
     locks = new LockRules(simulator, timeline, leases);
@@ -72,6 +74,11 @@ public final class Judge {
    */
   public WatchRules watch(String name, SimulatedUser user, KeyRange range, long startRevision) {
     return new WatchRules(simulator, timeline, rights, name, user, range, startRevision);
+  }
+
+  /** Returns the rules for a diff that is about to begin. */
+  public UndoRules undo(SimulatedUser user) {
+    return new UndoRules(simulator, this, user, clockErrorMillis);
   }
 
   /** Notes a request that is about to be sent for the first time. */

@@ -11,7 +11,9 @@ public final class Operation {
   final SimulatedUser user;
   final KvRequest<?> request;
 
-  /** The time to live of the keys that get a deadline. */
+  /**
+   * The time to live of the keys that get a deadline; zero if they get their old deadlines back.
+   */
   final Duration timeToLive;
 
   /** The state of the model when the request was first sent. */

@@ -7,6 +7,8 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.simulation.engine.Simulator;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,8 @@ public final class PastRules {
   private final long clockErrorMillis;
   private final List<Read> reads = new ArrayList<>();
 
-  private record Read(Key key, long millis, @Nullable VersionedValue seen) {}
+  /** A read, which fits the states after some changes of its key; -1 is the time before all. */
+  private record Read(Key key, long millis, IntPredicate fits, Supplier<String> seen) {}
 
   PastRules(Simulator simulator, Timeline timeline, RightsRules rights, long clockErrorMillis) {
     this.simulator = simulator;
@@ -40,7 +43,19 @@ public final class PastRules {
                 seen.modRevision(),
                 seen.deadlineMillis(),
                 seen.lease());
-    reads.add(new Read(user.toStore(key), millis, copy));
+    KeyHistory history = timeline.of(user.toStore(key));
+    reads.add(
+        new Read(history.key, millis, i -> history.isLeftBy(i, copy), () -> Descriptions.of(copy)));
+  }
+
+  /** Notes that a diff has found a key's past state equal to one of its present ones. */
+  void unchanged(SimulatedUser user, Key key, long millis, List<Version> present) {
+    KeyHistory history = timeline.of(user.toStore(key));
+    IntPredicate fits =
+        i ->
+            present.stream()
+                .anyMatch(now -> now.hasContentOf(i < 0 ? null : history.changes.get(i).now()));
+    reads.add(new Read(history.key, millis, fits, () -> "no difference to " + present));
   }
 
   /** Checks the reads at the end of the run, since no later write may get a time that was read. */
@@ -55,10 +70,10 @@ public final class PastRules {
                   i ->
                       millisOf(history, i) <= read.millis() + slack
                           && millisOf(history, i + 1) > read.millis() - slack
-                          && history.isLeftBy(i, read.seen())),
+                          && read.fits().test(i)),
           () ->
               "a read at a time shows another state: "
-                  + Descriptions.of(read.seen())
+                  + read.seen().get()
                   + " for "
                   + read.key().utf8()
                   + " at "

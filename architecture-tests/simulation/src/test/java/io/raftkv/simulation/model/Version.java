@@ -86,9 +86,16 @@ public final class Version {
     return version == seen.version()
         && (modRevision == 0
             || (modRevision == seen.modRevision() && createRevision == seen.createRevision()))
-        && deadlineMillis == seen.deadlineMillis()
-        && lease == seen.lease()
-        && seen.value().equals(value);
+        && hasContentOf(seen);
+  }
+
+  /** Returns whether the value, the lease and the deadline are the same; null is an absent key. */
+  boolean hasContentOf(@Nullable VersionedValue other) {
+    return other == null || other.isTombstone()
+        ? !exists()
+        : deadlineMillis == other.deadlineMillis()
+            && lease == other.lease()
+            && other.value().equals(value);
   }
 
   @Override

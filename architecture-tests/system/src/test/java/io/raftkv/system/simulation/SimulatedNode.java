@@ -16,6 +16,8 @@ import io.raftkv.adapters.storage.value.ReadAhead;
 import io.raftkv.adapters.storage.value.ValueEnvironment;
 import io.raftkv.adapters.storage.value.ValueOptions;
 import io.raftkv.adapters.storage.wal.WalObserver;
+import io.raftkv.application.api.admin.LeaderPreference;
+import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.dedup.RequestLimits;
@@ -60,6 +62,7 @@ final class SimulatedNode {
   private final Hold appends = new Hold();
   private final List<SnapshotStore> snapshots = new CopyOnWriteArrayList<>(); // one for each start
   private CompletableFuture<Void> startOrStop = CompletableFuture.completedFuture(null);
+  private volatile LeaderPreference preference = LeaderPreference.NEUTRAL;
   private volatile @Nullable Running running;
   private volatile @Nullable Thread logThread;
 
@@ -100,6 +103,10 @@ final class SimulatedNode {
     return running;
   }
 
+  void prefer(LeaderPreference next) {
+    preference = next;
+  }
+
   boolean leads() {
     Running now = running;
     return now != null && now.group().cluster().leadership().isLeader();
@@ -134,7 +141,8 @@ final class SimulatedNode {
     String address = addresses.getOrDefault(name, "");
     var network =
         new PeerNetwork(
-            new NetworkOptions(name, "1", address, "127.0.0.1", port, null), () -> null);
+            new NetworkOptions(name, "1", address, "127.0.0.1", port, null),
+            () -> new NodeCondition(0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(), preference));
     GroupValues values = newValueLog();
     var store =
         new MemberSnapshots(

@@ -2,6 +2,7 @@ package io.raftkv.system.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.StateMachine;
@@ -34,8 +35,12 @@ final class SimulationRun implements AutoCloseable {
   /** The time for progress. It usually takes less than a second. */
   private static final Duration DEADLINE = Duration.ofSeconds(45);
 
+  /** The time for several attempts to hand over, each of which doubles the wait. */
+  private static final Duration HANDOVER_DEADLINE = Duration.ofMinutes(3);
+
   private final Random random;
   private final boolean needsSnapshots;
+  private final boolean awaitsHandover;
   private final Trace trace;
   private final WriteHistory history;
   private final List<SimulatedNode> nodes = new ArrayList<>();
@@ -49,11 +54,15 @@ final class SimulationRun implements AutoCloseable {
     random = new Random(seed);
     Random shared = new Random(random.nextLong()); // other threads must not change the faults
     needsSnapshots = seed % 1000 >= 750; // no fixed seed: such a run takes long
+    awaitsHandover = seed % 4 == 2; // that takes ten seconds
     trace = new Trace(events);
     history = new WriteHistory(trace);
     for (int i = 1; i <= (seed % 3 == 0 ? 5 : 3); i++) {
       nodes.add(new SimulatedNode("n" + i, folder.resolve("n" + i), trace, history, shared));
     }
+    nodes.forEach(
+        node ->
+            node.prefer(shared.nextBoolean() ? LeaderPreference.AVOID : LeaderPreference.NEUTRAL));
     RaftRules rules = new RaftRules(nodes, trace);
     network = new SimulatedNetwork(nodes, rules, trace, shared);
     hooks = new RatisHooks(nodes, rules);
@@ -80,8 +89,26 @@ final class SimulationRun implements AutoCloseable {
       }
     }
     keepDown(0);
+    if (awaitsHandover) {
+      awaitHandover();
+    }
     await("all nodes have all writes", this::isSettled);
     running().forEach(node -> readAllValues(node.state()));
+  }
+
+  /**
+   * Lets a follower prefer the leadership. It must get it after further faults, while clients
+   * write.
+   */
+  private void awaitHandover() throws IOException {
+    SimulatedNode preferring =
+        nodes.stream().filter(node -> !node.leads()).findFirst().orElseThrow();
+    preferring.prefer(LeaderPreference.PREFER);
+    causeFaults();
+    nemesis.heal();
+    await(preferring + " leads, as it prefers", HANDOVER_DEADLINE, preferring::leads);
+    trace.count(Event.PREFERRING_NODE_LED);
+    writers.stop();
   }
 
   /** Equal hashes prove nothing about value files, since a start reads none of them. */
@@ -182,7 +209,11 @@ final class SimulationRun implements AutoCloseable {
   }
 
   private void await(String progress, BooleanSupplier condition) {
-    long end = System.nanoTime() + DEADLINE.toNanos();
+    await(progress, DEADLINE, condition);
+  }
+
+  private void await(String progress, Duration deadline, BooleanSupplier condition) {
+    long end = System.nanoTime() + deadline.toNanos();
     for (supervise(); !condition.getAsBoolean(); supervise()) {
       if (System.nanoTime() - end > 0) {
         views().forEach(view -> trace.add(describe(view)));

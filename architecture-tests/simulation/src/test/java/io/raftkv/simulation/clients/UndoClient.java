@@ -1,0 +1,153 @@
+package io.raftkv.simulation.clients;
+
+import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.undo.Diff;
+import io.raftkv.application.undo.Revert;
+import io.raftkv.domain.access.Action;
+import io.raftkv.domain.command.ClockCorrection;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.simulation.cluster.Server;
+import io.raftkv.simulation.model.Descriptions;
+import io.raftkv.simulation.model.SimulatedUser;
+import io.raftkv.simulation.model.UndoRules;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Compares some keys with their past, and reverts them while other clients write. */
+record UndoClient(Workload workload) implements Client {
+  @Override
+  public void step() {
+    workload.think(200, 3_000);
+    SimulatedUser user =
+        workload.settings.hasUsers() && workload.random.nextBoolean()
+            ? SimulatedUser.TENANT_X
+            : SimulatedUser.ADMIN;
+    int first = workload.random.nextInt(workload.settings.keys());
+    List<Key> keys =
+        IntStream.range(first, Math.min(first + 10, workload.settings.keys()))
+            .mapToObj(user::key)
+            .toList();
+    long millis = workload.simulator.millis() - workload.random.between(100, 5_000);
+    UndoRules rules = workload.judge.undo(user);
+    List<Diff.Difference> plan =
+        diff(user, new KeyRange(keys.getFirst(), true, keys.getLast(), true), millis);
+    if (plan == null) {
+      return;
+    }
+    rules.diffed(keys, millis, plan);
+    List<Command.Change> changes = plan.stream().map(UndoClient::change).toList();
+    // A revert may be repeated, even after its reply.
+    for (int attempts = workload.random.between(1, 2); attempts > 0; attempts--) {
+      workload.think(1, 1_000);
+      revert(user, changes, rules);
+    }
+  }
+
+  /** Reads each page from any node. Returns null after a failure. */
+  private @Nullable List<Diff.Difference> diff(SimulatedUser user, KeyRange range, long millis) {
+    Optional<Diff.Reply> reply =
+        workload.call(
+            user,
+            Action.READ_KEYS,
+            "a diff",
+            (server, caller) ->
+                new Diff(caller.store(), server.process().pool()).page(range, 0, millis));
+    if (!(reply.orElse(null) instanceof Diff.Page page)) {
+      return null;
+    }
+    List<Diff.Difference> rest =
+        page.last() == null ? List.of() : diff(user, range.from(page.last(), false), millis);
+    return rest == null ? null : Stream.concat(page.differences().stream(), rest.stream()).toList();
+  }
+
+  private static Command.Change change(Diff.Difference difference) {
+    VersionedValue old = difference.old();
+    VersionedValue now = difference.now();
+    Precondition unchanged =
+        now == null
+            ? new Precondition.Absent()
+            : new Precondition.RevisionIn(List.of(now.modRevision()));
+    return old == null
+        ? new Command.Delete(difference.key(), unchanged)
+        : new Command.Put(
+            difference.key(), old.value().inMemory(), old.deadlineMillis(), unchanged, old.lease());
+  }
+
+  private void revert(SimulatedUser user, List<Command.Change> plan, UndoRules rules) {
+    int began = workload.judge.timeline().now();
+    Server server = workload.anyServer();
+    // A clock that is far off changes a deadline by some milliseconds. ScenarioTest has that case.
+    boolean isFarOff =
+        ClockCorrection.between(server.process().clock().millis(), workload.simulator.millis())
+                .millis()
+            != 0;
+    List<Command.Change> changes =
+        plan.stream()
+            .filter(
+                change ->
+                    !(isFarOff && change instanceof Command.Put put && put.deadlineMillis() != 0))
+            .toList();
+    workload
+        .await(
+            server.serve(
+                user,
+                Action.WRITE_KEYS,
+                () -> "a revert",
+                caller ->
+                    new Revert(
+                            new JudgedStore(workload, user, server.name(), caller.store(), changes),
+                            server.process().pool())
+                        .run(changes, key -> caller.callerShards().groupOf(KeyRange.of(key)))))
+        .ifPresent(result -> rules.reverted(began, changes, result));
+  }
+
+  /** Shows a revert's requests to the judge, which then checks their preconditions and effects. */
+  private record JudgedStore(
+      Workload workload,
+      SimulatedUser user,
+      String node,
+      KeyValueStore store,
+      List<Command.Change> plan)
+      implements KeyValueStore {
+    @Override
+    public <R> CompletableFuture<R> execute(KvRequest<R> request) {
+      workload.simulator.check(
+          request instanceof KvRequest.Get
+              || (request instanceof KvRequest.Batch batch && plan.containsAll(batch.changes())),
+          () -> "a revert leaves its plan: " + Descriptions.of(request));
+      Consumer<Optional<R>> judge =
+          workload.judge.attempt(
+              workload.judge.invoke(user, request, Duration.ZERO), request, node);
+      return store
+          .execute(request)
+          .thenApply(
+              reply -> {
+                judge.accept(Optional.of(reply));
+                return reply;
+              });
+    }
+
+    @Override
+    public Leases leases() {
+      return store.leases();
+    }
+
+    @Override
+    public Deadlines deadlines() {
+      return store.deadlines();
+    }
+  }
+}
