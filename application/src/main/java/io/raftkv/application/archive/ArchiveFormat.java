@@ -42,8 +42,10 @@ record ArchiveFormat(ChangeCodec codec) {
     return file(header(batch), new byte[0]);
   }
 
-  byte[] encode(ChangeBatch batch, Encryptor encryptor) throws IOException {
-    byte[] plain = codec.encode(batch);
+  /** Returns the file of a batch whose records are in the encoder. */
+  byte[] encode(ChangeBatch batch, ChangeCodec.BatchEncoder records, Encryptor encryptor)
+      throws IOException {
+    byte[] plain = records.finish(batch);
     ByteArrayOutputStream body =
         new ByteArrayOutputStream(plain.length + plain.length / 256 + 1024);
     try (OutputStream out = encryptor.encrypt(body)) {

@@ -2,12 +2,12 @@ package io.raftkv.application.archive;
 
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.backup.Encryptor;
+import io.raftkv.application.port.changelog.ChangeCodec;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.ChangeRecord;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +20,9 @@ final class ChainWriter {
   /** The size at which the buffer takes no further batch. */
   private static final long FULL_BYTES = 4 << 20;
 
+  /** The same for the memory that a reader needs for the records. */
+  private static final long FULL_DECODED_BYTES = 16 << 20;
+
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
   /** The interval of files without records, which prove that nothing has changed. */
@@ -28,8 +31,9 @@ final class ChainWriter {
   private final Chain chain;
   private final Encryptor encryptor;
   private final Environment environment;
-  private final List<ChangeRecord> records = new ArrayList<>();
-  private long bytes;
+  private ChangeCodec.BatchEncoder records;
+  private long decodedBytes;
+  private long latestMillis; // of the records
   private ChangePosition position;
   private ChangeBatch.End end = ChangeBatch.End.PARTIAL;
   private long completeMillis;
@@ -56,6 +60,7 @@ final class ChainWriter {
     this.lastHeader = header;
     this.encryptor = encryptor;
     this.environment = environment;
+    records = chain.format().codec().newEncoder();
     position = header.to();
     completeMillis = header.completeMillis();
     storedMillis = completeMillis;
@@ -75,12 +80,12 @@ final class ChainWriter {
   }
 
   boolean isFull() {
-    return bytes >= FULL_BYTES;
+    return records.size() >= FULL_BYTES || decodedBytes >= FULL_DECODED_BYTES;
   }
 
   /** Returns a time such that the chain has every write that was acknowledged before it. */
   long storedMillis() {
-    return unsent == null && records.isEmpty() ? completeMillis : storedMillis;
+    return unsent == null && records.size() == 0 ? completeMillis : storedMillis;
   }
 
   /** Adds the batch that begins at {@link #position}. */
@@ -88,7 +93,8 @@ final class ChainWriter {
     storedMillis = storedMillis();
     for (ChangeRecord record : batch.records()) {
       records.add(record);
-      bytes += record.approximateBytes();
+      decodedBytes += record.approximateBytes();
+      latestMillis = Math.max(latestMillis, record.atMillis());
     }
     position = batch.to();
     end = batch.end();
@@ -99,7 +105,7 @@ final class ChainWriter {
   /** Stores the buffer if a file is due, or if the caller forces it. Blocks. */
   void store(boolean force) throws IOException {
     send();
-    Duration interval = records.isEmpty() ? IDLE_INTERVAL : INTERVAL;
+    Duration interval = records.size() == 0 ? IDLE_INTERVAL : INTERVAL;
     if (hasRead
         && (force
             || isFull()
@@ -111,24 +117,22 @@ final class ChainWriter {
   }
 
   private void seal() throws IOException {
-    unsent = chain.format().encode(batch(records), encryptor);
-    long millis =
-        records.stream().mapToLong(ChangeRecord::atMillis).reduce(completeMillis, Math::max);
+    ChangeBatch header =
+        new ChangeBatch(
+            lastHeader.storeId(), lastHeader.to(), position, completeMillis, end, List.of());
+    unsent = chain.format().encode(header, records, encryptor);
+    long millis = Math.max(completeMillis, latestMillis);
     int id = environment.secureRandom().nextInt();
     last =
         last == null
             ? new ChangeFile(0, id, 0, millis, unsent.length)
             : new ChangeFile(last.number() + 1, id, last.id(), millis, unsent.length);
-    lastHeader = batch(List.of());
-    records.clear();
-    bytes = 0;
+    lastHeader = header;
+    records = chain.format().codec().newEncoder();
+    decodedBytes = 0;
+    latestMillis = 0;
     hasRead = false;
     sealedNanos = environment.scheduler().nanoTime();
-  }
-
-  private ChangeBatch batch(List<ChangeRecord> contents) {
-    return new ChangeBatch(
-        lastHeader.storeId(), lastHeader.to(), position, completeMillis, end, contents);
   }
 
   private void send() throws IOException {

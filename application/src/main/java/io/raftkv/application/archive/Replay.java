@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /** The way from a full backup to a later state. {@link RestorePoints} finds it. */
 public final class Replay {
   private static final int AHEAD_FILES = 16;
-  private static final long AHEAD_BYTES = 4 << 20;
+  private static final long AHEAD_BYTES = 1 << 20;
 
   private final Chain chain;
   private final BaseBackup base;

@@ -110,7 +110,12 @@ public final class Group {
     BooleanSupplier leads =
         () -> !stateMachine.role().refusesWrites() && this.replication.cluster().leads();
     ttlSweeper = new TtlSweeper(stateMachine, commit, this.replication.clock(), leads);
-    historyCompactor = new HistoryCompactor(stateMachine, commit, this.replication.clock(), leads);
+    historyCompactor =
+        new HistoryCompactor(
+            stateMachine,
+            commit,
+            this.replication.clock(),
+            () -> this.replication.cluster().leads());
     snapshots = new LogSnapshots(this.replication.log(), this.replication.barrier());
     watches = new WatchHub(stateMachine, readGate, store::isReadable, watching, observer, nanoTime);
     publisher.onPublished(watches::published);

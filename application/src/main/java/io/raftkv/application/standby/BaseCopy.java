@@ -20,6 +20,7 @@ import io.raftkv.domain.snapshot.StateSink;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.domain.state.AuthStateCopy;
+import io.raftkv.domain.state.RevisionBump;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +54,7 @@ final class BaseCopy implements StateSink {
   private final Deque<StandbyCommand.Copy> waiting = new ArrayDeque<>();
   private final StateCheck check = new StateCheck();
   private final Set<Long> wantedLeases = new HashSet<>();
-  private final List<ChangeEvent> leases = new ArrayList<>();
+  private final List<ChangeEvent> events = new ArrayList<>();
   private final List<TransferredKey> keys = new ArrayList<>();
   private final Deque<KeyEntry> ownKeys =
       new ArrayDeque<>(); // the next ones after the backup's last key
@@ -67,7 +69,7 @@ final class BaseCopy implements StateSink {
     long present = own.view().revision();
     this.revision =
         position.hasShards() || present > position.revision()
-            ? Math.max(present + 1, position.revision())
+            ? RevisionBump.farAbove(present + 1, position.revision(), own.view().clockMillis())
             : position.revision();
     this.own = own;
     this.steps = steps;
@@ -87,7 +89,7 @@ final class BaseCopy implements StateSink {
       throw e.getCause();
     }
     steps.take(
-        new StandbyCommand.Replay(List.of()),
+        StandbyCommand.Replay.NOTHING,
         StandbyState.Role.FOLLOWING,
         base.position(),
         base.completeMillis());
@@ -205,6 +207,7 @@ final class BaseCopy implements StateSink {
     own.leases().all().stream()
         .filter(lease -> !wantedLeases.contains(lease.id()))
         .forEach(lease -> write(new ChangeEvent.LeaseEnded(lease.id())));
+    copyNoSplitRanges();
     endStep();
     takeWaiting();
     for (var step = nextAmendment();
@@ -212,6 +215,16 @@ final class BaseCopy implements StateSink {
         step = nextAmendment()) {
       steps.take(new StandbyCommand.CopyAuthState(step));
     }
+  }
+
+  private void copyNoSplitRanges() {
+    Set<ShardEntry.NoSplitRange> missing = new LinkedHashSet<>(check.shardMap().noSplitRanges());
+    for (ShardEntry.NoSplitRange known : own.ownership().map().noSplitRanges()) {
+      if (!missing.remove(known)) {
+        write(new ChangeEvent.SplitAllowed(known.range()));
+      }
+    }
+    missing.forEach(range -> write(new ChangeEvent.KeptTogether(range)));
   }
 
   /**
@@ -224,9 +237,9 @@ final class BaseCopy implements StateSink {
         own.authState().entries(), check.authState().entries(), steps.bytesMax());
   }
 
-  private void write(ChangeEvent lease) {
-    makeRoom(lease.approximateBytes());
-    leases.add(lease);
+  private void write(ChangeEvent event) {
+    makeRoom(event.approximateBytes());
+    events.add(event);
   }
 
   private void write(TransferredKey key) {
@@ -250,9 +263,9 @@ final class BaseCopy implements StateSink {
 
   private void endStep() {
     if (bytes > 0) {
-      waiting.add(new StandbyCommand.Copy(leases, keys));
+      waiting.add(new StandbyCommand.Copy(events, keys));
     }
-    leases.clear();
+    events.clear();
     keys.clear();
     bytes = 0;
   }

@@ -146,11 +146,7 @@ public final class StandbyFollower {
     long bytes = 0;
     for (ChangeRecord record : batch.records()) {
       if (!records.isEmpty() && bytes + record.approximateBytes() > steps.bytesMax()) {
-        steps.take(
-            new StandbyCommand.Replay(records),
-            before.role(),
-            tracker.position(),
-            before.completeMillis());
+        steps.replay(records, tracker.position(), before.completeMillis());
         records.clear();
         bytes = 0;
       }
@@ -163,7 +159,7 @@ public final class StandbyFollower {
     long complete = batch.completeMillis() == 0 ? before.completeMillis() : batch.completeMillis();
     boolean hasMoved = !tracker.position().equals(from);
     if (hasMoved || Math.abs(complete - before.completeMillis()) >= PROGRESS_MILLIS) {
-      steps.take(new StandbyCommand.Replay(records), before.role(), tracker.position(), complete);
+      steps.replay(records, tracker.position(), complete);
     }
     return hasMoved;
   }

@@ -7,11 +7,13 @@ import io.raftkv.application.group.Group;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Proposes the steps of a standby, one after the other. For one thread; blocks. */
@@ -45,6 +47,24 @@ final class StandbySteps {
     return bytesMax;
   }
 
+  /** Applies the records before a position. Without records the token stays, for a promotion. */
+  void replay(List<ChangeRecord> records, ChangePosition to, long completeMillis)
+      throws IOException {
+    if (records.isEmpty()) {
+      take(
+          StandbyCommand.Replay.NOTHING,
+          new StandbyState(state.role(), state.peer(), state.token(), to, completeMillis));
+    } else {
+      // A role is visible before its entry's revision, and a former leader may have proposed that
+      // entry.
+      awaitReadable(group, ReadConsistency.LINEARIZABLE);
+      boolean renumbers =
+          state.hasOwnRevisions(group.stateMachine().view().revision())
+              || records.stream().anyMatch(record -> record.ordering() != null);
+      take(new StandbyCommand.Replay(records, renumbers), state.role(), to, completeMillis);
+    }
+  }
+
   /** Takes a step that leaves the role and the position as they are. */
   void take(StandbyCommand.Step step) throws IOException {
     take(step, state.role(), state.position(), state.completeMillis());
@@ -60,13 +80,17 @@ final class StandbySteps {
     if (addsKeys(step)) {
       requireRoom();
     }
-    StandbyState next =
+    take(
+        step,
         new StandbyState(
             role,
             state.peer(),
             group.environment().secureRandom().nextLong(),
             position,
-            completeMillis);
+            completeMillis));
+  }
+
+  private void take(StandbyCommand.Step step, StandbyState next) throws IOException {
     WriteReply reply =
         group
             .commit()

@@ -6,6 +6,7 @@ import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Credential;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.mvcc.ChangeHistory;
+import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -96,7 +97,7 @@ public final class HistoryCompactor {
     long slack = Math.min(retention.toMillis() / SLACK_SHARE, SLACK_MILLIS_MAX);
     long marked = updateMarks(new Mark(now, published), slack, horizon);
     noteEvictions();
-    if (underWay.isDone() && leads.getAsBoolean()) {
+    if (underWay.isDone() && decides()) {
       ChangeHistory history = state.history();
       long due =
           history.revisionAt(horizon - slack, published) > history.floor() + 1
@@ -104,21 +105,30 @@ public final class HistoryCompactor {
               : Math.min(marked, history.floor());
       due = Math.max(due, evictedFloor);
       if (due > Math.max(0, state.compacted())) {
-        underWay =
-            groupCommit.submit(
-                new Command.Authenticated(
-                    new AuthContext(NODE, state.authState().revision()), new Command.Compact(due)));
+        underWay = groupCommit.submit(compaction(due));
         return underWay;
       }
     }
     return CompletableFuture.completedFuture(null);
   }
 
+  /** A standby with its primary's revisions also takes the primary's compactions. */
+  private boolean decides() {
+    return leads.getAsBoolean() && (!state.role().refusesWrites() || state.role().renumbers());
+  }
+
+  private Command compaction(long revision) {
+    return state.role().renumbers()
+        ? new Command.StandbyOp(new StandbyCommand.CompactOwn(revision))
+        : new Command.Authenticated(
+            new AuthContext(NODE, state.authState().revision()), new Command.Compact(revision));
+  }
+
   /** Ignores what a start has left out: the limits of a new replica of a shard are provisional. */
   private void noteEvictions() {
     ChangeHistory history = state.history();
     long now = history.evicted();
-    if (history.equals(seen) && now > seenEvicted && leads.getAsBoolean()) {
+    if (history.equals(seen) && now > seenEvicted && decides()) {
       evictedFloor = history.floor();
     }
     seen = history;

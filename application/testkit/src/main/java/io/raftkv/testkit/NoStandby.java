@@ -29,7 +29,7 @@ public final class NoStandby implements Standby {
   }
 
   @Override
-  public Reply promote(boolean force) {
+  public Reply promote(Promotion kind) {
     return new Reply.Rejected(WHY);
   }
 
@@ -55,8 +55,8 @@ public final class NoStandby implements Standby {
     }
 
     @Override
-    public byte[] encode(ChangeBatch batch) {
-      return new byte[0];
+    public BatchEncoder newEncoder() {
+      throw new UnsupportedOperationException(WHY);
     }
 
     @Override

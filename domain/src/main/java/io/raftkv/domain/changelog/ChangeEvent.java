@@ -3,7 +3,9 @@ package io.raftkv.domain.changelog;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.RangeTransfer;
+import io.raftkv.domain.shard.ShardEntry;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,12 @@ public sealed interface ChangeEvent {
 
   /** A compaction of the first group's history. */
   record Compacted(long revision) implements ChangeEvent {}
+
+  /** A range that no split may cut from now on, or its new quota. */
+  record KeptTogether(ShardEntry.NoSplitRange keys) implements ChangeEvent {}
+
+  /** The end of a {@link KeptTogether}. */
+  record SplitAllowed(KeyRange range) implements ChangeEvent {}
 
   /** An event that changes no data, and only orders the records of different groups. */
   sealed interface Ordering extends ChangeEvent {}
@@ -70,6 +78,8 @@ public sealed interface ChangeEvent {
           case AccessChanged(AccessChange change) -> change.approximateBytes();
           case LeaseGranted(_, _, LeaseOwner(Key root)) when root != null -> root.size();
           case Committed committed -> 8 * committed.secondaries().size();
+          case KeptTogether kept -> kept.keys().range().boundBytes();
+          case SplitAllowed allowed -> allowed.range().boundBytes();
           default -> 0;
         };
   }

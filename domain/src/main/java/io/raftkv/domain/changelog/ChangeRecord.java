@@ -44,6 +44,15 @@ public record ChangeRecord(
     return null;
   }
 
+  /** Returns the highest revision. A transaction has keys with the revisions of other shards. */
+  public long highestRevision() {
+    long highest = end.revision();
+    for (KeyWrite write : keys) {
+      highest = Math.max(highest, write.content() == null ? 0 : write.content().modRevision());
+    }
+    return highest;
+  }
+
   /** Returns the approximate size in memory and in a file, in bytes. */
   public long approximateBytes() {
     long bytes = 128;

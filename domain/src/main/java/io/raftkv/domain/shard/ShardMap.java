@@ -3,6 +3,7 @@ package io.raftkv.domain.shard;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -94,6 +95,22 @@ public final class ShardMap {
         .filter(noSplit -> cuts(range, noSplit.range()))
         .findFirst()
         .orElse(null);
+  }
+
+  /** Returns the map with this no-split range, which replaces one with the same keys. */
+  public ShardMap keepingTogether(ShardEntry.NoSplitRange keys) {
+    List<ShardEntry.NoSplitRange> next = new ArrayList<>(allowingSplit(keys.range()).noSplitRanges);
+    next.add(keys);
+    return new ShardMap(all, next, completedTransfers);
+  }
+
+  /** Returns the map without the no-split range that has exactly these keys. */
+  public ShardMap allowingSplit(KeyRange range) {
+    List<KeyRange> normalized = KeyRanges.of(List.of(range)).parts();
+    return new ShardMap(
+        all,
+        noSplitRanges.stream().filter(kept -> !normalized.contains(kept.range())).toList(),
+        completedTransfers);
   }
 
   /** Returns whether one group has all keys of the range. */

@@ -15,6 +15,7 @@ import io.raftkv.domain.lease.LeaseTable;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.ShardMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +99,11 @@ public final class StateCheck implements StateSink {
   @Override
   public void add(ShardEntry entry) {
     ownership.load(entry);
+  }
+
+  /** Returns the shard map that has been added so far. */
+  public ShardMap shardMap() {
+    return ownership.map();
   }
 
   /** Returns the users and API keys that have been added so far. */

@@ -32,6 +32,19 @@ public sealed interface StandbyCommand {
    */
   record Promote(boolean forced) implements StandbyCommand {}
 
+  /** Promotes a standby without force, if its token is the expected one. */
+  record TakeOver(long expected) implements StandbyCommand {}
+
+  /** Compacts the history of a standby whose revisions are its own. */
+  record CompactOwn(long revision) implements StandbyCommand {
+    /** Rejects a negative revision. */
+    public CompactOwn {
+      if (revision < 0) {
+        throw new IllegalArgumentException("a negative revision");
+      }
+    }
+  }
+
   /**
    * Makes a group with this role a plain primary: a demoted shard, or a promoted store whose peer
    * is demoted.
@@ -47,18 +60,28 @@ public sealed interface StandbyCommand {
   /** Begins a copy, whose keys have at most this revision. The history ends. */
   record BeginCopy(long revision) implements Step {}
 
-  /** Grants and ends leases, and then takes or removes keys, without a revision. */
-  record Copy(List<ChangeEvent> leases, List<TransferredKey> keys) implements Step {
+  /**
+   * Applies events about leases and no-split ranges, and then takes or removes keys, without a
+   * revision.
+   */
+  record Copy(List<ChangeEvent> events, List<TransferredKey> keys) implements Step {
     public Copy {
-      leases = List.copyOf(leases);
+      events = List.copyOf(events);
       keys = List.copyOf(keys);
     }
   }
 
   record CopyAuthState(ShardCommand.AmendAuthState amendment) implements Step {}
 
-  /** Applies the next records of the primary's change log. */
-  record Replay(List<ChangeRecord> records) implements Step {
+  /**
+   * Applies the next records of the primary's change log.
+   *
+   * @param renumbers whether the records get revisions of the standby's own, far above the
+   *     primary's. Keys keep their create revisions, which are the fencing tokens of locks
+   */
+  record Replay(List<ChangeRecord> records, boolean renumbers) implements Step {
+    public static final Replay NOTHING = new Replay(List.of(), false);
+
     public Replay {
       records = List.copyOf(records);
     }
@@ -80,7 +103,7 @@ public sealed interface StandbyCommand {
     return 128
         + switch (this) {
           case Advance(_, _, Copy copy) ->
-              copy.leases().stream().mapToInt(ChangeEvent::approximateBytes).sum()
+              copy.events().stream().mapToInt(ChangeEvent::approximateBytes).sum()
                   + copy.keys().stream().mapToInt(TransferredKey::approximateBytes).sum();
           case Advance(_, _, CopyAuthState(var amendment)) -> amendment.approximateBytes();
           case Advance(_, _, Replay replay) ->

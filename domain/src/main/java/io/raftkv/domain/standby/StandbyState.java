@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param peer the identity of the other store: the primary, the successor, or the former primary; 0
  *     if there is none
- * @param token a random number that each step of a standby replaces, so that a late step of a
- *     former leader fails
+ * @param token a random number that each change of a standby's data replaces, so that a late step
+ *     of a former leader fails
  * @param position the place in the primary's change log that the standby has reached, or is
  *     copying; otherwise null
  * @param completeMillis the primary's time up to which a standby has, or had, all writes; otherwise
@@ -35,6 +35,11 @@ public record StandbyState(
     if (role == Role.FOLLOWING && position == null) {
       throw new IllegalArgumentException("a standby without a position");
     }
+  }
+
+  /** Returns whether a standby at this revision counts other revisions than its primary. */
+  public boolean hasOwnRevisions(long revision) {
+    return position != null && (position.hasShards() || position.revision() != revision);
   }
 
   public boolean isStandby() {

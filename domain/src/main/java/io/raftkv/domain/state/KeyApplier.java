@@ -201,7 +201,7 @@ final class KeyApplier {
   }
 
   /** Repeats a change of the primary at the current revision. */
-  void replay(KeyWrite write) {
+  void replay(KeyWrite write, boolean keepsCreateRevision) {
     VersionedValue newest = keySpace.newest(write.key());
     VersionedValue current = live(newest);
     TransferredKey.Content content = write.content();
@@ -212,14 +212,16 @@ final class KeyApplier {
           newest);
       return;
     }
+    long created =
+        current == null || content.createRevision() == content.modRevision()
+            ? revision
+            : current.createRevision();
     boolean isTtl = write.kind() == KeyWrite.Kind.TTL;
     VersionedValue next =
         VersionedValue.of(
             isTtl && current != null ? current.value() : values.keep(content.value()),
             content.version(),
-            current == null || content.createRevision() == content.modRevision()
-                ? revision
-                : current.createRevision(),
+            keepsCreateRevision ? content.createRevision() : created,
             revision,
             content.deadlineMillis(),
             content.lease(),

@@ -37,33 +37,44 @@ final class ReplayApplier {
   }
 
   void copy(StandbyCommand.Copy copy) {
-    copy.leases().forEach(this::apply);
+    copy.events().forEach(this::apply);
     copy.keys().forEach(key -> keys.transfer().ingest(key, keys.revision()));
   }
 
-  /**
-   * Applies a record at its own revision. If the primary has shards, that may be taken, and the
-   * next one is used.
-   */
-  void replay(ChangeRecord record) {
+  void replay(StandbyCommand.Replay replay) {
+    for (ChangeRecord record : replay.records()) {
+      if (replay.renumbers()) {
+        // Otherwise a revision that a client has read here could match a later write at the
+        // primary.
+        keys.reach(
+            RevisionBump.farAbove(
+                keys.revision(), record.highestRevision(), entry.batch().proposedAtMillis()));
+        keys.endCommand(entry, record.atMillis());
+      }
+      replay(record, replay.renumbers());
+    }
+  }
+
+  /** Applies a record at its own revision, or at the next one if that is taken. */
+  private void replay(ChangeRecord record, boolean renumbers) {
     keys.beginCommand(record.author());
     if (record.keys().isEmpty()) {
       keys.reach(record.end().revision());
     } else {
       keys.reach(record.end().revision() - 1);
       keys.beginRevision();
-      record.keys().forEach(this::write);
+      record.keys().forEach(write -> write(write, renumbers));
     }
     record.events().forEach(this::apply);
     keys.endCommand(entry, record.atMillis());
   }
 
-  private void write(KeyWrite write) {
+  private void write(KeyWrite write, boolean renumbers) {
     if (write.content() != null && keys.lacksLease(write.content().lease())) {
       substitute(write.content().lease());
     }
     VersionedValue before = keys.keySpace().newest(write.key());
-    keys.replay(write);
+    keys.replay(write, renumbers);
     Lease left = before == null ? null : keys.leases().get(before.lease());
     if (left != null && left.grantIndex() == SUBSTITUTE_INDEX && !hasKeys(left.id())) {
       leases.drop(left.id());
@@ -86,6 +97,14 @@ final class ReplayApplier {
       }
       case ChangeEvent.Compacted(long revision) -> {
         var _ = keys.compact(new Command.Compact(Math.max(0, revision)));
+      }
+      case ChangeEvent.KeptTogether kept -> {
+        keys.ownership().replace(keys.ownership().map().keepingTogether(kept.keys()));
+        keys.journal().add(event);
+      }
+      case ChangeEvent.SplitAllowed allowed -> {
+        keys.ownership().replace(keys.ownership().map().allowingSplit(allowed.range()));
+        keys.journal().add(event);
       }
       case ChangeEvent.Ordering _ -> {}
     }

@@ -8,7 +8,7 @@ package io.raftkv.domain.state;
  * that stands for the time, and grows faster than any store can write. The newest store then has
  * the highest revisions, in whichever order backups were restored.
  */
-final class RevisionBump {
+public final class RevisionBump {
   /** The revisions to skip for each millisecond; more than a store can create in that time. */
   static final long PER_MILLI = 1_000;
 
@@ -47,5 +47,10 @@ final class RevisionBump {
    */
   static boolean isFarAbove(long revision, long other) {
     return revision - other >= LEAST / 2;
+  }
+
+  /** Returns the revision if it is far above the other one, and otherwise a later one that is. */
+  public static long farAbove(long revision, long other, long nowMillis) {
+    return isFarAbove(revision, other) ? revision : after(Math.max(revision, other), nowMillis);
   }
 }

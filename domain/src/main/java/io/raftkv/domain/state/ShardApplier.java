@@ -36,7 +36,7 @@ final class ShardApplier {
   /** Applies a step that does not concern the auth state. */
   Outcome apply(ShardCommand step) {
     return switch (step) {
-      case ShardCommand.MapCommand change -> ShardMapApplier.apply(change, ownership, nowMillis);
+      case ShardCommand.MapCommand change -> changeMap(change);
       case ShardCommand.Release release -> release(release);
       case ShardCommand.Ingest ingest -> ingest(ingest);
       case ShardCommand.Append append -> append(append);
@@ -68,6 +68,18 @@ final class ShardApplier {
       case ShardCommand.InstallAuthState _, ShardCommand.AmendAuthState _ ->
           throw new IllegalArgumentException("a step about the directory");
     };
+  }
+
+  private Outcome changeMap(ShardCommand.MapCommand change) {
+    Outcome outcome = ShardMapApplier.apply(change, ownership, nowMillis);
+    if (outcome instanceof Outcome.ShardCommandApplied) {
+      if (change instanceof ShardCommand.KeepTogether keep) {
+        keys.journal().add(new ChangeEvent.KeptTogether(keep.keys()));
+      } else if (change instanceof ShardCommand.AllowSplit allow) {
+        keys.journal().add(new ChangeEvent.SplitAllowed(allow.range()));
+      }
+    }
+    return outcome;
   }
 
   private static Outcome done(long number) {

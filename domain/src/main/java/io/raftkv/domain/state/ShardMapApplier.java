@@ -22,7 +22,7 @@ final class ShardMapApplier {
   private final ShardOwnership ownership;
   private final ShardMap before;
   private final List<Shard> shards;
-  private final List<ShardEntry.NoSplitRange> noSplitRanges;
+  private List<ShardEntry.NoSplitRange> noSplitRanges;
   private final List<ShardEntry.CompletedTransfer> completedTransfers;
   private final long nowMillis;
 
@@ -31,7 +31,7 @@ final class ShardMapApplier {
     this.nowMillis = nowMillis;
     this.before = ownership.map();
     this.shards = new ArrayList<>(before.all());
-    this.noSplitRanges = new ArrayList<>(before.noSplitRanges());
+    this.noSplitRanges = before.noSplitRanges();
     this.completedTransfers = new ArrayList<>(before.completedTransfers());
   }
 
@@ -73,15 +73,12 @@ final class ShardMapApplier {
         yield shard == null ? REFUSED : cancel(shard);
       }
       case ShardCommand.KeepTogether(ShardEntry.NoSplitRange keys) -> {
-        noSplitRanges.removeIf(other -> other.range().equals(keys.range()));
-        noSplitRanges.add(keys);
+        noSplitRanges = before.keepingTogether(keys).noSplitRanges();
         yield before.isInOneGroup(keys.range()) ? done(0) : REFUSED;
       }
       case ShardCommand.AllowSplit(KeyRange range) -> {
-        List<KeyRange> normalized = KeyRanges.of(List.of(range)).parts();
-        yield noSplitRanges.removeIf(noSplit -> normalized.contains(noSplit.range()))
-            ? done(0)
-            : REFUSED;
+        noSplitRanges = before.allowingSplit(range).noSplitRanges();
+        yield noSplitRanges.equals(before.noSplitRanges()) ? REFUSED : done(0);
       }
     };
   }

@@ -3,7 +3,6 @@ package io.raftkv.domain.state;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangeEvent;
-import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.shard.ShardCommand;
@@ -19,6 +18,7 @@ public final class StandbyRole {
   private volatile @Nullable StandbyState state;
 
   private volatile long lastCopyIndex = -1;
+  private volatile boolean renumbers;
 
   StandbyRole() {}
 
@@ -30,6 +30,11 @@ public final class StandbyRole {
   public boolean is(StandbyState.Role role) {
     StandbyState now = state;
     return now != null && now.role() == role;
+  }
+
+  /** Returns whether this is a standby that follows with revisions of its own. */
+  public boolean renumbers() {
+    return renumbers;
   }
 
   public boolean refusesWrites() {
@@ -44,7 +49,10 @@ public final class StandbyRole {
     return lastCopyIndex;
   }
 
-  void endEntry(long index) {
+  void endEntry(long index, long revision) {
+    StandbyState now = state;
+    renumbers =
+        now != null && now.role() == StandbyState.Role.FOLLOWING && now.hasOwnRevisions(revision);
     if (is(StandbyState.Role.COPYING)) {
       lastCopyIndex = index;
     }
@@ -108,11 +116,7 @@ public final class StandbyRole {
         || !(is(StandbyState.Role.FOLLOWING) || (forced && is(StandbyState.Role.DEMOTED)))) {
       return false;
     }
-    ChangePosition position = now.position();
-    if (forced
-        || position == null
-        || position.hasShards()
-        || position.revision() != keys.revision()) {
+    if (forced || now.hasOwnRevisions(keys.revision())) {
       keys.skipTo(RevisionBump.after(keys.revision(), nowMillis));
     }
     if (forced) { // a lost change of a user may have used the next epoch
@@ -134,9 +138,9 @@ public final class StandbyRole {
     return state == null;
   }
 
-  /** Returns whether the step continues from the present state. */
-  boolean expects(StandbyCommand.Advance advance) {
+  /** Returns whether this is a standby with that token. */
+  boolean hasToken(long token) {
     StandbyState now = state;
-    return now != null && now.isStandby() && now.token() == advance.expected();
+    return now != null && now.isStandby() && now.token() == token;
   }
 }

@@ -305,7 +305,7 @@ public final class StateMachine {
       keys.endCommand(entry, clientTable.nowMillis());
     }
     publishSizes();
-    role.endEntry(entry.index());
+    role.endEntry(entry.index(), keys.revision());
     keys.keySpace().publishCounts(keys.revision());
     keys.keySpace().dateHistory(clientTable.nowMillis());
     view =
@@ -506,8 +506,13 @@ public final class StateMachine {
       case StandbyCommand.Demote(long successor) -> role.demote(successor);
       case StandbyCommand.Promote(boolean forced) ->
           role.promote(forced, keys, authState, clientTable.nowMillis());
+      case StandbyCommand.TakeOver(long expected) ->
+          role.hasToken(expected) && role.promote(false, keys, authState, clientTable.nowMillis());
+      case StandbyCommand.CompactOwn(long revision) ->
+          role.is(StandbyState.Role.FOLLOWING)
+              && keys.compact(new Command.Compact(revision)) instanceof Outcome.Compacted;
       case StandbyCommand.EndRole end -> role.end(end.role());
-      case StandbyCommand.Advance advance when role.expects(advance) -> {
+      case StandbyCommand.Advance advance when role.hasToken(advance.expected()) -> {
         advance(advance);
         yield true;
       }
@@ -527,7 +532,7 @@ public final class StateMachine {
       case StandbyCommand.Copy copy -> applier.copy(copy);
       case StandbyCommand.CopyAuthState(var amendment) ->
           authState = AuthStateCopy.amended(authState, amendment, hash);
-      case StandbyCommand.Replay replay -> replay.records().forEach(applier::replay);
+      case StandbyCommand.Replay replay -> applier.replay(replay);
     }
     if (role.is(StandbyState.Role.COPYING)) {
       keys.journal().restart(entry.index(), keys.revision());

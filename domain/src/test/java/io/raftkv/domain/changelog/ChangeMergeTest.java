@@ -77,6 +77,22 @@ final class ChangeMergeTest {
     assertTrue(batch.records().stream().noneMatch(new PositionTracker(batch.to())::advance));
   }
 
+  /** This is why a standby cannot have both whole transactions and the revisions of shards. */
+  @Test
+  void transactionsStayWholeAlthoughTwoShardsNumberThemInOppositeOrders() {
+    UUID other = new UUID(2, 2);
+    round(
+        0,
+        record(0, 1, 10, "a1", new ChangeEvent.Committed(TXN, List.of(1L))),
+        record(0, 2, 11, "b2", new ChangeEvent.Committed(other, List.of(1L))));
+    round(
+        1,
+        record(1, 1, 12, "b1", new ChangeEvent.Resolved(other, 0)),
+        record(1, 2, 13, "a2", new ChangeEvent.Resolved(TXN, 0)));
+
+    assertMerged("[[a1, a2], [b2, b1], [], []]", ChangeBatch.End.CURRENT);
+  }
+
   @Test
   void aCommitWaitsForItsParts() {
     round(0, record(0, 1, 10, "p", new ChangeEvent.Committed(TXN, List.of(1L))));

@@ -55,7 +55,8 @@ final class ChangeJournalTest {
   private Outcome replay(long token, List<ChangeRecord> records) {
     return standby.apply(
         new Command.StandbyOp(
-            new StandbyCommand.Advance(token, FOLLOWING, new StandbyCommand.Replay(records))));
+            new StandbyCommand.Advance(
+                token, FOLLOWING, new StandbyCommand.Replay(records, false))));
   }
 
   @BeforeEach

@@ -3,12 +3,15 @@ package io.raftkv.adapters.storage.codec;
 import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.User;
+import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.standby.StandbyCommand;
 import java.util.Collection;
+import java.util.List;
 
 /** The versions of the format of batches. Each batch has the oldest one that can express it. */
 final class BatchFormat {
@@ -36,14 +39,17 @@ final class BatchFormat {
   /** The format that also has the commands of standby clusters. */
   static final byte SEVENTH = 7;
 
-  static final byte NEWEST = SEVENTH;
+  /** The format that also has the commands for which {@link #needsEighth} holds. */
+  static final byte EIGHTH = 8;
+
+  static final byte NEWEST = EIGHTH;
 
   private BatchFormat() {}
 
   static byte of(CommandBatch batch) {
     for (Command command : batch.commands()) {
       if (command instanceof Command.StandbyOp) {
-        return SEVENTH;
+        return batch.commands().stream().anyMatch(BatchFormat::needsEighth) ? EIGHTH : SEVENTH;
       }
     }
     if (batch.commands().stream().anyMatch(BatchFormat::needsSixth)) {
@@ -60,6 +66,27 @@ final class BatchFormat {
       return THIRD;
     }
     return anyNeedsSecond(batch.commands()) ? SECOND : FIRST;
+  }
+
+  private static boolean needsEighth(Command command) {
+    return command instanceof Command.StandbyOp(StandbyCommand step)
+        && switch (step) {
+          case StandbyCommand.TakeOver _, StandbyCommand.CompactOwn _ -> true;
+          case StandbyCommand.Advance(_, _, StandbyCommand.Copy copy) ->
+              hasNoSplitRange(copy.events());
+          case StandbyCommand.Advance(_, _, StandbyCommand.Replay replay) ->
+              replay.renumbers()
+                  || replay.records().stream().anyMatch(record -> hasNoSplitRange(record.events()));
+          default -> false;
+        };
+  }
+
+  private static boolean hasNoSplitRange(List<ChangeEvent> events) {
+    return events.stream()
+        .anyMatch(
+            event ->
+                event instanceof ChangeEvent.KeptTogether
+                    || event instanceof ChangeEvent.SplitAllowed);
   }
 
   private static boolean needsSixth(Command command) {

@@ -9,6 +9,7 @@ import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.TransferredKey;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -25,7 +26,11 @@ import java.util.function.ToIntFunction;
  * the format. The bytes have no checksum; whoever stores or sends them adds one.
  */
 public final class ChangeLogCodec implements ChangeCodec {
-  private static final byte FORMAT = 1;
+  private static final byte FIRST_FORMAT = 1;
+
+  /** The format of batches with {@link PackedRecords}. */
+  private static final byte PACKED_FORMAT = 2;
+
   private static final int CURSOR_BYTES = 28;
   private static final byte LEASE_GRANTED = 1;
   private static final byte LEASE_ENDED = 2;
@@ -36,36 +41,36 @@ public final class ChangeLogCodec implements ChangeCodec {
   private static final byte ACQUIRED = 7;
   private static final byte COMMITTED = 8;
   private static final byte RESOLVED = 9;
-  private static final List<KeyWrite.Kind> KINDS = List.of(KeyWrite.Kind.values());
+  private static final byte KEPT_TOGETHER = 10;
+  private static final byte SPLIT_ALLOWED = 11;
+  static final List<KeyWrite.Kind> KINDS = List.of(KeyWrite.Kind.values());
   private static final List<ChangeBatch.End> ENDS = List.of(ChangeBatch.End.values());
 
   public ChangeLogCodec() {}
 
   @Override
   public byte[] encode(ChangePosition position) {
-    ByteBuffer out = ByteBuffer.allocate(1 + size(position)).put(FORMAT);
+    ByteBuffer out = ByteBuffer.allocate(1 + size(position)).put(FIRST_FORMAT);
     put(position, out);
     return out.array();
   }
 
   @Override
-  public byte[] encode(ChangeBatch batch) {
-    ByteBuffer out =
-        ByteBuffer.allocate(
-            18
-                + size(batch.from())
-                + size(batch.to())
-                + size(batch.records(), ChangeLogCodec::size));
-    put(batch.from(), out.put(FORMAT).putLong(batch.storeId()));
+  public ChangeCodec.BatchEncoder newEncoder() {
+    return new PackedRecords.Encoder();
+  }
+
+  /** Returns a buffer with the beginning of a packed batch, and with room for the rest. */
+  static ByteBuffer beginPacked(ChangeBatch batch, int restBytes) {
+    ByteBuffer out = ByteBuffer.allocate(18 + size(batch.from()) + size(batch.to()) + restBytes);
+    put(batch.from(), out.put(PACKED_FORMAT).putLong(batch.storeId()));
     put(batch.to(), out);
-    out.putLong(batch.completeMillis()).put((byte) ENDS.indexOf(batch.end()));
-    put(batch.records(), ChangeLogCodec::put, out);
-    return out.array();
+    return out.putLong(batch.completeMillis()).put((byte) ENDS.indexOf(batch.end()));
   }
 
   @Override
   public ChangePosition decodePosition(ByteBuffer bytes) throws MalformedBytesException {
-    return decode(bytes, "the position", ChangeLogCodec::position);
+    return decode(bytes, "the position", FIRST_FORMAT, ChangeLogCodec::position);
   }
 
   @Override
@@ -73,6 +78,7 @@ public final class ChangeLogCodec implements ChangeCodec {
     return decode(
         bytes,
         "the batch of changes",
+        PACKED_FORMAT,
         in ->
             new ChangeBatch(
                 in.getLong(),
@@ -80,19 +86,24 @@ public final class ChangeLogCodec implements ChangeCodec {
                 position(in),
                 in.getLong(),
                 constant(ENDS, in),
-                ShardCodec.list(in, ChangeLogCodec::record)));
+                ShardCodec.list(
+                    in,
+                    in.get(0) == PACKED_FORMAT
+                        ? new PackedRecords()::read
+                        : ChangeLogCodec::record)));
   }
 
-  private static <T> T decode(ByteBuffer bytes, String what, Function<ByteBuffer, T> reader)
+  private static <T> T decode(
+      ByteBuffer bytes, String what, int newest, Function<ByteBuffer, T> reader)
       throws MalformedBytesException {
     ByteBuffer in = bytes.slice();
     try {
       int format = in.get() & 0xFF;
-      if (format > FORMAT) {
-        throw new NewerFormatException(what, format, FORMAT);
+      if (format > newest) {
+        throw new NewerFormatException(what, format, newest);
       }
       T decoded = reader.apply(in);
-      if (format < FORMAT || in.hasRemaining()) {
+      if (format < FIRST_FORMAT || in.hasRemaining()) {
         throw new MalformedBytesException(what + " has no format, or bytes behind its end");
       }
       return decoded;
@@ -137,6 +148,8 @@ public final class ChangeLogCodec implements ChangeCodec {
           case ChangeEvent.Released _, ChangeEvent.Acquired _ -> 9;
           case ChangeEvent.Committed committed -> 20 + 8 * committed.secondaries().size();
           case ChangeEvent.Resolved _ -> 24;
+          case ChangeEvent.KeptTogether kept -> RangeCodec.size(kept.keys().range()) + 8;
+          case ChangeEvent.SplitAllowed allowed -> RangeCodec.size(allowed.range());
         };
   }
 
@@ -186,6 +199,11 @@ public final class ChangeLogCodec implements ChangeCodec {
           AccessCodec.encode(change, out.put(ACCESS_CHANGED));
       case ChangeEvent.TokensEnded(long leastEpoch) -> out.put(TOKENS_ENDED).putLong(leastEpoch);
       case ChangeEvent.Compacted(long revision) -> out.put(COMPACTED).putLong(revision);
+      case ChangeEvent.KeptTogether(var keys) -> {
+        RangeCodec.encode(keys.range(), out.put(KEPT_TOGETHER));
+        out.putLong(keys.quotaBytes());
+      }
+      case ChangeEvent.SplitAllowed(var range) -> RangeCodec.encode(range, out.put(SPLIT_ALLOWED));
       case ChangeEvent.Released(var transfer) -> ShardCodec.encode(transfer, out.put(RELEASED));
       case ChangeEvent.Acquired(var transfer) -> ShardCodec.encode(transfer, out.put(ACQUIRED));
       case ChangeEvent.Committed(UUID id, List<Long> secondaries) -> {
@@ -247,6 +265,10 @@ public final class ChangeLogCodec implements ChangeCodec {
       case ACCESS_CHANGED -> new ChangeEvent.AccessChanged(AccessCodec.change(in));
       case TOKENS_ENDED -> new ChangeEvent.TokensEnded(in.getLong());
       case COMPACTED -> new ChangeEvent.Compacted(in.getLong());
+      case KEPT_TOGETHER ->
+          new ChangeEvent.KeptTogether(
+              new ShardEntry.NoSplitRange(RangeCodec.decode(in), in.getLong()));
+      case SPLIT_ALLOWED -> new ChangeEvent.SplitAllowed(RangeCodec.decode(in));
       case RELEASED -> new ChangeEvent.Released(ShardCodec.transfer(in));
       case ACQUIRED -> new ChangeEvent.Acquired(ShardCodec.transfer(in));
       case COMMITTED ->

@@ -16,10 +16,13 @@ public final class StandbyCodec {
   private static final byte PROMOTE = 3;
   private static final byte END_ROLE = 4;
   private static final byte ADVANCE = 5;
+  private static final byte TAKE_OVER = 6;
+  private static final byte COMPACT_OWN = 7;
   private static final byte BEGIN_COPY = 1;
   private static final byte COPY = 2;
   private static final byte COPY_AUTH_STATE = 3;
   private static final byte REPLAY = 4;
+  private static final byte RENUMBER = 5;
   private static final List<StandbyState.Role> ROLES = List.of(StandbyState.Role.values());
 
   private StandbyCodec() {}
@@ -33,7 +36,7 @@ public final class StandbyCodec {
     return 1
         + switch (command) {
           case StandbyCommand.Follow _ -> 17;
-          case StandbyCommand.Demote _ -> 8;
+          case StandbyCommand.Demote _, StandbyCommand.TakeOver _, StandbyCommand.CompactOwn _ -> 8;
           case StandbyCommand.Promote _, StandbyCommand.EndRole _ -> 1;
           case StandbyCommand.Advance advance -> 8 + size(advance.next()) + size(advance.step());
         };
@@ -44,7 +47,7 @@ public final class StandbyCodec {
         + switch (step) {
           case StandbyCommand.BeginCopy _ -> 8;
           case StandbyCommand.Copy copy ->
-              ChangeLogCodec.size(copy.leases(), ChangeLogCodec::size)
+              ChangeLogCodec.size(copy.events(), ChangeLogCodec::size)
                   + ChangeLogCodec.size(copy.keys(), ShardCodec::size);
           case StandbyCommand.CopyAuthState copy -> ShardCodec.size(copy.amendment());
           case StandbyCommand.Replay replay ->
@@ -70,6 +73,8 @@ public final class StandbyCodec {
           out.put(FOLLOW).putLong(primary).putLong(token).put((byte) (discards ? 1 : 0));
       case StandbyCommand.Demote(long successor) -> out.put(DEMOTE).putLong(successor);
       case StandbyCommand.Promote(boolean forced) -> out.put(PROMOTE).put((byte) (forced ? 1 : 0));
+      case StandbyCommand.TakeOver(long expected) -> out.put(TAKE_OVER).putLong(expected);
+      case StandbyCommand.CompactOwn(long revision) -> out.put(COMPACT_OWN).putLong(revision);
       case StandbyCommand.EndRole end -> out.put(END_ROLE).put((byte) ROLES.indexOf(end.role()));
       case StandbyCommand.Advance advance -> {
         encode(advance.next(), out.put(ADVANCE).putLong(advance.expected()));
@@ -82,13 +87,16 @@ public final class StandbyCodec {
     switch (step) {
       case StandbyCommand.BeginCopy(long revision) -> out.put(BEGIN_COPY).putLong(revision);
       case StandbyCommand.Copy copy -> {
-        ChangeLogCodec.put(copy.leases(), ChangeLogCodec::put, out.put(COPY));
+        ChangeLogCodec.put(copy.events(), ChangeLogCodec::put, out.put(COPY));
         ChangeLogCodec.put(copy.keys(), ShardCodec::encode, out);
       }
       case StandbyCommand.CopyAuthState copy ->
           ShardCodec.encode(copy.amendment(), out.put(COPY_AUTH_STATE));
       case StandbyCommand.Replay replay ->
-          ChangeLogCodec.put(replay.records(), ChangeLogCodec::put, out.put(REPLAY));
+          ChangeLogCodec.put(
+              replay.records(),
+              ChangeLogCodec::put,
+              out.put(replay.renumbers() ? RENUMBER : REPLAY));
     }
   }
 
@@ -112,6 +120,8 @@ public final class StandbyCodec {
       case FOLLOW -> new StandbyCommand.Follow(in.getLong(), in.getLong(), in.get() != 0);
       case DEMOTE -> new StandbyCommand.Demote(in.getLong());
       case PROMOTE -> new StandbyCommand.Promote(in.get() != 0);
+      case TAKE_OVER -> new StandbyCommand.TakeOver(in.getLong());
+      case COMPACT_OWN -> new StandbyCommand.CompactOwn(in.getLong());
       case END_ROLE -> new StandbyCommand.EndRole(ChangeLogCodec.constant(ROLES, in));
       case ADVANCE -> new StandbyCommand.Advance(in.getLong(), state(in), step(in));
       default -> throw new IllegalArgumentException("unknown command of a standby " + tag);
@@ -130,7 +140,8 @@ public final class StandbyCodec {
           new StandbyCommand.Copy(
               ShardCodec.list(in, ChangeLogCodec::event),
               ShardCodec.list(in, ShardCodec::transferredKey));
-      case REPLAY -> new StandbyCommand.Replay(ShardCodec.list(in, ChangeLogCodec::record));
+      case REPLAY, RENUMBER ->
+          new StandbyCommand.Replay(ShardCodec.list(in, ChangeLogCodec::record), tag == RENUMBER);
       default -> throw new IllegalArgumentException("unknown step of a standby " + tag);
     };
   }

@@ -140,12 +140,20 @@
  *
  * standbyCommand := 1 primary:u64 token:u64 discards:u8 (follow) | 2 successor:u64 (demote)
  *           | 3 forced:u8 (promote) | 4 roleKind:u8 (end the role) | 5 expected:u64 role standbyStep
+ *           | 6 expected:u64 (take over) | 7 revision:u64 (compact)   (both only in format 8)
  * standbyStep := 1 revision:u64 (begin a copy) | 2 count:u32 event* count:u32 keyState* (copy)
  *           | 3 shardStep (which amends the auth state) | 4 count:u32 record* (replay)
+ *           | 5 count:u32 record* (replay with own revisions; only in format 8)
  * role     := roleKind:u8 (0 copying, 1 following, 2 demoted, 3 promoted)  peer:u64  token:u64
  *             (0 | 1 position)  completeMillis:i64
- * changeBatch := format:u8 (1)  storeId:u64  position (from)  position (to)  completeMillis:i64
- *             end:u8 (0 partial, 1 current, 2 final, 3 relayed)  count:u32 record*
+ * changeBatch := format:u8  storeId:u64  position (from)  position (to)  completeMillis:i64
+ *             end:u8 (0 partial, 1 current, 2 final, 3 relayed)  count:u32
+ *             (record* in format 1 | packed* in format 2)
+ * packed   := group:n  revision:d  index:d  atMillis:d  (atMillis - revisionMillis):n  ordinal:n
+ *             (0 | 1 author:u128 | 2 (the last author))  count:n packedKey*  count:n event*
+ * packedKey := kind:u8 key, and unless the kind removes it: length:n bytes  version:n
+ *             (revision - createRevision):n  (revision - modRevision):n  deadlineMillis:n leaseId:n
+ * n        := a ZigZag varint     d := n, the difference to the previous record, or to 0
  * position := count:u32 (group:u64 cursor)*  count:u32 (shard:u64 back:u8)*
  *             count:u32 (group:u64 transaction:u128)*     on its own, after format:u8 (1)
  * cursor   := revision:u64  revisionMillis:i64  index:u64  ordinal:u32
@@ -159,12 +167,13 @@
  *           | 6 shard:u64 back:u8 (released) | 7 shard:u64 back:u8 (acquired)
  *           | 8 transaction:u128 count:u32 group:u64* (committed)
  *           | 9 transaction:u128 prepared:u64 (resolved)
+ *           | 10 range quotaBytes:u64 (kept together) | 11 range (split allowed)   (format 8)
  * </pre>
  *
  * <p>A batch has format 2 only if it uses what version 0.1.0 does not know: a command with a tag
  * above 10, or a comparison of a lease. It has format 3 only if it changes named roles, enables or
  * disables authentication, or gives a user a root. It has format 4 only if it has a step of a shard
- * or of an intent. The grammar marks what needs the formats 5 to 7.
+ * or of an intent. The grammar marks what needs the formats 5 to 8.
  *
  * <p>All numbers are big-endian. A reader trusts no length: it never allocates more than the bytes
  * that are left to read.

@@ -22,7 +22,7 @@ final class ChangeLogCodecFuzzTest implements FuzzTarget<ChangeBatch> {
 
   @Override
   public List<byte[]> samples() {
-    return List.of(codec.encode(StandbyFormatsTest.changes()));
+    return List.of(codec.encode(StandbyFormatsTest.laterChanges()));
   }
 
   @Override

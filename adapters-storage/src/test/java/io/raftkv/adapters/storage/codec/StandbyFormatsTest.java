@@ -21,9 +21,11 @@ import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.shard.RangeTransfer;
+import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.TransferredKey;
 import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.standby.StandbyCommand;
@@ -43,7 +45,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The files in {@code snapshot-13} stand for the disks of users, and never change. */
+/**
+ * The files in {@code snapshot-13} and {@code batch-8} stand for the disks of users, and never
+ * change.
+ */
 final class StandbyFormatsTest {
   private static final Path KEPT = Path.of("src/test/resources/snapshot-13");
   private static final UUID ID = new UUID(1, 2);
@@ -112,7 +117,7 @@ final class StandbyFormatsTest {
         advance(
             new StandbyCommand.CopyAuthState(
                 AuthStateCopy.nextStep(List.of(), List.of(new AuthRevision(3)), 100))),
-        advance(new StandbyCommand.Replay(changes().records())),
+        advance(new StandbyCommand.Replay(changes().records(), false)),
         new StandbyCommand.Promote(true),
         new StandbyCommand.EndRole(StandbyState.Role.PROMOTED),
         new StandbyCommand.Demote(6));
@@ -137,7 +142,7 @@ final class StandbyFormatsTest {
   @Test
   void keptBytesAreReadAndWrittenAsBefore() throws Exception {
     assertEquals(changes(), new ChangeLogCodec().decodeBatch(kept("changes")));
-    assertEquals(kept("changes"), ByteBuffer.wrap(new ChangeLogCodec().encode(changes())));
+
     assertEquals(allCommands(), BatchDecoder.decode(kept("batch-7")));
     assertEquals(kept("batch-7"), new StorageBatchCodec().encode(allCommands()));
     assertEquals(7, kept("batch-7").get());
@@ -154,6 +159,62 @@ final class StandbyFormatsTest {
     assertTrue(state.role().is(StandbyState.Role.DEMOTED));
     assertEquals(3, state.view().keys());
     assertEquals("8631ea72f9147f1ec79169e72a67319a", state.view().hash().hex());
+  }
+
+  /** Returns changes with all that the formats before batch 8 lack. */
+  static ChangeBatch laterChanges() {
+    KeyRange range = KeyRange.prefix(new byte[] {'k'});
+    ChangeRecord first = changes().records().getFirst();
+    return new ChangeBatch(
+        5,
+        POSITION,
+        POSITION,
+        950,
+        ChangeBatch.End.CURRENT,
+        List.of(
+            first,
+            new ChangeRecord(
+                0,
+                new ChangeCursor(10, 0, 9, 1),
+                945,
+                null,
+                List.of(),
+                List.of(
+                    new ChangeEvent.KeptTogether(new ShardEntry.NoSplitRange(KeyRange.ALL, 0)),
+                    new ChangeEvent.KeptTogether(new ShardEntry.NoSplitRange(range, 4_096)),
+                    new ChangeEvent.SplitAllowed(KeyRange.ALL))),
+            new ChangeRecord(
+                3,
+                new ChangeCursor(4, 930, 2, 0),
+                930,
+                ID,
+                first.keys().subList(0, 1),
+                List.of())));
+  }
+
+  private static CommandBatch laterCommands() {
+    return batch(
+        advance(new StandbyCommand.Replay(laterChanges().records(), true)),
+        new StandbyCommand.CompactOwn(20),
+        new StandbyCommand.TakeOver(1));
+  }
+
+  @Test
+  void laterKeptBytesAreReadWrittenAndAppliedAsBefore() throws Exception {
+    ByteBuffer changes = kept("../batch-8/changes-2");
+    ByteBuffer commands = kept("../batch-8/batch-8");
+    assertEquals(changes, ByteBuffer.wrap(new ChangeLogCodec().encode(laterChanges())));
+    assertEquals(laterChanges(), new ChangeLogCodec().decodeBatch(changes));
+    assertEquals(commands, new StorageBatchCodec().encode(laterCommands()));
+    assertEquals(8, commands.get(0));
+    load(view -> view);
+
+    List<Outcome> outcomes = state.apply(new LogEntry(1, 2, BatchDecoder.decode(commands)));
+
+    assertTrue(outcomes.stream().allMatch(Outcome.ShardCommandApplied.class::isInstance));
+    assertNull(state.role().state());
+    assertEquals(1, state.ownership().map().noSplitRanges().size());
+    assertEquals("d1b2cc8a28a4932c63047653c853e425", state.view().hash().hex());
   }
 
   @Test

@@ -35,6 +35,16 @@ public interface Standby {
     }
   }
 
+  /** What a standby waits for before it takes writes. */
+  enum Promotion {
+    /** It demotes the primary, and applies its last writes. */
+    PLANNED,
+    /** It applies the writes in the primary's continuous backup, if it follows that. */
+    FORCED,
+    /** It waits for nothing. */
+    IMMEDIATE
+  }
+
   /** The result of a change of the role. */
   sealed interface Reply {
     /**
@@ -62,13 +72,8 @@ public interface Standby {
    */
   Reply follow(boolean discard);
 
-  /**
-   * Makes this cluster the primary.
-   *
-   * @param force whether to do so at once; otherwise the primary is demoted first, and its last
-   *     writes are applied
-   */
-  Reply promote(boolean force);
+  /** Makes this cluster the primary. */
+  Reply promote(Promotion kind);
 
   /**
    * Stops the writes of this cluster. It is rejected if the cluster is a standby, or has another

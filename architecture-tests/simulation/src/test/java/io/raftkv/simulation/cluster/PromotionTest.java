@@ -1,5 +1,11 @@
 package io.raftkv.simulation.cluster;
 
+import static io.raftkv.simulation.cluster.Sites.CALM;
+import static io.raftkv.simulation.cluster.Sites.RUN_MAX;
+import static io.raftkv.simulation.cluster.Sites.contents;
+import static io.raftkv.simulation.cluster.Sites.once;
+import static io.raftkv.simulation.cluster.Sites.put;
+import static io.raftkv.simulation.cluster.Sites.submit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -9,206 +15,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.ChangeLog;
-import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Standby;
-import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.port.changelog.ChangeSource;
-import io.raftkv.domain.access.Action;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.command.LogEntry;
-import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
-import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.mvcc.VersionedValue;
-import io.raftkv.domain.shard.TransferredKey;
 import io.raftkv.domain.standby.StandbyState;
-import io.raftkv.domain.state.StateMachine;
 import io.raftkv.simulation.engine.RareEvent;
-import io.raftkv.simulation.engine.SimulatedProcess;
-import io.raftkv.simulation.engine.Simulator;
-import io.raftkv.simulation.log.CommitObserver;
-import io.raftkv.simulation.model.SimulatedUser;
 import io.raftkv.testkit.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two sites that take turns as the primary, while clients write to both. */
 class PromotionTest {
-  private static final Duration CALM = Duration.ofSeconds(10);
-  private static final Duration RUN_MAX = Duration.ofMinutes(30);
-
-  /** One run. Each write puts two new keys, which lie in two shards if the site has any. */
-  private static final class Sites implements CommitObserver {
-    final Simulator simulator;
-    final SimulatedProcess operator;
-    final SimulatedCluster east;
-    final SimulatedCluster west;
-    final Map<Integer, WriteReply> replies = new TreeMap<>();
-    final Map<Integer, Long> replyMillis = new TreeMap<>();
-    boolean hasOnePrimary;
-    boolean isWriting = true;
-    int writes;
-
-    Sites(long seed, boolean isCalm) {
-      simulator = new Simulator(seed);
-      operator = new SimulatedProcess(simulator, "operator", 1);
-      Settings settings =
-          isCalm ? Settings.calm(3, 3, false) : Settings.draw(simulator.random()).ofStandby();
-      east = new SimulatedCluster(simulator, settings, this, "e");
-      west = new SimulatedCluster(simulator, settings, this, "w");
-      east.connectTo(process -> new SimulatedPeerSite(process, west));
-      west.connectTo(process -> new SimulatedPeerSite(process, east));
-    }
-
-    @Override
-    public void created(long group, StateMachine reference) {}
-
-    @Override
-    public void committed(long group, LogEntry entry, List<Outcome> outcomes) {
-      simulator.check(
-          !hasOnePrimary
-              || east.first().role().refusesWrites()
-              || west.first().role().refusesWrites(),
-          () -> "both sites take writes");
-    }
-
-    void play(Consumer<Sites> steps) {
-      CompletableFuture<?> end = new CompletableFuture<>();
-      simulator.after(RUN_MAX, () -> simulator.fail(new AssertionError("the run does not end")));
-      operator.start(
-          () -> {
-            east.start(null);
-            west.start(null);
-            operator.sleep(CALM);
-            var _ = west.changeRole(operator, standby -> standby.follow(false));
-            hasOnePrimary = true;
-            operator.start(this::writeOn);
-            operator.sleep(CALM);
-            steps.accept(this);
-            end.complete(null);
-          });
-      Throwable failure = simulator.runUntil(end);
-      if (failure != null) {
-        throw new AssertionError(simulator.trace().whole(), failure);
-      }
-    }
-
-    private void writeOn() {
-      while (isWriting) {
-        operator.sleep(simulator.random().millis(1, 200));
-        List<Server> servers = (simulator.random().nextBoolean() ? east : west).servers();
-        if (!servers.isEmpty()) {
-          int number = writes++;
-          KvRequest.Batch batch =
-              new KvRequest.Batch(List.of(put("a" + number, 0), put("s" + number, 0)), null);
-          var _ =
-              simulator
-                  .random()
-                  .pick(servers)
-                  .serve(
-                      SimulatedUser.ADMIN,
-                      Action.WRITE_KEYS,
-                      batch::toString,
-                      granted -> granted.store().execute(batch))
-                  .thenAccept(
-                      reply ->
-                          reply.ifPresent(
-                              known -> {
-                                replies.put(number, known);
-                                replyMillis.put(number, simulator.millis());
-                              }));
-        }
-      }
-    }
-
-    void switchTo(SimulatedCluster next) {
-      var _ = next.changeRole(operator, standby -> standby.promote(false));
-    }
-
-    void rest() {
-      isWriting = false;
-      operator.sleep(CALM.multipliedBy(3));
-    }
-
-    /**
-     * Checks that the site has whole writes, none that was refused, and all that were acknowledged
-     * before a time.
-     */
-    void checkWrites(SimulatedCluster site, long beforeMillis) {
-      Map<Key, VersionedValue> keys = site.keys();
-      assertFalse(keys.isEmpty());
-      replies.forEach(
-          (number, reply) -> {
-            boolean isThere = keys.containsKey(Key.of("a" + number));
-            assertEquals(isThere, keys.containsKey(Key.of("s" + number)), "write " + number);
-            assertFalse(
-                isThere
-                    ? reply instanceof WriteReply.Refused
-                    : reply instanceof WriteReply.Applied
-                        && replyMillis.getOrDefault(number, 0L) < beforeMillis,
-                "write " + number + " was " + reply);
-          });
-    }
-
-    void cut() {
-      west.nodes()
-          .forEach(from -> east.nodes().forEach(to -> east.network().cut(from.name(), to.name())));
-    }
-
-    /** Ends a cut after the primary has dropped the history that the standby needs. */
-    void reconnectWithGap() {
-      var _ = submit(east, put("gap", 0));
-      rest();
-      var _ = submit(east, new Command.Compact(east.first().view().revision()));
-      east.network().reconnect();
-      rest();
-      assertTrue(simulator.counts().containsKey(RareEvent.STANDBY_FELL_BEHIND));
-    }
-
-    void split() {
-      east.servers()
-          .getFirst()
-          .shards()
-          .change(new Shards.Split(KeyRange.prefix(new byte[] {'s'})))
-          .join();
-      operator.sleep(CALM);
-      assertEquals(1, east.map().live().size());
-    }
-  }
-
-  private static Command.Put put(String key, long lease) {
-    return new Command.Put(
-        Key.of(key), Value.of(key), Command.NO_DEADLINE, Precondition.NONE, lease);
-  }
-
-  private static WriteReply submit(SimulatedCluster site, Command command) {
-    return site.servers().getFirst().first().commit().submit(command).join();
-  }
-
-  private static Standby.Reply once(
-      SimulatedCluster site, Function<Standby, Standby.Reply> change) {
-    return site.servers().getFirst().run(server -> change.apply(server.standby())).join();
-  }
-
-  private static List<TransferredKey.Content> contents(SimulatedCluster site) {
-    return site.keys().values().stream().map(VersionedValue::content).toList();
-  }
-
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS) // -Draftkv.seconds is free
   void plannedPromotionsUnderFaultsLoseNothingAndLeaveOnePrimary() {
@@ -252,10 +80,12 @@ class PromotionTest {
               long cutMillis = sites.simulator.millis();
               sites.operator.sleep(CALM);
               assertInstanceOf(
-                  Standby.Reply.Failed.class, once(sites.west, standby -> standby.promote(false)));
+                  Standby.Reply.Failed.class,
+                  once(sites.west, standby -> standby.promote(Standby.Promotion.PLANNED)));
 
               Standby.Reply.Done done =
-                  sites.west.changeRole(sites.operator, standby -> standby.promote(true));
+                  sites.west.changeRole(
+                      sites.operator, standby -> standby.promote(Standby.Promotion.FORCED));
               sites.operator.sleep(CALM);
 
               assertTrue(done.completeMillis() > cutMillis - 1_500);
@@ -271,7 +101,7 @@ class PromotionTest {
               assertNull(sites.west.first().role().state());
               assertInstanceOf(
                   Standby.Reply.Rejected.class,
-                  once(sites.east, standby -> standby.promote(false)));
+                  once(sites.east, standby -> standby.promote(Standby.Promotion.PLANNED)));
               assertInstanceOf(
                   Standby.Reply.Rejected.class, once(sites.east, standby -> standby.follow(false)));
 
@@ -312,7 +142,7 @@ class PromotionTest {
               sites.operator.sleep(CALM);
               int before = sites.east.keys().size();
 
-              var _ = once(sites.east, standby -> standby.promote(true));
+              var _ = once(sites.east, standby -> standby.promote(Standby.Promotion.FORCED));
               sites.operator.sleep(CALM);
               sites.rest();
 
@@ -352,18 +182,7 @@ class PromotionTest {
             sites -> {
               sites.split();
               sites.rest();
-              Server server = sites.east.servers().getFirst();
-              for (int i = 0; i < 40; i++) {
-                KvRequest.Put put = new KvRequest.Put(put(i % 2 == 0 ? "s" : "a", 0), null);
-                var _ =
-                    server
-                        .serve(
-                            SimulatedUser.ADMIN,
-                            Action.WRITE_KEYS,
-                            put::toString,
-                            granted -> granted.store().execute(put))
-                        .join();
-              }
+              LongStream.range(0, 40).forEach(i -> sites.write(i % 2 == 0 ? "s" : "a"));
               sites.rest();
               long before = sites.west.first().view().revision();
               sites.cut();
@@ -451,7 +270,7 @@ class PromotionTest {
 
               assertInstanceOf(
                   Standby.Reply.Rejected.class,
-                  once(sites.west, standby -> standby.promote(false)));
+                  once(sites.west, standby -> standby.promote(Standby.Promotion.PLANNED)));
               assertFalse(sites.east.first().role().refusesWrites());
             });
   }
@@ -496,6 +315,12 @@ class PromotionTest {
   }
 
   private static Standby.Reply.Done forceBehindArchive(Sites sites, Duration delay) {
+    fallBehindArchive(sites, delay);
+    return sites.west.changeRole(
+        sites.operator, standby -> standby.promote(Standby.Promotion.FORCED));
+  }
+
+  private static void fallBehindArchive(Sites sites, Duration delay) {
     sites.hasOnePrimary = false;
     sites.west.nodes().forEach(Node::crash);
     sites.operator.sleep(CALM);
@@ -503,7 +328,6 @@ class PromotionTest {
     sites.west.connectTo(
         process -> new SlowArchive(new SimulatedPeerSite(process, sites.east), delay));
     sites.west.nodes().forEach(Node::start);
-    return sites.west.changeRole(sites.operator, standby -> standby.promote(true));
   }
 
   @Test
@@ -526,6 +350,80 @@ class PromotionTest {
             sites -> {
               var _ = forceBehindArchive(sites, RUN_MAX);
               assertFalse(sites.west.first().role().refusesWrites());
+            });
+  }
+
+  @Test
+  void aLongBacklogDelaysAForcedPromotionButNotAnImmediateOne() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              fallBehindArchive(sites, Duration.ofSeconds(5));
+              Value large = Value.wrap(new byte[4_000]);
+              LongStream.range(0, 200)
+                  .forEach(
+                      i ->
+                          submit(
+                              sites.east,
+                              new Command.Put(Key.of("z" + i), large, 0, Precondition.NONE)));
+              sites.operator.sleep(CALM);
+
+              Standby.Reply forced =
+                  once(sites.west, standby -> standby.promote(Standby.Promotion.FORCED));
+              assertTrue(
+                  assertInstanceOf(Standby.Reply.Rejected.class, forced).why().contains("--now"));
+              assertInstanceOf(
+                  Standby.Reply.Done.class,
+                  once(sites.west, standby -> standby.promote(Standby.Promotion.IMMEDIATE)));
+            });
+  }
+
+  /** A connection that delays the news that the primary is demoted. */
+  private record LateNews(SimulatedPeerSite peer) implements ChangeSource {
+    @Override
+    public Backup base(long storeId) throws IOException {
+      return peer.base(storeId);
+    }
+
+    @Override
+    public ChangeLog.Reply read(long storeId, ChangePosition after) throws IOException {
+      ChangeLog.Reply reply = peer.read(storeId, after);
+      if (reply instanceof ChangeLog.Reply.Read(ChangeBatch batch)
+          && batch.end() == ChangeBatch.End.FINAL) {
+        peer.own().sleep(CALM);
+      }
+      return reply;
+    }
+
+    @Override
+    public Demotion demote(long storeId, long successor) throws IOException {
+      return peer.demote(storeId, successor);
+    }
+  }
+
+  @Test
+  void aPlannedPromotionFailsIfTheDemotedPrimaryIsPromotedMeanwhile() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.west.connectTo(
+                  process -> new LateNews(new SimulatedPeerSite(process, sites.east)));
+              sites.west.nodes().forEach(Node::crash);
+              sites.west.nodes().forEach(Node::start);
+              sites.rest();
+
+              var planned =
+                  sites
+                      .west
+                      .servers()
+                      .getFirst()
+                      .run(server -> server.standby().promote(Standby.Promotion.PLANNED));
+              sites.operator.sleep(Duration.ofSeconds(2));
+              assertTrue(sites.east.first().role().refusesWrites());
+              var _ = once(sites.east, standby -> standby.promote(Standby.Promotion.FORCED));
+
+              assertInstanceOf(Standby.Reply.Failed.class, planned.join());
+              assertNull(sites.east.first().role().state());
             });
   }
 }

@@ -114,6 +114,10 @@ public final class StandbySite implements CommitObserver {
     if (!state.authState().entries().equals(primary.first().authState().entries())) {
       return Optional.of("the standby has other users");
     }
+    if (!Set.copyOf(cluster.map().noSplitRanges())
+        .equals(Set.copyOf(primary.map().noSplitRanges()))) {
+      return Optional.of("the standby keeps other keys together");
+    }
     return state.leases().all().stream()
         .filter(lease -> !copiedLeases.contains(lease.id()))
         .findFirst()

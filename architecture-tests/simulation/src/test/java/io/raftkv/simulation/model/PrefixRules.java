@@ -93,7 +93,29 @@ public final class PrefixRules {
     }
   }
 
-  /** Compares no revisions, since a standby has its own if the primary has shards. */
+  /**
+   * Checks that a key has its primary's create revision, and no mod revision that means another
+   * version there. A conditional write would then overwrite what its client has not seen.
+   */
+  private void checkRevisions(KeyHistory history, VersionedValue seen, String owner) {
+    simulator.check(
+        history.versions.stream()
+                .anyMatch(
+                    version ->
+                        version.createRevision == seen.createRevision()
+                            && version.hasContentOf(seen))
+            && history.versions.stream()
+                .allMatch(
+                    version -> version.modRevision != seen.modRevision() || version.matches(seen)),
+        () ->
+            owner
+                + " has misleading revisions in "
+                + history.key.utf8()
+                + "="
+                + Descriptions.of(seen));
+  }
+
+  /** Compares no mod revisions, since a standby has its own if the primary has shards. */
   private Steps stepsOf(KeyHistory history, @Nullable VersionedValue seen, String owner) {
     IntSummaryStatistics steps =
         history.versions.stream()
@@ -101,10 +123,7 @@ public final class PrefixRules {
                 version ->
                     seen == null
                         ? !version.exists()
-                        : version.version == seen.version()
-                            && version.deadlineMillis == seen.deadlineMillis()
-                            && version.lease == seen.lease()
-                            && seen.value().equals(version.value))
+                        : version.version == seen.version() && version.hasContentOf(seen))
             .mapToInt(version -> version.step)
             .summaryStatistics();
     simulator.check(
@@ -116,6 +135,9 @@ public final class PrefixRules {
                 + "="
                 + Descriptions.of(seen)
                 + ", which never existed");
+    if (seen != null) {
+      checkRevisions(history, seen, owner);
+    }
     return new Steps(steps.getMin(), steps.getMax(), timeline.partOf(history.key));
   }
 }

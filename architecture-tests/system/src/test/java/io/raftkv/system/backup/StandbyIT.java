@@ -119,7 +119,8 @@ final class StandbyIT {
     String server = "127.0.0.1:" + eastPort;
     assertTrue(kvcli(server, "", "standby", "promote", "--force").err().contains("--yes"));
     expect(503, east.post("/admin/standby/promote", ""));
-    KvCliProcess.Ended forced = kvcli(server, "y\n", "standby", "promote", "--force");
+    expect(400, east.post("/admin/standby/promote?now=true", ""));
+    KvCliProcess.Ended forced = kvcli(server, "y\n", "standby", "promote", "--force", "--now");
     assertTrue(forced.out().contains("It has all writes up to 20"), forced::toString);
     expect(201, east.put("after", "x"));
     var _ = start(westPort, eastPort);

@@ -31,7 +31,10 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.testkit.backup.MemoryBackupStore;
 import java.io.ByteArrayInputStream;
@@ -131,7 +134,7 @@ final class ContinuousBackupTest {
   private Command command(Random random) {
     Key key = Key.of("k" + random.nextInt(8));
     long lease = 1L + random.nextInt(3);
-    return switch (random.nextInt(10)) {
+    return switch (random.nextInt(12)) {
       case 0 -> new Command.Delete(key, Precondition.NONE);
       case 1, 2 -> new Command.GrantLease(lease, 5_000);
       case 3 -> new Command.RevokeLease(lease);
@@ -139,6 +142,12 @@ final class ContinuousBackupTest {
       case 5 -> new Command.Compact(store.machine.view().revision());
       case 6 ->
           new Command.ChangeAccess(new AccessChange.AddRole(new NamedRole("r" + lease, List.of())));
+      case 7 ->
+          new Command.ShardOp(
+              new ShardCommand.KeepTogether(
+                  new ShardEntry.NoSplitRange(
+                      KeyRange.of(Key.of("k" + lease)), random.nextInt(2))));
+      case 8 -> new Command.ShardOp(new ShardCommand.AllowSplit(KeyRange.of(Key.of("k" + lease))));
       default ->
           new Command.Put(
               key, Value.wrap(new byte[random.nextInt(9)]), 0, Precondition.NONE, lease - 1);

@@ -39,7 +39,7 @@ public final class StandbyRoutes {
                 "make this cluster the standby of the other site",
                 this::follow,
                 "discard"))
-        .add(post("promote", "make this cluster the primary", this::promote, "force"))
+        .add(post("promote", "make this cluster the primary", this::promote, "force", "now"))
         .add(post("demote", "stop the writes of this cluster", this::demote, "store", "successor"));
   }
 
@@ -57,7 +57,12 @@ public final class StandbyRoutes {
 
   private void promote(HttpCall call) {
     boolean force = call.query().flag("force");
-    change(call, () -> standby.promote(force));
+    boolean now = call.query().flag("now");
+    if (now && !force) {
+      throw RequestException.badRequest("invalid_query", "now loses writes, so it needs force");
+    }
+    Standby.Promotion forced = now ? Standby.Promotion.IMMEDIATE : Standby.Promotion.FORCED;
+    change(call, () -> standby.promote(force ? forced : Standby.Promotion.PLANNED));
   }
 
   private void demote(HttpCall call) {

@@ -9,11 +9,13 @@ import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangeRecord;
-import io.raftkv.domain.changelog.KeyWrite;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.StateDigest;
+import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.ownership.SnapshotShards;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.domain.snapshot.MergedState;
 import io.raftkv.domain.snapshot.StateMetadata;
 import java.io.IOException;
@@ -30,7 +32,7 @@ import java.util.function.Consumer;
 
 /**
  * Makes a later backup from a backup and the records of the change log after it. Keys and values
- * lie in temporary, encrypted files. The result has the shard map of the earlier backup. For one
+ * lie in temporary, encrypted files. The result has the shards of the earlier backup. For one
  * thread.
  */
 public final class ReplayedBackup {
@@ -40,6 +42,7 @@ public final class ReplayedBackup {
   private final StateMetadata metadata;
   private final ChangedKeys changed;
   private final Map<Long, Lease> leases = new TreeMap<>();
+  private ShardMap map;
   private long index;
   private long revision;
   private long clockMillis;
@@ -65,6 +68,7 @@ public final class ReplayedBackup {
     metadata = base.metadata(view);
     changed = new ChangedKeys(work, MEMORY_BYTES);
     metadata.leases().forEach(lease -> leases.put(lease.id(), lease));
+    map = base.layout().map();
     index = view.appliedIndex();
     revision = view.revision();
     clockMillis = view.clockMillis();
@@ -100,13 +104,8 @@ public final class ReplayedBackup {
   }
 
   private void apply(ChangeRecord record) {
-    revision = Math.max(revision, record.end().revision());
-    for (KeyWrite write : record.keys()) {
-      changed.add(write);
-      if (write.content() != null) { // a transaction has keys with the revisions of other shards
-        revision = Math.max(revision, write.content().modRevision());
-      }
-    }
+    revision = Math.max(revision, record.highestRevision());
+    record.keys().forEach(changed::add);
     if (record.group() == 0) {
       index = Math.max(index, record.end().index());
       clockMillis = Math.max(clockMillis, record.atMillis());
@@ -125,6 +124,9 @@ public final class ReplayedBackup {
       }
       case ChangeEvent.TokensEnded(long leastEpoch) -> base.authState().endTokens(leastEpoch);
       case ChangeEvent.Compacted(long upTo) -> compacted = Math.max(compacted, upTo);
+      case ChangeEvent.KeptTogether(var keys) ->
+          map = map.isInOneGroup(keys.range()) ? map.keepingTogether(keys) : map;
+      case ChangeEvent.SplitAllowed(var range) -> map = map.allowingSplit(range);
       case ChangeEvent.Ordering _ -> {}
     }
   }
@@ -147,7 +149,7 @@ public final class ReplayedBackup {
         new StateMetadata(
             view,
             compacted,
-            base.layout().mapWithoutTransfers(Shard::replicas),
+            new SnapshotShards(KeyRanges.ALL, map).mapWithoutTransfers(Shard::replicas),
             List.copyOf(leases.values()),
             base.authState().entries(),
             metadata.clients()),

@@ -128,6 +128,11 @@ public final class StandbyCommands {
     @Option(names = "--force", description = "do not wait for the primary; loses its last writes")
     private boolean force;
 
+    @Option(
+        names = "--now",
+        description = "with --force: also loses the writes that are still in the primary's bucket")
+    private boolean now;
+
     @Option(names = "--yes", description = "do not ask")
     private boolean yes;
 
@@ -144,7 +149,7 @@ public final class StandbyCommands {
                 ? "Writes that this cluster lacks are lost, and both sites may take writes. Promote?"
                 : "Stop the writes of the other site, and make this cluster the primary?");
       }
-      JsonNode reply = change(cli, "/promote?force=" + force);
+      JsonNode reply = change(cli, "/promote?force=" + force + (now ? "&now=true" : ""));
       String text = "This cluster is the primary, at revision " + reply.path("revision").asLong();
       if (force && reply.has("had_writes_until")) {
         text +=

@@ -1,0 +1,114 @@
+package io.raftkv.simulation.cluster;
+
+import static io.raftkv.simulation.cluster.Sites.submit;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.ShardEntry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** The standby of a primary with shards, which counts revisions of its own. */
+class ShardedPrimaryTest {
+  private static VersionedValue read(SimulatedCluster site, String key) {
+    return Objects.requireNonNull(site.keys().get(Key.of(key)));
+  }
+
+  @Test
+  void fencingTokensOutlastAPlannedPromotion() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.split();
+              LongStream.range(0, 20).forEach(_ -> sites.write("s"));
+              sites.write("a");
+              sites.switchTo(sites.west);
+
+              sites
+                  .east
+                  .keys()
+                  .forEach(
+                      (key, old) ->
+                          assertEquals(
+                              old.createRevision(), read(sites.west, key.utf8()).createRevision()));
+            });
+  }
+
+  @Test
+  void noLaterWriteOfThePrimaryMatchesARevisionThatWasReadAtTheStandby() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.split();
+              sites.write("s");
+              sites.write("a");
+              sites.rest();
+              long seen = read(sites.west, "a").modRevision();
+
+              for (int i = 0; i < 100; i++) {
+                sites.write("a");
+                assertNotEquals(seen, read(sites.east, "a").modRevision());
+              }
+            });
+  }
+
+  @Test
+  void theStandbyCompactsItsOwnRevisionsOnly() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              Runnable compact =
+                  () ->
+                      sites
+                          .west
+                          .servers()
+                          .forEach(
+                              server ->
+                                  server
+                                      .first()
+                                      .historyCompactor()
+                                      .compact(Duration.ofSeconds(1))
+                                      .join());
+              compact.run();
+              assertEquals(Command.Compact.NEVER, sites.west.first().compacted());
+
+              sites.split();
+              sites.rest();
+              compact.run();
+
+              assertEquals(sites.west.first().view().revision(), sites.west.first().compacted());
+            });
+  }
+
+  @Test
+  void rangesThatAreKeptTogetherArriveByChangesAndByACopy() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              var first = new ShardEntry.NoSplitRange(KeyRange.prefix(new byte[] {'x'}), 4_096);
+              var second = new ShardEntry.NoSplitRange(KeyRange.prefix(new byte[] {'y'}), 0);
+              var _ = submit(sites.east, new Command.ShardOp(new ShardCommand.KeepTogether(first)));
+              sites.rest();
+              assertEquals(List.of(first), sites.west.map().noSplitRanges());
+
+              sites.cut();
+              sites.write("a");
+              var _ =
+                  submit(
+                      sites.east, new Command.ShardOp(new ShardCommand.AllowSplit(first.range())));
+              var _ =
+                  submit(sites.east, new Command.ShardOp(new ShardCommand.KeepTogether(second)));
+              sites.reconnectWithGap();
+
+              assertEquals(List.of(second), sites.west.map().noSplitRanges());
+            });
+  }
+}
