@@ -118,16 +118,13 @@ final class BaseCopy implements StateSink {
     KeyEntry next = removeOwnKeysBefore(key);
     VersionedValue known =
         next != null && next.key().equals(key) ? ownKeys.remove().versioned() : null;
-    if (known == null || !known.content().equals(content)) {
-      boolean wouldGoBack =
-          known != null && known.modRevision() >= modRevision && revision > position.revision();
+    if (known == null || known.modRevision() < modRevision || revision == position.revision()) {
+      if (known == null || !known.content().equals(content)) {
+        write(new TransferredKey(key, content));
+      }
+    } else if (!known.content().equals(modifiedAt(known.modRevision(), content))) {
       write(
-          new TransferredKey(
-              key,
-              wouldGoBack
-                  ? new TransferredKey.Content(
-                      value, version, createRevision, revision, deadlineMillis, lease)
-                  : content));
+          new TransferredKey(key, modifiedAt(revision, content))); // its revision must not go back
     }
   }
 
@@ -159,6 +156,16 @@ final class BaseCopy implements StateSink {
   @Override
   public StateDigest hash() {
     return check.hash();
+  }
+
+  private static TransferredKey.Content modifiedAt(long revision, TransferredKey.Content content) {
+    return new TransferredKey.Content(
+        content.value(),
+        content.version(),
+        content.createRevision(),
+        revision,
+        content.deadlineMillis(),
+        content.lease());
   }
 
   /**

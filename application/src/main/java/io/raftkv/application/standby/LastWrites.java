@@ -9,6 +9,8 @@ import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.PositionTracker;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
 import java.io.IOException;
 import java.time.Duration;
@@ -160,6 +162,14 @@ final class LastWrites {
     if (!isAdvancing(missing)) {
       return "no news of the primary arrive, so its last writes would not either; check its continuous backup";
     }
+    // The primary must not stop unless this log takes the command. With that token, it does
+    // nothing.
+    var _ =
+        StandbySteps.isApplied(
+            group
+                .commit()
+                .submit(new Command.StandbyOp(new StandbyCommand.TakeOver(~token)))
+                .join());
     ChangeSource.Demotion demotion =
         follower.source().demote(state.peer(), group.stateMachine().view().storeId());
     if (demotion == ChangeSource.Demotion.REJECTED) {
@@ -171,7 +181,7 @@ final class LastWrites {
     while (groups.nanoTime() - endNanos < 0) {
       try {
         ChangeBatch batch = missing(state.peer());
-        if (hasLastWrites(batch)) {
+        if (hasLastWrites(batch) && clusterAgrees(state.peer())) {
           // A stalled backup may end with a demotion that was undone. Progress disproves that even
           // if the clocks differ.
           if (batch.completeMillis() > firstMillis
@@ -189,9 +199,9 @@ final class LastWrites {
     }
     throw new IOException(
         demotion == ChangeSource.Demotion.DONE
-            ? "the primary is demoted, but "
+            ? "the primary was demoted, but "
                 + why
-                + "; repeat this, or run kvcli standby promote --force at one site"
+                + "; if it still is, repeat this, or run kvcli standby promote --force at one site"
             : "the backups do not show a demoted primary: "
                 + why
                 + "; run kvcli standby demote there first");
@@ -212,6 +222,12 @@ final class LastWrites {
     return isRecent;
   }
 
+  /** Asks the primary itself, since its backup may end with a demotion that was just undone. */
+  private boolean clusterAgrees(long primary) throws IOException {
+    ChangeSource cluster = follower.source().cluster();
+    return cluster == null || hasLastWrites(batch(cluster.read(primary, position(primary))));
+  }
+
   private boolean hasLastWrites(ChangeBatch batch) throws IOException {
     PositionTracker tracker = new PositionTracker(position(batch.storeId()));
     return batch.end() == ChangeBatch.End.FINAL
@@ -226,7 +242,11 @@ final class LastWrites {
   }
 
   private ChangeBatch read(long primary, ChangePosition after) throws IOException {
-    return switch (follower.source().read(primary, after)) {
+    return batch(follower.source().read(primary, after));
+  }
+
+  private static ChangeBatch batch(ChangeLog.Reply reply) throws IOException {
+    return switch (reply) {
       case ChangeLog.Reply.Read(ChangeBatch batch) -> batch;
       case ChangeLog.Reply.Gap(String why) -> throw new IOException(why);
       case ChangeLog.Reply.Unavailable(String why) -> throw new IOException(why);

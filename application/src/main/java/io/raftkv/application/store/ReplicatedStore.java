@@ -45,6 +45,7 @@ import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.NeededValues;
 import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.domain.state.StateMachine;
 import java.time.InstantSource;
@@ -392,11 +393,17 @@ public final class ReplicatedStore implements KeyValueStore {
           request.futureOf(delete, deleteInSteps(delete.deletion(), delete.id()));
       case KvRequest.Compact compact ->
           request.futureOf(
-              compact,
-              submit(new Command.Compact(compact.revision()), null).thenCompose(this::appliedHere));
+              compact, submitCompaction(compact.revision()).thenCompose(this::appliedHere));
       case KvRequest.BumpRevision bump ->
           request.futureOf(bump, submit(new Command.BumpRevision(bump.above()), null));
     };
+  }
+
+  /** A standby compacts revisions of its own, since no compaction of its primary can name them. */
+  private CompletableFuture<WriteReply> submitCompaction(long revision) {
+    return stateMachine.role().renumbers() && revision >= stateMachine.history().floor()
+        ? groupCommit.submit(new Command.StandbyOp(new StandbyCommand.CompactOwn(revision)), trace)
+        : submit(new Command.Compact(revision), null);
   }
 
   private TxnWrites txnWrites(@Nullable RequestId id) {

@@ -26,4 +26,9 @@ public record ArchiveWithPeer(ChangeSource archive, ChangeSource peer) implement
   public Demotion demote(long storeId, long successor) throws IOException {
     return peer.demote(storeId, successor);
   }
+
+  @Override
+  public ChangeSource cluster() {
+    return peer;
+  }
 }

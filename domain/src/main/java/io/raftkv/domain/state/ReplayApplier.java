@@ -43,10 +43,11 @@ final class ReplayApplier {
 
   void replay(StandbyCommand.Replay replay) {
     for (ChangeRecord record : replay.records()) {
-      if (replay.renumbers()) {
+      if (replay.renumbers()
+          && !RevisionBump.isFarAbove(keys.revision(), record.highestRevision())) {
         // Otherwise a revision that a client has read here could match a later write at the
         // primary.
-        keys.reach(
+        keys.skipTo(
             RevisionBump.farAbove(
                 keys.revision(), record.highestRevision(), entry.batch().proposedAtMillis()));
         keys.endCommand(entry, record.atMillis());

@@ -49,8 +49,13 @@ public final class RevisionBump {
     return revision - other >= LEAST / 2;
   }
 
-  /** Returns the revision if it is far above the other one, and otherwise a later one that is. */
+  /**
+   * Returns the revision if it is far above the other one, and otherwise a later one that is. That
+   * lies between those which the other store reaches by bumps of its own.
+   */
   public static long farAbove(long revision, long other, long nowMillis) {
-    return isFarAbove(revision, other) ? revision : after(Math.max(revision, other), nowMillis);
+    return isFarAbove(revision, other)
+        ? revision
+        : after(Math.max(revision, other), nowMillis) + LEAST / 2;
   }
 }

@@ -464,6 +464,10 @@ public final class StateMachine {
       case Command.OrderedTxn txn -> OrderedTxnApplier.apply(keys, txn);
       case Command.Compact compact -> keys.compact(compact);
       case Command.BumpRevision(long above) -> bumpRevision(above);
+      case Command.StandbyOp(StandbyCommand.CompactOwn(long revision)) ->
+          role.is(StandbyState.Role.FOLLOWING)
+              ? keys.compact(new Command.Compact(revision))
+              : new Outcome.NotPrimary();
       case Command.StandbyOp(StandbyCommand step) ->
           apply(step)
               ? new Outcome.ShardCommandApplied(keys.revision(), false)
@@ -508,9 +512,7 @@ public final class StateMachine {
           role.promote(forced, keys, authState, clientTable.nowMillis());
       case StandbyCommand.TakeOver(long expected) ->
           role.hasToken(expected) && role.promote(false, keys, authState, clientTable.nowMillis());
-      case StandbyCommand.CompactOwn(long revision) ->
-          role.is(StandbyState.Role.FOLLOWING)
-              && keys.compact(new Command.Compact(revision)) instanceof Outcome.Compacted;
+      case StandbyCommand.CompactOwn _ -> throw new IllegalArgumentException("a compaction");
       case StandbyCommand.EndRole end -> role.end(end.role());
       case StandbyCommand.Advance advance when role.hasToken(advance.expected()) -> {
         advance(advance);

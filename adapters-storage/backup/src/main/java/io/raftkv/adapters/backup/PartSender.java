@@ -14,8 +14,8 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /**
- * Sends the bytes of one request, however slowly, and sends them again if they stall. The SDK can
- * limit only the time of a whole attempt. For one thread.
+ * Sends the bytes of one request, and sends them again if they stall. The SDK can limit only the
+ * time of a whole attempt. For one thread.
  */
 final class PartSender {
   private static final int ATTEMPTS = 3;

@@ -209,12 +209,12 @@ final class StandbyFormatsTest {
     assertEquals(8, commands.get(0));
     load(view -> view);
 
-    List<Outcome> outcomes = state.apply(new LogEntry(1, 2, BatchDecoder.decode(commands)));
+    var _ = state.apply(new LogEntry(1, 2, BatchDecoder.decode(commands)));
 
-    assertTrue(outcomes.stream().allMatch(Outcome.ShardCommandApplied.class::isInstance));
+    assertEquals(20, state.compacted());
     assertNull(state.role().state());
     assertEquals(1, state.ownership().map().noSplitRanges().size());
-    assertEquals("d1b2cc8a28a4932c63047653c853e425", state.view().hash().hex());
+    assertEquals("d9c94ad99c0f16295f18cfa9774bcbd1", state.view().hash().hex());
   }
 
   @Test

@@ -33,8 +33,8 @@ final class NewerFormatTest {
   @Test
   void newerEntryIsRefused() throws IOException {
     SegmentBytes segment = CraftedFolder.entries(1, 1);
-    folder.segment(1, segment.record(2, 1, new byte[] {8, 0}).bytes());
-    folder.assertNewer("entry 2 in " + CraftedFolder.path(1), 8, 7);
+    folder.segment(1, segment.record(2, 1, new byte[] {9, 0}).bytes());
+    folder.assertNewer("entry 2 in " + CraftedFolder.path(1), 9, 8);
   }
 
   @Test

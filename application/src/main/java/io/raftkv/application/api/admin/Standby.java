@@ -35,7 +35,7 @@ public interface Standby {
     }
   }
 
-  /** What a standby waits for before it takes writes. */
+  /** The kind of a promotion, which says what the standby waits for. */
   enum Promotion {
     /** It demotes the primary, and applies its last writes. */
     PLANNED,

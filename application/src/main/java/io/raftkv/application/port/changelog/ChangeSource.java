@@ -5,6 +5,7 @@ import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.snapshot.StateSink;
 import java.io.Closeable;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The other site: its cluster, or its continuous backup. The messages of exceptions are for
@@ -52,6 +53,11 @@ public interface ChangeSource {
   /** Returns whether the changes can still be read after the other site's cluster is lost. */
   default boolean isArchive() {
     return false;
+  }
+
+  /** Returns the connection to the cluster, if this is an archive that has one; otherwise null. */
+  default @Nullable ChangeSource cluster() {
+    return null;
   }
 
   /** Calls {@code Standby.demote} at the other site. */

@@ -23,6 +23,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.testkit.Seeds;
@@ -185,11 +186,15 @@ class PromotionTest {
               LongStream.range(0, 40).forEach(i -> sites.write(i % 2 == 0 ? "s" : "a"));
               sites.rest();
               long before = sites.west.first().view().revision();
+              VersionedValue unchanged = sites.west.keys().get(Key.of("s"));
               sites.cut();
               var _ = submit(sites.east, put("a", 0));
               sites.reconnectWithGap();
 
               assertEquals(before + 1, sites.west.first().history().floor());
+              assertEquals(
+                  Objects.requireNonNull(unchanged).content(),
+                  Objects.requireNonNull(sites.west.keys().get(Key.of("s"))).content());
               assertEquals(
                   before + 1,
                   Objects.requireNonNull(sites.west.keys().get(Key.of("a"))).modRevision());
@@ -238,7 +243,13 @@ class PromotionTest {
   }
 
   /** A continuous backup that has stopped at a time, beside a working connection to the cluster. */
-  private record Stalled(ChangeSource peer, long millis) implements ChangeSource {
+  private record Stalled(ChangeSource peer, long millis, ChangeBatch.End end)
+      implements ChangeSource {
+    @Override
+    public ChangeSource cluster() {
+      return peer;
+    }
+
     @Override
     public Backup base(long storeId) throws IOException {
       return peer.base(storeId);
@@ -247,7 +258,7 @@ class PromotionTest {
     @Override
     public ChangeLog.Reply read(long storeId, ChangePosition after) {
       return new ChangeLog.Reply.Read(
-          new ChangeBatch(storeId, after, after, millis, ChangeBatch.End.CURRENT, List.of()));
+          new ChangeBatch(storeId, after, after, millis, end, List.of()));
     }
 
     @Override
@@ -263,7 +274,11 @@ class PromotionTest {
             sites -> {
               long millis = sites.simulator.millis();
               sites.west.connectTo(
-                  process -> new Stalled(new SimulatedPeerSite(process, sites.east), millis));
+                  process ->
+                      new Stalled(
+                          new SimulatedPeerSite(process, sites.east),
+                          millis,
+                          ChangeBatch.End.CURRENT));
               sites.west.nodes().forEach(Node::crash);
               sites.west.nodes().forEach(Node::start);
               sites.rest();
@@ -272,6 +287,32 @@ class PromotionTest {
                   Standby.Reply.Rejected.class,
                   once(sites.west, standby -> standby.promote(Standby.Promotion.PLANNED)));
               assertFalse(sites.east.first().role().refusesWrites());
+            });
+  }
+
+  @Test
+  void aBackupThatEndsWithAnEarlierDemotionDoesNotEndAPlannedPromotion() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              long millis = sites.simulator.millis();
+              sites.west.connectTo(
+                  process ->
+                      new Stalled(
+                          new SimulatedPeerSite(process, sites.east),
+                          millis,
+                          ChangeBatch.End.FINAL));
+              sites.west.nodes().forEach(Node::crash);
+              sites.west.nodes().forEach(Node::start);
+              sites.operator.sleep(CALM);
+
+              Standby.Reply reply =
+                  once(sites.west, standby -> standby.promote(Standby.Promotion.PLANNED));
+
+              assertTrue(
+                  assertInstanceOf(Standby.Reply.Failed.class, reply)
+                      .why()
+                      .contains("its last writes have not arrived"));
             });
   }
 

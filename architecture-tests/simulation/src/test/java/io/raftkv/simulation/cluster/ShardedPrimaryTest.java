@@ -3,8 +3,12 @@ package io.raftkv.simulation.cluster;
 import static io.raftkv.simulation.cluster.Sites.submit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -109,6 +113,25 @@ class ShardedPrimaryTest {
               sites.reconnectWithGap();
 
               assertEquals(List.of(second), sites.west.map().noSplitRanges());
+            });
+  }
+
+  @Test
+  void theStandbyHasNoHistoryAtThePrimarysRevisionsAndAnAdminCompactsItsOwn() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.split();
+              sites.rest();
+              var store = sites.west.servers().getFirst().first().store();
+              long foreign = sites.east.first().view().revision();
+              long own = store.revision();
+
+              assertTrue(sites.west.first().history().floor() > foreign);
+              assertEquals(
+                  new WriteReply.Refused(Refusal.NOT_PRIMARY), store.compact(foreign).join());
+              assertEquals(
+                  new WriteReply.Applied(new Outcome.Compacted(own)), store.compact(own).join());
             });
   }
 }

@@ -91,7 +91,7 @@ public final class Version {
 
   /** Returns whether the value, the lease and the deadline are the same; null is an absent key. */
   boolean hasContentOf(@Nullable VersionedValue other) {
-    return other == null || other.isTombstone()
+    return (other == null || other.isTombstone())
         ? !exists()
         : deadlineMillis == other.deadlineMillis()
             && lease == other.lease()

@@ -96,16 +96,14 @@ final class SimulationRun implements AutoCloseable {
     running().forEach(node -> readAllValues(node.state()));
   }
 
-  /**
-   * Lets a follower prefer the leadership. It must get it after further faults, while clients
-   * write.
-   */
+  /** Lets a follower prefer the leadership after further faults, while clients write. */
   private void awaitHandover() throws IOException {
+    causeFaults();
+    nemesis.heal();
+    awaitWrite();
     SimulatedNode preferring =
         nodes.stream().filter(node -> !node.leads()).findFirst().orElseThrow();
     preferring.prefer(LeaderPreference.PREFER);
-    causeFaults();
-    nemesis.heal();
     await(preferring + " leads, as it prefers", HANDOVER_DEADLINE, preferring::leads);
     trace.count(Event.PREFERRING_NODE_LED);
     writers.stop();
