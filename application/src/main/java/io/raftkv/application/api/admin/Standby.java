@@ -37,11 +37,11 @@ public interface Standby {
 
   /** The kind of a promotion, which says what the standby waits for. */
   enum Promotion {
-    /** It demotes the primary, and applies its last writes. */
+    /** The standby demotes the primary, and applies its last writes. */
     PLANNED,
-    /** It applies the writes in the primary's continuous backup, if it follows that. */
+    /** The standby applies the writes in the primary's continuous backup, if it follows that. */
     FORCED,
-    /** It waits for nothing. */
+    /** The standby waits for nothing. */
     IMMEDIATE
   }
 
