@@ -2,12 +2,16 @@ package io.raftkv.application.api;
 
 import io.raftkv.domain.command.ClockCorrection;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between times to live and deadlines, by this node's clock. Thread-safe. */
 public final class Deadlines {
+  /** The longest time to live of a key, about 292 years. No longer one can be printed as text. */
+  public static final Duration TIME_TO_LIVE_MAX = Duration.ofMillis(Long.MAX_VALUE / 1_000_000);
+
   private final InstantSource clock;
   private final InstantSource clusterClock;
 
@@ -24,23 +28,31 @@ public final class Deadlines {
   /**
    * Returns the deadline of a time to live that begins now, in milliseconds since the epoch.
    *
-   * @param timeToLive a positive time until the key expires; null if it never expires
+   * @param timeToLive a positive time until the key expires; null if it never expires. A time
+   *     beyond {@link #TIME_TO_LIVE_MAX} counts as that
    */
   public long after(@Nullable Duration timeToLive) {
     if (timeToLive == null) {
       return Command.NO_DEADLINE;
     }
-    try {
-      // Rounded up, so that a key never expires too early.
-      return Math.addExact(clock.millis(), Math.max(1, timeToLive.plusNanos(999_999).toMillis()));
-    } catch (ArithmeticException e) {
-      return Long.MAX_VALUE;
-    }
+    Duration limited = timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0 ? TIME_TO_LIVE_MAX : timeToLive;
+    // Rounded up, so that a key never expires too early.
+    return clock.millis() + Math.max(1, limited.plusNanos(999_999).toMillis());
   }
 
-  /** Returns how long a key with this deadline still lives; never negative. */
+  /**
+   * Returns how long a key with this deadline still lives, from 0 to {@link #TIME_TO_LIVE_MAX}.
+   * Earlier versions have stored later deadlines.
+   */
   public Duration remaining(long deadlineMillis) {
-    return Duration.ofMillis(Math.max(0, deadlineMillis - clock.millis()));
+    return Duration.ofMillis(
+        Math.clamp(deadlineMillis - clock.millis(), 0, TIME_TO_LIVE_MAX.toMillis()));
+  }
+
+  /** Returns whether a deadline is later than any that a put at some node could set now. */
+  public boolean exceedsLimit(long deadlineMillis) {
+    return deadlineMillis - clusterClock.millis()
+        > TIME_TO_LIVE_MAX.toMillis() + CommandBatch.CLOCKS_APART_MILLIS;
   }
 
   /** Returns whether the deadline of a stored key is over, by the cluster's clock. */

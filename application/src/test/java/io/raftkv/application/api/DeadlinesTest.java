@@ -2,6 +2,7 @@ package io.raftkv.application.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.raftkv.application.syntax.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ final class DeadlinesTest {
   void roundsDeadlinesUpAndLimitsThem() {
     assertEquals(1_001, deadlines.after(Duration.ofNanos(1)));
     assertEquals(1_100, deadlines.after(Duration.ofMillis(100)));
-    assertEquals(Long.MAX_VALUE, deadlines.after(Duration.ofSeconds(Long.MAX_VALUE)));
+    assertEquals(9_223_372_037_854L, deadlines.after(Duration.ofSeconds(Long.MAX_VALUE)));
     assertEquals(0, deadlines.after(null));
   }
 
@@ -22,5 +23,10 @@ final class DeadlinesTest {
     assertEquals(Duration.ofMillis(1), deadlines.remaining(1_001));
     assertEquals(Duration.ZERO, deadlines.remaining(1_000));
     assertEquals(Duration.ZERO, deadlines.remaining(999));
+  }
+
+  @Test
+  void anyStoredDeadlineCanBePrinted() {
+    assertEquals("2562047h47m16.854s", GoDuration.format(deadlines.remaining(Long.MAX_VALUE)));
   }
 }

@@ -285,7 +285,10 @@ public final class UndoRoutes {
     List<Command.Change> fitting = new ArrayList<>();
     for (Command.Change change : changes) {
       int size = change instanceof Command.Put put ? put.value().size() : 0;
-      if (size > ImportRoutes.valueBytesMax(call, change.key())) {
+      long deadline =
+          change instanceof Command.Put put ? put.deadlineMillis() : Command.NO_DEADLINE;
+      if (size > ImportRoutes.valueBytesMax(call, change.key())
+          || call.store().deadlines().exceedsLimit(deadline)) {
         skipped.put(change.key(), Obstacle.TOO_LARGE);
       } else {
         fitting.add(change);
