@@ -47,7 +47,7 @@ public final class ElectionService extends LeaderElectionGrpc.LeaderElectionImpl
                         messages.name(request.getName()),
                         LockMessages.lease(request.getLease()),
                         request.getToken(),
-                        LockMessages.value(request.getValue())),
+                        messages.value(request.getValue())),
                 reply ->
                     ProclaimResponse.newBuilder()
                         .setLeader(LockMessages.message(LockMessages.done(reply)))

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The conversions and helpers that the Lock and LeaderElection services share. */
-public record LockMessages(int maxKeyBytes) {
+public record LockMessages(int maxKeyBytes, int maxValueBytes) {
   Locks locks() {
     return AuthInterceptor.ADMISSION.get().locks();
   }
@@ -36,8 +36,8 @@ public record LockMessages(int maxKeyBytes) {
     return id;
   }
 
-  static Value value(ByteString bytes) {
-    return Value.wrap(bytes.toByteArray());
+  Value value(ByteString bytes) {
+    return Fields.value(bytes, maxValueBytes);
   }
 
   private static Duration timeout(long millis) {
@@ -66,7 +66,7 @@ public record LockMessages(int maxKeyBytes) {
             locks()
                 .acquire(
                     new Locks.Request(
-                        name(name),
+                        Fields.key(name, maxKeyBytes - Locks.KEY_SUFFIX_BYTES),
                         lease(lease),
                         Duration.ZERO,
                         value(value),

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; no method blocks. Futures complete normally, on any thread.
  */
 public interface Locks {
+  /** The most bytes by which a contender's key is longer than the name: a slash and the lease. */
+  int KEY_SUFFIX_BYTES = 17;
+
   /** The wait of a caller who waits until the request is cancelled. */
   Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 

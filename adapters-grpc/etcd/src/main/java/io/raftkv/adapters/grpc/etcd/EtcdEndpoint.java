@@ -141,8 +141,8 @@ public final class EtcdEndpoint {
         new EtcdClusterService(
             responseHeaders, useCases.cluster(), options.behavior().maxLearners()),
         new EtcdMaintenanceService(responseHeaders, useCases, fullScan),
-        new EtcdLockService(responseHeaders),
-        new EtcdElectionService(responseHeaders, reads),
+        new EtcdLockService(responseHeaders, options.maxRequestBytes()),
+        new EtcdElectionService(responseHeaders, reads, options.maxRequestBytes()),
         new EtcdAuthService(responseHeaders, useCases, options.behavior().renewsTokens()));
   }
 

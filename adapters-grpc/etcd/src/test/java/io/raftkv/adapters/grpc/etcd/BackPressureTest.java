@@ -71,7 +71,7 @@ final class BackPressureTest {
     client.open(
         served,
         LeaderRequest.newBuilder().setName(name).build(),
-        new EtcdElectionService(responseHeaders, reads)::observe);
+        new EtcdElectionService(responseHeaders, reads, 1 << 20)::observe);
 
     ProclaimRequest.Builder proclaim = ProclaimRequest.newBuilder().setLeader(leader);
     for (int i = 1; i <= 5; i++) {

@@ -48,7 +48,8 @@ public final class LockRoutes {
 
   public static void acquire(HttpCall call) {
     AuthResponses.refuseConditions(call);
-    Key name = RequestParser.key(call);
+    Key name =
+        RequestParser.key(call.rawKey(), call.options().maxKeyBytes() - Locks.KEY_SUFFIX_BYTES);
     KeyDetailRoutes.parseBody(
         call,
         body -> {

@@ -142,6 +142,7 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
 
   private CompletableFuture<DeleteRangeResponse> delete(
       Admission.Granted caller, DeleteRangeRequest request) {
+    checkSize(request.getSerializedSize());
     KeyRange range = EtcdMessages.range(request.getKey(), request.getRangeEnd());
     KeyValueStore store = CallContext.store(caller, Action.WRITE_KEYS, range);
     CompletableFuture<DeleteRangeResponse> response =

@@ -40,11 +40,13 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
       Status.UNKNOWN.withDescription("\"leader\" field must be provided");
 
   private final ResponseHeaders responseHeaders;
-  private final LockRequests requests = new LockRequests();
+  private final LockRequests requests;
   private final RangeReads reads;
 
-  public EtcdElectionService(ResponseHeaders responseHeaders, RangeReads reads) {
+  public EtcdElectionService(
+      ResponseHeaders responseHeaders, RangeReads reads, int maxRequestBytes) {
     this.responseHeaders = responseHeaders;
+    this.requests = new LockRequests(maxRequestBytes);
     this.reads = reads;
   }
 
@@ -82,6 +84,7 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
           if (term == null) {
             throw new EtcdException(NOT_LEADER);
           }
+          requests.checkSize(term.name(), request.getValue().size());
           return caller
               .locks()
               .proclaim(

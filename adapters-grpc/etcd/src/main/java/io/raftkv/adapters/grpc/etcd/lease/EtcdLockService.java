@@ -29,10 +29,11 @@ public final class EtcdLockService extends LockGrpc.LockImplBase {
           "etcdserver: a border between shards cuts this lock's queue; choose another name");
 
   private final ResponseHeaders responseHeaders;
-  private final LockRequests requests = new LockRequests();
+  private final LockRequests requests;
 
-  public EtcdLockService(ResponseHeaders responseHeaders) {
+  public EtcdLockService(ResponseHeaders responseHeaders, int maxRequestBytes) {
     this.responseHeaders = responseHeaders;
+    this.requests = new LockRequests(maxRequestBytes);
   }
 
   @Override

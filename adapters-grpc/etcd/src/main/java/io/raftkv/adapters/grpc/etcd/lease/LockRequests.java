@@ -36,9 +36,24 @@ final class LockRequests {
 
   private final LinkedHashMap<Holder, Long> tokens = new LinkedHashMap<>(); // guarded by this
 
+  private final int maxRequestBytes;
+
+  LockRequests(int maxRequestBytes) {
+    this.maxRequestBytes = maxRequestBytes;
+  }
+
+  /** Refuses a contender whose key and value are too large for a put. */
+  void checkSize(ByteString name, int valueBytes) {
+    int keyBytes = name.size() + Locks.KEY_SUFFIX_BYTES;
+    if (keyBytes > Key.MAX_BYTES || keyBytes + valueBytes > maxRequestBytes) {
+      throw new EtcdException(EtcdErrors.TOO_LARGE);
+    }
+  }
+
   /** Waits until the contender is first. It leaves the queue if the client goes before that. */
   CompletableFuture<Locks.Contender> acquire(
       Admission.Granted caller, ByteString name, long lease, Value value) {
+    checkSize(name, value.size());
     boolean mayWrite = caller.denial(Action.WRITE_KEYS, ResponseHeaders.queue(name)) == null;
     if (lease < 0) {
       throw new EtcdException(mayWrite ? EtcdErrors.LEASE_NOT_FOUND : EtcdErrors.DENIED);
