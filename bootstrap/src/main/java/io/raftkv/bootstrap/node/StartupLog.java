@@ -5,9 +5,11 @@ import io.raftkv.application.group.Group;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EtcdSettings;
+import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
+import io.raftkv.bootstrap.config.Setting;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.StoreBudget;
 import io.raftkv.bootstrap.config.TlsSettings;
@@ -17,6 +19,7 @@ import io.raftkv.domain.hash.AppliedState;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
@@ -88,6 +91,13 @@ final class StartupLog {
           "auth.allow_anonymous is set: requests without credentials may read and change every"
               + " key; remove it once all clients send credentials");
     }
+    if (!access.isEnabled()) {
+      for (Setting<HostPort> address : forgottenAddresses(configuration)) {
+        LOG.warn(
+            "{} is not set, so that port serves all keys on all interfaces, unlike the others; set it",
+            address.name());
+      }
+    }
     // Log collectors have no use for the line, but people who read text do.
     if (configuration.value(Settings.LOG_FORMAT).equals("text")
         && configuration.value(EtcdSettings.ENABLE_HTTP)
@@ -97,6 +107,23 @@ final class StartupLog {
           configuration.value(Settings.TLS_ENABLED) ? "https" : "http",
           status.address());
     }
+  }
+
+  /** Returns the ports that have all interfaces by default, while another one has a single host. */
+  static List<Setting<HostPort>> forgottenAddresses(Configuration configuration) {
+    List<Setting<HostPort>> served = new ArrayList<>();
+    if (configuration.value(EtcdSettings.ENABLE_HTTP)) {
+      served.add(Settings.HTTP_ADDR);
+    }
+    if (configuration.value(Settings.ENABLE_GRPC)) {
+      served.add(Settings.GRPC_ADDR);
+    }
+    boolean isNarrowed =
+        Stream.concat(
+                served.stream().map(configuration::value),
+                EtcdSettings.clientUrls(configuration).stream().map(ListenUrl::address))
+            .anyMatch(address -> !address.isEveryInterface());
+    return served.stream().filter(address -> isNarrowed && !configuration.isSet(address)).toList();
   }
 
   private List<String> insecure() {
