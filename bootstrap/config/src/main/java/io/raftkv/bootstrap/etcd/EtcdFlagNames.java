@@ -51,7 +51,27 @@ final class EtcdFlagNames {
           watch-progress-notify-interval
           """);
 
+  /** The flags without which a port with TLS would admit more clients. */
+  static final Set<String> CLIENT_CHECKS =
+      words("client-cert-auth trusted-ca-file client-crl-file client-cert-allowed-hostname");
+
+  /** The flags without which a port with TLS would admit more peers. */
+  static final Set<String> PEER_CHECKS =
+      words(
+          """
+          peer-client-cert-auth peer-trusted-ca-file peer-crl-file peer-cert-allowed-cn
+          peer-cert-allowed-hostname
+          """);
+
   private EtcdFlagNames() {}
+
+  static boolean isKnown(String name) {
+    return SWITCHES.contains(name) || WITH_VALUE.contains(name);
+  }
+
+  static boolean isCheck(String name) {
+    return CLIENT_CHECKS.contains(name) || PEER_CHECKS.contains(name);
+  }
 
   private static Set<String> words(String text) {
     return Set.of(text.strip().split("\\s+", -1));

@@ -53,6 +53,8 @@ final class EtcdFlags {
     String[] parts = argument.replaceFirst("^--?", "").split("=", 2);
     String name = EtcdFlagNames.withoutPrefix(parts[0]);
     String origin = "flag --" + parts[0];
+    boolean needsValue =
+        EtcdFlagNames.isCheck(name) && (has(name) || EtcdFlagNames.SWITCHES.contains(name));
     if (EtcdFlagNames.SWITCHES.contains(name)) {
       put(name, parts.length > 1 ? parts[1] : "true", origin);
     } else if (!EtcdFlagNames.WITH_VALUE.contains(name)) {
@@ -65,6 +67,29 @@ final class EtcdFlags {
       put(name, parts.length > 1 ? parts[1] : rest.next(), origin);
     } else {
       throw new ConfigException(origin + " needs a value");
+    }
+    if (needsValue && !has(name)) { // usually from a shell variable that is not set
+      throw new ConfigException(
+          origin + " is empty, which would switch a check of certificates off; give it a value");
+    }
+  }
+
+  /**
+   * Refuses an unknown variable or key that resembles one of these flags, unless that flag is given
+   * too. Other unknown names are common, since images and scripts have variables of their own.
+   */
+  void refuseMisspelt(Set<String> checks) throws ConfigException {
+    for (String name : values.keySet()) {
+      // The part before a dot is an unknown section. Up to etcd 3.3, ca-file was a flag.
+      String key =
+          name.replaceFirst("^(peer-)?.*\\.", "$1")
+              .replaceFirst("^(peer-)?ca-file$", "$1trusted-ca-file");
+      String meant =
+          EtcdFlagNames.isKnown(name) ? null : DidYouMean.nearest(key, EtcdFlagNames.all());
+      if (meant != null && checks.contains(meant) && !has(meant) && !peek(name).equals("false")) {
+        throw error(
+            name, "it is unknown, so its check would be missing; did you mean " + meant + "?");
+      }
     }
   }
 

@@ -164,6 +164,7 @@ final class EtcdTranslation {
   }
 
   private void clientTls() throws ConfigException {
+    flags.refuseMisspelt(EtcdFlagNames.CLIENT_CHECKS);
     set("listen-client-urls", Settings.TLS_ENABLED, true);
     if (!flags.has("cert-file") && flags.isOn("auto-tls")) {
       set("auto-tls", TlsSettings.SELF_SIGNED, true);
@@ -206,6 +207,7 @@ final class EtcdTranslation {
     if (!hasTls) {
       return;
     }
+    flags.refuseMisspelt(EtcdFlagNames.PEER_CHECKS);
     boolean verifies = flags.isOn("peer-client-cert-auth");
     if (!flags.has("peer-cert-file") && flags.isOn("peer-auto-tls") && !verifies) {
       set("peer-auto-tls", TlsSettings.PEER_SELF_SIGNED, true);

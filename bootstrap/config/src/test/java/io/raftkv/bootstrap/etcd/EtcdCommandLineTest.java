@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,10 +159,43 @@ final class EtcdCommandLineTest {
     "--listen-peer-urls=https://a:1 --peer-auto-tls --peer-cert-allowed-cn=x, checks no certificate",
     TLS + " --client-cert-auth, needs --trusted-ca-file",
     TLS + " --client-crl-file=x, show no certificate",
+    TLS + " --client-cert-auth=, is empty",
+    TLS + " --trusted-ca-file=ca --trusted-ca-file=, is empty",
     TLS + " --cipher-suites=none, offers none"
   })
   void aPromiseThatCannotBeKeptRefusesTheStart(String line, String reason) {
     String refusal = assertInstanceOf(ConfigOutcome.Refused.class, read(line).outcome()).line();
     assertTrue(refusal.contains(reason), refusal);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "Client-Transport-Security: {trusted-CA-file: ca} |",
+        "client-transport-security: {ca-file: ca, trusted-ca-file: ca, other: false} |",
+        "client-transport-security: {ca-file: ca} | did you mean trusted-ca-file?",
+        "client-transport-security: {authority: ca} | no such key",
+        "peer-transport-security: {alowed-cn: a} | no such key",
+        "client-transport-securty: {trusted-ca-file: ca} | did you mean trusted-ca-file?",
+        "client_cert_auth: true | did you mean client-cert-auth?",
+        "client-transport-security: {trusted-ca-file: ca, trusted-ca-file: null} | keep one"
+      })
+  void aFileNeverLosesACheckOfCertificates(
+      String yaml, @Nullable String reason, @TempDir Path folder) throws IOException {
+    String tls = "listen-client-urls: https://a:1\ncert-file: c\nkey-file: k\n";
+    String line = "--config-file=" + Files.writeString(folder.resolve("etcd.yml"), tls + yaml);
+    if (reason == null) {
+      assertTrue(value(line, Settings.TLS_CLIENTS));
+    } else {
+      aPromiseThatCannotBeKeptRefusesTheStart(line, reason);
+    }
+  }
+
+  @Test
+  void aMisspeltVariableNeverLosesACheckOfCertificates() {
+    variables.put("ETCD_TRUSTED_CAFILE", "ca");
+    aPromiseThatCannotBeKeptRefusesTheStart(TLS, "ETCD_TRUSTED_CAFILE");
+    assertTrue(value(TLS + " --trusted-ca-file=ca", Settings.TLS_CLIENTS));
   }
 }
