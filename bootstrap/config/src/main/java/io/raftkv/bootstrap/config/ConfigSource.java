@@ -1,8 +1,10 @@
 package io.raftkv.bootstrap.config;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The sources of the configuration, merged: flags override the environment, which overrides the
@@ -33,7 +35,7 @@ public final class ConfigSource {
       if (parsed.config() != null) {
         assign(values, ConfigFile.read(parsed.config(), variables.forFile()));
       }
-      assign(values, variables.settings());
+      assignVariables(values, variables.settings());
       assign(values, parsed.given());
       Configuration configuration = checked(values, variables);
       return parsed.print()
@@ -56,7 +58,7 @@ public final class ConfigSource {
     Map<String, Configuration.Assigned> values = defaults(false);
     EnvironmentSource variables = new EnvironmentSource(environment);
     assign(values, implied);
-    assign(values, variables.settings());
+    assignVariables(values, variables.settings());
     assign(values, given);
     return checked(values, variables);
   }
@@ -97,6 +99,27 @@ public final class ConfigSource {
       throws ConfigException {
     for (RawSetting one : given) {
       values.put(one.setting().name(), one.assigned());
+    }
+  }
+
+  /**
+   * Refuses a variable that undoes a security setting by accident: an empty one, or a second one.
+   */
+  private static void assignVariables(
+      Map<String, Configuration.Assigned> values, List<RawSetting> variables)
+      throws ConfigException {
+    Set<String> seen = new HashSet<>();
+    for (RawSetting one : variables) {
+      String name = one.setting().name();
+      Configuration.Assigned earlier = values.put(name, one.assigned());
+      boolean isSuspect = !seen.add(name) || one.text().isEmpty();
+      if (isSuspect
+          && name.matches("auth\\.enabled|tls\\..*|raft\\.cluster_token")
+          && earlier != null
+          && !earlier.text().equals(one.text())) {
+        throw new ConfigException(
+            one.origin() + ": it would undo " + name + " of " + earlier.origin() + "; keep one");
+      }
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,10 @@ final class EnvironmentSource {
               // Installers and images set these by custom, and so do the users' own clients.
               "HOME|ROOT|BIN|INSTALL_DIR|VERSION|TAG|SHA256|USER|GROUP|UID|GID|PID",
               "URLS?|URI|ENDPOINTS?|SERVERS|CLIENT_\\w+"));
+
+  /** A security setting behind a misspelt prefix, such as {@code RAFT_KV_AUTH__ENABLED}. */
+  private static final Pattern WRONG_PREFIX =
+      Pattern.compile("(?!RAFTKV_)(?i:(?:RAFT_?KV|KVSTORE)_((?:AUTH|TLS)__\\w+))");
 
   private final Map<String, String> environment;
   private final Set<String> referenced = new HashSet<>();
@@ -69,6 +74,11 @@ final class EnvironmentSource {
     List<String> keySources = List.of(configuration.text(EncryptionSettings.KEY).split(" *, *"));
     for (Map.Entry<String, String> variable : environment.entrySet()) {
       String key = variable.getKey();
+      Matcher wrong = WRONG_PREFIX.matcher(key);
+      if (wrong.matches() && !referenced.contains(key)) {
+        throw new ConfigException(
+            "variable " + key + ": no such key; did you mean " + variable(wrong.group(1)) + "?");
+      }
       if (key.startsWith(PREFIX)
           && setting(key).isEmpty()
           && !referenced.contains(key)

@@ -71,4 +71,25 @@ final class EnvironmentSourceTest {
     String line = assertInstanceOf(ConfigOutcome.Refused.class, load("RAFTKV_" + name)).line();
     assertTrue(line.startsWith("variable RAFTKV_" + name + ": no such key; "), line);
   }
+
+  @Test
+  void noSlipInAVariableDropsASecuritySetting(@TempDir Path folder) throws IOException {
+    String[] flags = {
+      "--config=" + Files.writeString(folder.resolve("a.yaml"), "raft: {cluster_token: secret}")
+    };
+    assertRuns(ConfigSource.load(flags, Map.of("RAFTKV_TLS__CRL_FILE", ""), false, "1"));
+    for (Map<String, String> variables :
+        List.of(
+            Map.of("RAFT_KV_AUTH__ENABLED", "true"),
+            Map.of("raftkv_tls__enabled", "true"),
+            Map.of("RAFTKV_AUTH_ENABLED", "true"),
+            Map.of("RAFTKV_AUTH__ENABLED", ""),
+            Map.of("RAFTKV_RAFT__CLUSTER_TOKEN", ""),
+            Map.of("RAFTKV_TLS", "true", "RAFTKV_TLS__ENABLED", "false"))) {
+      assertInstanceOf(
+          ConfigOutcome.Refused.class,
+          ConfigSource.load(flags, variables, false, "1"),
+          variables::toString);
+    }
+  }
 }
