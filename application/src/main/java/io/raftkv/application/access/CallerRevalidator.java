@@ -7,6 +7,7 @@ import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Resolution;
 import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -15,9 +16,16 @@ import java.util.function.Supplier;
  */
 public final class CallerRevalidator {
   private final Supplier<AuthState> authState;
+  private final BooleanSupplier requiresCredentials;
   private final InstantSource clock;
 
   public CallerRevalidator(Supplier<AuthState> authState, InstantSource clock) {
+    this(authState, () -> false, clock);
+  }
+
+  CallerRevalidator(
+      Supplier<AuthState> authState, BooleanSupplier requiresCredentials, InstantSource clock) {
+    this.requiresCredentials = requiresCredentials;
     this.authState = authState;
     this.clock = clock;
   }
@@ -33,7 +41,8 @@ public final class CallerRevalidator {
 
   /** Returns whether the auth state is unchanged since the caller was authenticated. */
   boolean isCurrent(Caller caller) {
-    return authState.get().revision() == caller.authRevision();
+    return authState.get().revision() == caller.authRevision()
+        && !(caller instanceof Caller.Unchecked && requiresCredentials.getAsBoolean());
   }
 
   /** Returns whether the caller's credential has reached its own expiry time. */
@@ -56,7 +65,7 @@ public final class CallerRevalidator {
             case Resolution.Rejected(Denial why) -> new Refreshed.Rejected(why);
           };
       case Caller.Unchecked(Origin origin, long _) ->
-          now.isAuthEnabled()
+          now.isAuthEnabled() || requiresCredentials.getAsBoolean()
               ? new Refreshed.Rejected(Denial.NO_CREDENTIAL)
               : new Refreshed.Valid(new Caller.Unchecked(origin, revision));
       case Caller.Peer _ -> new Refreshed.Valid(caller);

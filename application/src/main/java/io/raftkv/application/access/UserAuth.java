@@ -40,6 +40,7 @@ import io.raftkv.domain.shard.ShardMap;
 import java.time.InstantSource;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ public final class UserAuth implements AccessControl {
 
   private final Supplier<AuthState> authState;
   private final CallerRevalidator callers;
-  private final boolean always;
+  private final BooleanSupplier always;
   private final Authenticator authenticator;
   private final ApiKeyUsage keyUsage;
   private final StoreProvider stores;
@@ -77,7 +78,7 @@ public final class UserAuth implements AccessControl {
    *     credential is checked before the auth state has caught up with the log
    */
   public UserAuth(
-      boolean always,
+      BooleanSupplier always,
       Supplier<AuthState> authState,
       Tokens tokens,
       ApiKeyUsage keyUsage,
@@ -90,7 +91,7 @@ public final class UserAuth implements AccessControl {
       Environment environment) {
     this.always = always;
     this.authState = authState;
-    this.callers = new CallerRevalidator(authState, environment.clock());
+    this.callers = new CallerRevalidator(authState, always, environment.clock());
     this.authenticator = new Authenticator(authState, tokens, environment.clock());
     this.keyUsage = keyUsage;
     this.stores = stores;
@@ -117,7 +118,7 @@ public final class UserAuth implements AccessControl {
 
   @Override
   public boolean isEnabled() {
-    return always || authState.get().isAuthEnabled();
+    return always.getAsBoolean() || authState.get().isAuthEnabled();
   }
 
   @Override
@@ -205,7 +206,8 @@ public final class UserAuth implements AccessControl {
         switch (result) {
           case Authenticator.Result.Known _ -> fresh;
           case Authenticator.Result.Uncertain _ -> true;
-          case Authenticator.Result.Refused _ -> !always; // authentication may have been disabled
+          case Authenticator.Result.Refused _ ->
+              !always.getAsBoolean(); // authentication may have been disabled
         };
     return waits
         ? replyAfter(

@@ -16,6 +16,7 @@ import io.raftkv.application.shard.routing.AuthStatePropagator;
 import io.raftkv.application.shard.routing.LeaseCopies;
 import io.raftkv.application.shard.transfer.RangeTransferWorker;
 import io.raftkv.application.shard.txn.IntentResolver;
+import io.raftkv.application.standby.StandbyAuth;
 import io.raftkv.application.standby.StandbyFollower;
 import io.raftkv.application.store.HistoryCompactor;
 import io.raftkv.bootstrap.config.Configuration;
@@ -86,6 +87,7 @@ final class PeriodicTasks {
   private final NodeState status;
   private final AuthMaintenance authMaintenance;
   private final StandbyFollower follower;
+  private final StandbyAuth standbyAuth;
   private final HealthMonitor health;
   private final AlarmMonitor alarms;
   private final ReadWarmup reads;
@@ -114,6 +116,7 @@ final class PeriodicTasks {
   private final ScheduledExecutorService planning = thread("raftkv-planning");
   private final ScheduledExecutorService halving = thread("raftkv-halving");
   private final ScheduledExecutorService following = thread("raftkv-standby");
+  private final ScheduledExecutorService askingPrimary = thread("raftkv-standby-auth");
   private boolean hasFollower; // only for the thread of the ticks
 
   @Inject
@@ -127,6 +130,7 @@ final class PeriodicTasks {
       NodeState status,
       AuthMaintenance authMaintenance,
       StandbyFollower follower,
+      StandbyAuth standbyAuth,
       HealthMonitor health,
       AlarmMonitor alarms,
       ReadWarmup reads,
@@ -146,6 +150,7 @@ final class PeriodicTasks {
     this.status = status;
     this.authMaintenance = authMaintenance;
     this.follower = follower;
+    this.standbyAuth = standbyAuth;
     this.health = health;
     this.alarms = alarms;
     this.reads = reads;
@@ -232,6 +237,7 @@ final class PeriodicTasks {
     if (!hasFollower && group.stateMachine().role().state() != null) {
       hasFollower = true;
       every(StandbyFollower.PERIOD, following, follower::run);
+      every(StandbyFollower.PERIOD, askingPrimary, standbyAuth::run);
     }
   }
 
@@ -410,6 +416,7 @@ final class PeriodicTasks {
     transfers.shutdownNow();
     planning.shutdownNow();
     halving.shutdownNow();
+    askingPrimary.shutdownNow();
     following.shutdown(); // a copy reads value files; it ends with its next write
   }
 }

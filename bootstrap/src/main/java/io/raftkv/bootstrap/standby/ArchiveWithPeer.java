@@ -31,4 +31,9 @@ public record ArchiveWithPeer(ChangeSource archive, ChangeSource peer) implement
   public ChangeSource cluster() {
     return peer;
   }
+
+  @Override
+  public boolean admitsAnybody(long storeId) throws IOException {
+    return peer.admitsAnybody(storeId);
+  }
 }

@@ -24,6 +24,7 @@ public final class HttpChangeSource implements ChangeSource {
 
   private final ChangeCodec codec = new ChangeLogCodec();
   private final PeerSite site;
+  private final PeerSite anonymous;
   private final Duration silence;
 
   /**
@@ -33,6 +34,7 @@ public final class HttpChangeSource implements ChangeSource {
    */
   public HttpChangeSource(PeerSite site, Duration silence) {
     this.site = site;
+    this.anonymous = site.withoutApiKey();
     this.silence = silence;
   }
 
@@ -115,6 +117,20 @@ public final class HttpChangeSource implements ChangeSource {
         throw e;
       }
       return Demotion.REJECTED;
+    }
+  }
+
+  @Override
+  public boolean admitsAnybody(long storeId) throws IOException {
+    try {
+      return anonymous
+          .call("/admin/standby", null, silence, PeerSite::text)
+          .contains("\"store\":\"" + HEX.toHexDigits(storeId));
+    } catch (IOException e) {
+      if (PeerSite.refusal(e, PeerSite.DENIED) == null) {
+        throw e;
+      }
+      return false;
     }
   }
 }

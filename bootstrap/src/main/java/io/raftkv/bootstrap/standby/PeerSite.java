@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * HttpURLConnection}, whose timeout also holds within a body. Thread-safe; blocks.
  */
 public final class PeerSite {
+  /** The code of a {@link #refusal} for missing or insufficient credentials. */
+  static final String DENIED = "denied";
+
   private static final int CONNECT_MILLIS = 3_000;
   private static final int TEXT_BYTES_MAX = 2_048;
   private static final Pattern ERROR =
@@ -62,6 +65,10 @@ public final class PeerSite {
     this.apiKey = apiKey;
     this.tls = tls;
     this.sockets = urls.stream().anyMatch(url -> url.startsWith("https:")) ? tls.get() : null;
+  }
+
+  PeerSite withoutApiKey() {
+    return new PeerSite(nodes.stream().map(URI::toString).toList(), "", tls);
   }
 
   /**
@@ -143,7 +150,8 @@ public final class PeerSite {
                 Objects.requireNonNullElse(
                     connection.getErrorStream(), InputStream.nullInputStream())));
     if (status == 401 || status == 403) {
-      return new IOException("status " + status + "; set standby.api_key to an admin's API key");
+      return new Refused(
+          DENIED, "status " + status + "; set standby.api_key to an admin's API key");
     }
     return status != 404 && error.lookingAt()
         ? new Refused(error.group(2), error.group(1))

@@ -28,6 +28,7 @@ import io.raftkv.application.port.auth.AuthObserver;
 import io.raftkv.application.port.auth.Tokens;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.shard.routing.AuthStatePropagator;
+import io.raftkv.application.standby.StandbyAuth;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.bootstrap.access.AttemptBuckets;
 import io.raftkv.bootstrap.access.AuthStateTokens;
@@ -44,6 +45,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +87,7 @@ final class AccessModule {
       Optional<Credentials.ApiKey> soleKey,
       Configuration configuration,
       Tokens tokens,
+      StandbyAuth standby,
       StateMachine stateMachine,
       StoreProvider groups,
       ReplicaHost shards,
@@ -100,7 +103,7 @@ final class AccessModule {
       return new SingleKeyAuth(
           soleKey.get(), new NoAuth(stores, watches, audit, environment.scheduler()));
     }
-    Function<Boolean, AccessControl> userAuth =
+    Function<BooleanSupplier, AccessControl> userAuth =
         always ->
             new UserAuth(
                 always,
@@ -116,8 +119,11 @@ final class AccessModule {
                 environment);
     return TransitionSettings.allowsAnonymous(configuration)
         ? new OptionalAuth(
-            userAuth.apply(true), userAuth.apply(false), stateMachine::authState, observer)
-        : userAuth.apply(configuration.value(Settings.AUTH_ENABLED));
+            userAuth.apply(() -> true),
+            userAuth.apply(() -> false),
+            stateMachine::authState,
+            observer)
+        : userAuth.apply(standby::requiresCredentials);
   }
 
   @Provides

@@ -7,14 +7,17 @@ import io.raftkv.adapters.backup.BackupLocation;
 import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.application.admission.StandbyFeed;
 import io.raftkv.application.api.admin.Standby;
+import io.raftkv.application.group.Group;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.application.shard.backup.MergedChangeLog;
 import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.standby.StandbyAuth;
 import io.raftkv.application.standby.StandbyFollower;
 import io.raftkv.application.standby.StandbyService;
 import io.raftkv.bootstrap.backup.ArchiveSources;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EncryptionSettings;
+import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.StandbySettings;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.StandbyGauges;
@@ -60,7 +63,23 @@ final class StandbyModule {
 
   @Provides
   @Singleton
-  static StandbyFollower follower(ReplicaHost groups, Configuration configuration) {
+  static StandbyFollower follower(ReplicaHost groups, Optional<ChangeSource> source) {
+    return new StandbyFollower(groups, source.orElse(null), new Log4jServerLog());
+  }
+
+  @Provides
+  @Singleton
+  static StandbyAuth auth(Group group, Configuration configuration, Optional<ChangeSource> source) {
+    return new StandbyAuth(
+        group,
+        configuration.value(Settings.AUTH_ENABLED),
+        source.orElse(null),
+        new Log4jServerLog());
+  }
+
+  @Provides
+  @Singleton
+  static Optional<ChangeSource> otherSite(Configuration configuration) {
     ChangeSource source = peer(configuration);
     Optional<BackupLocation> from = configuration.value(StandbySettings.FROM);
     if (from.isPresent()) {
@@ -72,7 +91,7 @@ final class StandbyModule {
               EncryptionSettings.masterKeys(configuration, System.getenv()));
       source = source == null ? archive : new ArchiveWithPeer(archive, source);
     }
-    return new StandbyFollower(groups, source, new Log4jServerLog());
+    return Optional.ofNullable(source);
   }
 
   private static @Nullable ChangeSource peer(Configuration configuration) {

@@ -1,7 +1,9 @@
 package io.raftkv.bootstrap.standby;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.application.api.admin.ChangeLog;
@@ -116,5 +118,14 @@ final class HttpChangeSourceTest {
     assertThrows(IOException.class, () -> undecided.demote(7, 1));
     assertEquals(Demotion.REJECTED, source(refusing(409, "role_rejected")).demote(7, 1));
     assertEquals(Demotion.DONE, source(willing).demote(7, 1));
+  }
+
+  @Test
+  void onlyThePrimaryItselfShowsThatItAdmitsAnybody() throws IOException {
+    HttpChangeSource open = source(node("200 OK", "{\"store\":\"0000000000000007\"}", 0));
+    assertTrue(open.admitsAnybody(7));
+    assertFalse(open.admitsAnybody(8));
+    assertFalse(source(refusing(401, "unauthenticated")).admitsAnybody(7));
+    assertThrows(IOException.class, () -> source(refusing(503, "no_leader")).admitsAnybody(7));
   }
 }

@@ -62,4 +62,11 @@ public interface ChangeSource {
 
   /** Calls {@code Standby.demote} at the other site. */
   Demotion demote(long storeId, long successor) throws IOException;
+
+  /**
+   * Returns whether that store is known to give an admin's rights to callers without credentials.
+   */
+  default boolean admitsAnybody(long storeId) throws IOException {
+    return false;
+  }
 }

@@ -73,7 +73,7 @@ public final class AccessUseCases {
     TenantQuotas tenants = new TenantQuotas(machine, _ -> 0);
     access =
         new UserAuth(
-            always,
+            () -> always,
             machine::authState,
             tokens,
             keyUsage,

@@ -142,7 +142,7 @@ public final class Server implements ReplicaFactory {
     keyUsage = new ApiKeyUsage(first.stateMachine()::authState, first.commit());
     UserAuth access =
         new UserAuth(
-            settings.hasUsers(),
+            settings::hasUsers,
             first.stateMachine()::authState,
             new NumberedTokens(),
             keyUsage,

@@ -45,6 +45,10 @@ final class StandbyIT {
   }
 
   private InProcessNode start(int port, int peer) {
+    return start(port, peer, true);
+  }
+
+  private InProcessNode start(int port, int peer, boolean hasAuth) {
     InProcessNode node =
         InProcessServer.node(
             List.of(
@@ -53,7 +57,7 @@ final class StandbyIT {
                 "--etcd.addr=127.0.0.1:0",
                 "--storage.data-dir=" + folder.resolve("data" + port),
                 "--observability.audit-file=" + folder.resolve("audit" + port),
-                "--auth.enabled=true",
+                "--auth.enabled=" + hasAuth,
                 "--auth.jwt-secret=Zr8mS1xkTq3vWb6yNc0dLfHgPj5uAe2o",
                 "--auth.admin-key=" + KEY,
                 "--auth.admin-password=password-" + port,
@@ -106,8 +110,15 @@ final class StandbyIT {
     assertEquals("", rangeByJson(eastNode).header("X-Raft-Stale"));
     checkGrpc(westNode.grpcAddress().orElseThrow(), eastNode.grpcAddress().orElseThrow());
 
+    stop(westNode);
+    westNode = start(westPort, eastPort, false);
+    NodeClient anybody = new NodeClient(http, URI.create("http://127.0.0.1:" + westPort));
+    expect(401, anybody.read("copied"));
+    expect(401, anybody.post("/admin/standby/promote", ""));
+
     expect(201, east.put("last", "third"));
     expect(200, west.post("/admin/standby/promote", ""));
+    expect(401, anybody.read("copied"));
     assertEquals("third", west.read("last").body());
     assertEquals("standby", east.put("late", "x").code());
     assertEquals("demoted", east.read("last").header("X-Raft-Stale"));

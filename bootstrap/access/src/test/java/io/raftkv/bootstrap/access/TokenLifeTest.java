@@ -85,7 +85,7 @@ final class TokenLifeTest {
             clock,
             System::nanoTime);
     return new UserAuth(
-        true,
+        () -> true,
         () -> authState,
         verifier,
         new ApiKeyUsage(() -> authState, unused),

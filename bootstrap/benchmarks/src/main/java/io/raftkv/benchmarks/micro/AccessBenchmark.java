@@ -113,7 +113,7 @@ public class AccessBenchmark {
   public void forget() {
     access =
         new UserAuth(
-            true,
+            () -> true,
             opened.stateMachine()::authState,
             new JwtTokens(SECRETS, Duration.ofDays(36_500), clock),
             new ApiKeyUsage(opened.stateMachine()::authState, opened.groupCommit()),
