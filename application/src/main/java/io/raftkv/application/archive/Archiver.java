@@ -45,6 +45,7 @@ public final class Archiver implements Backups {
   private @Nullable CompletableFuture<State> backup;
   private Duration backupPause = BACKUP_PAUSE_MIN;
   private long backupNanos;
+  private long copyIndex = -1;
   private long retryNanos;
   private long checkNanos;
   private volatile long leadsSinceMillis;
@@ -228,8 +229,14 @@ public final class Archiver implements Backups {
   private void requestBackup() {
     failure = "it waits for a full backup";
     retryNanos = after(RETRY);
-    // The schedule takes a store's first backup by itself.
-    if (backups.state().newest() != null
+    long copied = changes.completedCopyIndex();
+    if (copied > copyIndex) { // the copy explains the gap, and no backup was possible during it
+      copyIndex = copied;
+      backupPause = BACKUP_PAUSE_MIN;
+      backupNanos = after(Duration.ZERO);
+    }
+    // The schedule takes a store's first backup by itself, unless a copy has delayed it.
+    if ((backups.state().newest() != null || copyIndex >= 0)
         && (backup == null || backup.isDone())
         && isPast(backupNanos)) {
       if (isPast(backupNanos + BACKUP_PAUSE_MAX.toNanos())) {

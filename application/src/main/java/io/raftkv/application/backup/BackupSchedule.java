@@ -55,6 +55,7 @@ public final class BackupSchedule implements Backups {
   private Instant next = Instant.MIN;
   private Duration retry = FIRST_RETRY;
   private boolean hadQuorum;
+  private boolean wasLeader;
 
   /**
    * Creates the schedule.
@@ -162,8 +163,10 @@ public final class BackupSchedule implements Backups {
     if (began == null || began.isAfter(now)) {
       began = now;
     }
-    boolean isNews = hasQuorum && !hadQuorum; // such as the first leader of a new cluster
+    boolean isLeader = leads.getAsBoolean();
+    boolean isNews = hasQuorum && (!hadQuorum || (isLeader && !wasLeader));
     hadQuorum = hasQuorum;
+    wasLeader = isLeader;
     // A wait that is longer than any pause means that the clock has been set back.
     if (!isNews && now.isBefore(next) && !next.isAfter(now.plus(pause))) {
       return;

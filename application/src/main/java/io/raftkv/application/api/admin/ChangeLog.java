@@ -34,4 +34,12 @@ public interface ChangeLog {
    * @param storeId the identity of the store that the position belongs to
    */
   Reply read(long storeId, ChangePosition after);
+
+  /**
+   * Returns the last entry by which this node, as a standby, has copied its primary; -1 if there is
+   * none, or if a copy is under way. A copy leaves a gap. Never blocks.
+   */
+  default long completedCopyIndex() {
+    return -1;
+  }
 }

@@ -17,6 +17,7 @@ import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.standby.StandbyState;
+import io.raftkv.domain.state.StandbyRole;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.util.Map;
@@ -53,6 +54,12 @@ public final class MergedChangeLog implements ChangeLog {
       var _ = first.readGate().whenReadable(ReadConsistency.LINEARIZABLE).join();
     }
     return known.getAsLong();
+  }
+
+  @Override
+  public long completedCopyIndex() {
+    StandbyRole role = groups.first().stateMachine().role();
+    return role.is(StandbyState.Role.COPYING) ? -1 : role.lastCopyIndex();
   }
 
   @Override

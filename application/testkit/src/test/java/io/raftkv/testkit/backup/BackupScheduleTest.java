@@ -404,4 +404,15 @@ final class BackupScheduleTest {
     pass(HOUR.multipliedBy(2), new Node(backupStore, true));
     assertEquals(2, revision);
   }
+
+  /** The continuous backup requests no full backup while the schedule knows none. */
+  @Test
+  void aNewLeaderListsTheBackupsAtOnce() {
+    Node follower = new Node(backupStore, false);
+    Node leader = new Node(backupStore, true);
+    pass(Duration.ofMinutes(1), follower, leader);
+    follower.leads = true;
+    follower.schedule.takeIfDue(true);
+    assertEquals(leader.schedule.state(), follower.schedule.state());
+  }
 }

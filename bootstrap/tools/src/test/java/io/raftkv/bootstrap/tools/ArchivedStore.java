@@ -60,6 +60,7 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
       new StateMachine(new Retention(100_000, 64 << 20), ChangeListener.NONE);
   long now = Instant.parse("2026-01-17T00:00:00Z").toEpochMilli();
   long lostBelow;
+  long copyIndex = -1;
   boolean isDemoted;
   boolean failsBackups;
   int backupsTaken;
@@ -136,6 +137,11 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
   @Override
   public long storeId() {
     return ID;
+  }
+
+  @Override
+  public long completedCopyIndex() {
+    return copyIndex;
   }
 
   @Override

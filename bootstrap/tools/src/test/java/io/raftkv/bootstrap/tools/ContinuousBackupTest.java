@@ -421,4 +421,19 @@ final class ContinuousBackupTest {
     place.cutDownloads(3);
     assertFails(".chg cannot be read", () -> revision(replay));
   }
+
+  @Test
+  void theBackupResumesAtOnceAfterTheCopyOfAFailback() throws IOException {
+    for (int i = 1; i <= 3; i++) {
+      store.put("k", "copied");
+      store.lostBelow = i;
+      store.failsBackups = true;
+      store.pass(100);
+      store.failsBackups = false;
+      store.copyIndex = store.machine.view().appliedIndex();
+      store.pass(2);
+      assertEquals(new Backups.Continuous(true, store.now, 0, null), store.archiver.progress());
+      assertEquals(i, revision(points().toLatest()));
+    }
+  }
 }
