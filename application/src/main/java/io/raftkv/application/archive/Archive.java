@@ -7,6 +7,8 @@ import io.raftkv.application.port.changelog.ChangeCodec;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The continuous backup of one store. It lies in a folder beside the full backups, which listings
@@ -54,11 +56,18 @@ public record Archive(BackupStore backupStore, ChangeCodec codec, String store) 
 
   /** Returns the store's full backups, oldest first. */
   List<BackupName> backups() throws IOException {
-    return backupStore.list().stream()
-        .flatMap(file -> BackupName.parse(file.name()).stream())
-        .filter(name -> name.store().equals(store))
-        .sorted(BackupName.BY_AGE)
-        .toList();
+    return List.copyOf(backupSizes().keySet());
+  }
+
+  /** Returns the same backups with their sizes. */
+  Map<BackupName, Long> backupSizes() throws IOException {
+    Map<BackupName, Long> sizes = new TreeMap<>(BackupName.BY_AGE.thenComparing(BackupName::text));
+    for (BackupStore.Stored file : backupStore.list()) {
+      BackupName.parse(file.name())
+          .filter(name -> name.store().equals(store))
+          .ifPresent(name -> sizes.put(name, file.bytes()));
+    }
+    return sizes;
   }
 
   /** Returns the chain's backups whose positions can be read, oldest first. */

@@ -34,11 +34,12 @@ public record ArchiveCatalog(
   }
 
   @Override
-  public void add(long storeId, BackupName name, ChangePosition position) throws IOException {
+  public void add(long storeId, BackupName name, long bytes, ChangePosition position)
+      throws IOException {
     archive(storeId)
         .chains()
         .getLast()
-        .add(new BaseBackup(name, storeId, position, clock.millis()));
+        .add(new BaseBackup(name, storeId, position, clock.millis()), bytes);
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +38,28 @@ record ArchiveFormat(ChangeCodec codec) {
     }
   }
 
-  /** Returns a file that has only a header. */
-  byte[] encodeHeader(ChangeBatch batch) {
-    return file(header(batch), new byte[0]);
+  /** Reads what follows the header of a file. */
+  private interface BodyReader<T> {
+    T read(ChangeBatch header, InputStream in, String path)
+        throws IOException, MalformedBytesException;
+  }
+
+  /** Returns the file with the position and the size of a full backup. */
+  byte[] encodePosition(ChangeBatch batch, long backupBytes) {
+    return file(header(batch), ByteBuffer.allocate(Long.BYTES).putLong(backupBytes).array());
+  }
+
+  /** Reads the size from such a file; empty if an older version has written it. */
+  OptionalLong readBackupBytes(BackupStore folder, String name) throws IOException {
+    return download(
+        folder,
+        name,
+        (_, in, _) -> {
+          ByteBuffer body = ByteBuffer.wrap(section(in));
+          return body.remaining() < Long.BYTES
+              ? OptionalLong.empty()
+              : OptionalLong.of(body.getLong());
+        });
   }
 
   /** Returns the file of a batch whose records are in the encoder. */
@@ -79,9 +99,27 @@ record ArchiveFormat(ChangeCodec codec) {
    */
   ChangeBatch read(BackupStore folder, String name, @Nullable Decryptor decryptor)
       throws IOException {
+    return download(
+        folder,
+        name,
+        (header, in, path) -> decryptor == null ? header : readRecords(in, decryptor, path));
+  }
+
+  private ChangeBatch readRecords(InputStream in, Decryptor decryptor, String path)
+      throws IOException, MalformedBytesException {
+    byte[] body = section(in);
+    if (in.readNBytes(1).length > 0) {
+      throw new MalformedBytesException("it has bytes behind its end");
+    }
+    try (InputStream plain = decryptor.decrypt(new ByteArrayInputStream(body), path)) {
+      return codec.decodeBatch(ByteBuffer.wrap(plain.readAllBytes()));
+    }
+  }
+
+  private <T> T download(BackupStore folder, String name, BodyReader<T> body) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return readOnce(folder, name, decryptor);
+        return readOnce(folder, name, body);
       } catch (DownloadException e) {
         if (attempt == DOWNLOADS_MAX) {
           throw new IOException(
@@ -91,24 +129,13 @@ record ArchiveFormat(ChangeCodec codec) {
     }
   }
 
-  private ChangeBatch readOnce(BackupStore folder, String name, @Nullable Decryptor decryptor)
-      throws IOException {
+  private <T> T readOnce(BackupStore folder, String name, BodyReader<T> body) throws IOException {
     String path = folder.describe() + "/" + name;
     try (InputStream in = folder.read(name)) {
       if (readInt(in) != MAGIC) {
         throw new MalformedBytesException("it is no file of a continuous backup");
       }
-      ChangeBatch header = codec.decodeBatch(ByteBuffer.wrap(section(in)));
-      if (decryptor == null) {
-        return header;
-      }
-      byte[] body = section(in);
-      if (in.readNBytes(1).length > 0) {
-        throw new MalformedBytesException("it has bytes behind its end");
-      }
-      try (InputStream plain = decryptor.decrypt(new ByteArrayInputStream(body), path)) {
-        return codec.decodeBatch(ByteBuffer.wrap(plain.readAllBytes()));
-      }
+      return body.read(codec.decodeBatch(ByteBuffer.wrap(section(in))), in, path);
     } catch (FileNotFoundException e) {
       throw new BrokenChainException(path + " is missing");
     } catch (NewerFormatException e) {

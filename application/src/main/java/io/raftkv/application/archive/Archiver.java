@@ -26,10 +26,11 @@ public final class Archiver implements Backups {
   public static final Duration PERIOD = Duration.ofMillis(400);
 
   private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final Duration CHECK = Duration.ofMinutes(1);
+  private static final Duration CHECK = Duration.ofSeconds(20);
   private static final Duration BACKUP_PAUSE_MIN = Duration.ofSeconds(5);
   private static final Duration BACKUP_PAUSE_MAX = Duration.ofMinutes(30);
   private static final int READS_IN_RUN = 8;
+  private static final String WAITING = "it waits for a full backup";
 
   private final ArchiveCatalog catalog;
   private final ChangeLog changes;
@@ -42,13 +43,15 @@ public final class Archiver implements Backups {
   private OptionalLong term = OptionalLong.empty();
   private volatile long storeId;
   private @Nullable ChainWriter writer;
+  private ChainCheck check = new ChainCheck();
+  private boolean isBroken;
   private @Nullable CompletableFuture<State> backup;
   private Duration backupPause = BACKUP_PAUSE_MIN;
   private long backupNanos;
   private long copyIndex = -1;
   private long retryNanos;
   private long checkNanos;
-  private volatile long leadsSinceMillis;
+  private volatile long behindSinceMillis; // counts without storedMillis; 0 on a follower
   private volatile long storedMillis;
   private volatile @Nullable String failure;
 
@@ -94,7 +97,7 @@ public final class Archiver implements Backups {
   /** Returns how far the continuous backup is. Thread-safe. */
   public Continuous progress() {
     long stored = storedMillis;
-    long since = leadsSinceMillis;
+    long since = behindSinceMillis;
     return since == 0
         ? new Continuous(false, 0, 0, null)
         : new Continuous(
@@ -132,21 +135,24 @@ public final class Archiver implements Backups {
       writer = null;
       failure = null;
       storedMillis = 0;
-      leadsSinceMillis = term.isPresent() ? catalog.clock().millis() : 0;
-      checkNanos = after(CHECK);
+      behindSinceMillis = term.isPresent() ? catalog.clock().millis() : 0;
     }
+    if (backup != null && backup.isDone()) { // first, so that the listings below have that backup
+      backup = null;
+    }
+    boolean isDue = isPast(retryNanos);
     try {
-      if (writer == null && term.isPresent() && isPast(retryNanos)) {
+      if (writer == null && term.isPresent() && isDue) {
         writer = resume();
+        check = new ChainCheck();
       }
       for (int i = 0; i < READS_IN_RUN && writer != null; i++) {
         if (!copy(writer, force)) {
           break;
         }
       }
-      if (writer != null && failure == null && isPast(checkNanos)) {
-        checkNanos = after(CHECK);
-        check(writer.chain());
+      if (writer != null && isDue && isPast(retryNanos)) {
+        confirm(writer, force);
       }
     } catch (IOException e) {
       failed(reasons.apply(e));
@@ -199,8 +205,7 @@ public final class Archiver implements Backups {
     if (!leaderTerm.get().equals(term) || !(force || isPast(retryNanos))) {
       return false;
     }
-    to.store(force || reply instanceof ChangeLog.Reply.Gap);
-    storedMillis = to.storedMillis();
+    to.store(force || isBroken || reply instanceof ChangeLog.Reply.Gap);
     if (reply instanceof ChangeLog.Reply.Gap(String why)) {
       writer = null;
       if (to.hasFiles()) {
@@ -210,9 +215,6 @@ public final class Archiver implements Backups {
       }
     } else if (reply instanceof ChangeLog.Reply.Unavailable(String why)) {
       failed(why);
-    } else if (failure != null) {
-      failure = null;
-      log.info(Archiver.class, "The continuous backup writes to " + to.chain().folder().describe());
     }
     return hasMore;
   }
@@ -225,9 +227,13 @@ public final class Archiver implements Backups {
     requestBackup();
   }
 
-  /** Requests a full backup. The pause doubles while requests follow each other closely. */
   private void requestBackup() {
-    failure = "it waits for a full backup";
+    requestBackup(WAITING);
+  }
+
+  /** Requests a full backup. The pause doubles while requests follow each other closely. */
+  private void requestBackup(String why) {
+    failure = why;
     retryNanos = after(RETRY);
     long copied = changes.completedCopyIndex();
     if (copied > copyIndex) { // the copy explains the gap, and no backup was possible during it
@@ -237,7 +243,7 @@ public final class Archiver implements Backups {
     }
     // The schedule takes a store's first backup by itself, unless a copy has delayed it.
     if ((backups.state().newest() != null || copyIndex >= 0)
-        && (backup == null || backup.isDone())
+        && backup == null
         && isPast(backupNanos)) {
       if (isPast(backupNanos + BACKUP_PAUSE_MAX.toNanos())) {
         backupPause = BACKUP_PAUSE_MIN;
@@ -248,13 +254,47 @@ public final class Archiver implements Backups {
     }
   }
 
-  /** Checks that a restore can still use the chain. */
-  private void check(Chain chain) throws IOException {
+  /** Reports the writer's progress, unless a check finds that a restore would not get there. */
+  private void confirm(ChainWriter to, boolean force) throws IOException {
+    ChangeFile last = to.lastStored();
+    if (last == null) {
+      return;
+    }
+    if (force || !check.isComplete() || isPast(checkNanos)) {
+      check(to.chain(), last);
+      checkNanos = after(CHECK);
+    }
+    if (writer != null && check.isComplete()) {
+      isBroken = false;
+      storedMillis = to.storedMillis();
+      if (failure != null) {
+        failure = null;
+        log.info(
+            Archiver.class, "The continuous backup writes to " + to.chain().folder().describe());
+      }
+    }
+  }
+
+  private void check(Chain chain, ChangeFile last) throws IOException {
     Archive archive = catalog.archive(storeId);
-    if (archive.chains().getLast().number() != chain.number()) {
-      writer = null; // a deposed leader has begun another chain, which gets the next backups
-    } else if (chain.own(archive.backups()).isEmpty()) {
-      requestBackup();
+    if (archive.chains().getLast().number() > chain.number() || !chain.filesAfter(last).isEmpty()) {
+      writer = null; // readers take the newer files, of a deposed leader or a mount that was away
+      return;
+    }
+    try {
+      check.run(archive, chain, last);
+    } catch (BrokenChainException e) {
+      if (!isBroken) {
+        log.warn(
+            Archiver.class,
+            "The newest changes cannot be restored until a new full backup is stored: "
+                + e.getMessage());
+        behindSinceMillis = catalog.clock().millis();
+      }
+      isBroken = true;
+      storedMillis = 0;
+      check = new ChainCheck();
+      requestBackup(WAITING + ", because " + e.getMessage());
     }
   }
 

@@ -13,8 +13,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -56,16 +59,17 @@ record Chain(long number, BackupStore folder, ArchiveFormat format) {
     }
   }
 
-  void add(BaseBackup backup) throws IOException {
+  void add(BaseBackup backup, long backupBytes) throws IOException {
     byte[] bytes =
-        format.encodeHeader(
+        format.encodePosition(
             new ChangeBatch(
                 backup.storeId(),
                 backup.position(),
                 backup.position(),
                 backup.storedMillis(),
                 ChangeBatch.End.CURRENT,
-                List.of()));
+                List.of()),
+            backupBytes);
     folder.write(backup.name().text() + POSITION, out -> out.write(bytes));
   }
 
@@ -80,8 +84,7 @@ record Chain(long number, BackupStore folder, ArchiveFormat format) {
     List<BaseBackup> backups = new ArrayList<>();
     for (BackupName name : own(existing)) {
       try {
-        ChangeBatch header = format.read(folder, name.text() + POSITION, null);
-        backups.add(new BaseBackup(name, header.storeId(), header.to(), header.completeMillis()));
+        backups.add(backup(name));
       } catch (BrokenChainException e) {
         damage.accept(String.valueOf(e.getMessage()));
       }
@@ -91,6 +94,16 @@ record Chain(long number, BackupStore folder, ArchiveFormat format) {
             .thenComparingLong(backup -> backup.position().revision())
             .thenComparingLong(BaseBackup::storedMillis));
     return backups;
+  }
+
+  BaseBackup backup(BackupName name) throws IOException {
+    ChangeBatch header = format.read(folder, name.text() + POSITION, null);
+    return new BaseBackup(name, header.storeId(), header.to(), header.completeMillis());
+  }
+
+  /** Returns the size with which a backup was stored, if that is known. */
+  OptionalLong storedBytes(BackupName name) throws IOException {
+    return format.readBackupBytes(folder, name.text() + POSITION);
   }
 
   void write(ChangeFile file, byte[] bytes) throws IOException {
@@ -128,6 +141,16 @@ record Chain(long number, BackupStore folder, ArchiveFormat format) {
         .map(ChangeFile::parse)
         .flatMap(Optional::stream)
         .toList();
+  }
+
+  /** Returns the files in the block of this number, in order, with their present sizes. */
+  NavigableMap<ChangeFile, Long> sizesInBlock(long fileNumber) throws IOException {
+    NavigableMap<ChangeFile, Long> sizes =
+        new TreeMap<>(Comparator.comparingLong(ChangeFile::number).thenComparing(ChangeFile::text));
+    for (BackupStore.Stored stored : block(fileNumber).list()) {
+      ChangeFile.parse(stored.name()).ifPresent(file -> sizes.put(file, stored.bytes()));
+    }
+    return sizes;
   }
 
   /** Returns the next files after this one, from one block; none if the file is the last. */
@@ -180,7 +203,8 @@ record Chain(long number, BackupStore folder, ArchiveFormat format) {
 
   /** Returns the last file that a reader at this position may take; null if there is none. */
   @Nullable ChangeFile seek(ChangePosition position) throws IOException {
-    Long block = lastMatch(blocks(), number -> position.covers(firstHeader(number).from()));
+    Long block =
+        lastMatch(blocks(), number -> position.covers(firstHeader(filesFrom(number)).from()));
     return block == null ? null : seek(filesFrom(block), position);
   }
 
@@ -189,15 +213,16 @@ record Chain(long number, BackupStore folder, ArchiveFormat format) {
     return lastMatch(files, file -> position.covers(header(file).from()));
   }
 
-  private ChangeBatch firstHeader(long block) throws IOException {
-    for (ChangeFile file : filesFrom(block)) {
+  /** Returns the first header of these files that can be read. */
+  ChangeBatch firstHeader(Iterable<ChangeFile> files) throws IOException {
+    for (ChangeFile file : files) {
       try {
         return header(file);
       } catch (BrokenChainException e) {
         // The next file serves as well. A reader that needs this one reports the damage.
       }
     }
-    throw new BrokenChainException(block(block).describe() + " has no sound file");
+    throw new BrokenChainException("files in " + folder.describe() + " are missing or damaged");
   }
 
   /** Does a binary search that leaves out damaged elements. */

@@ -79,6 +79,11 @@ final class ChainWriter {
     return last != null;
   }
 
+  /** Returns the last file; null if there is none, or if it awaits its upload. */
+  @Nullable ChangeFile lastStored() {
+    return unsent == null ? last : null;
+  }
+
   boolean isFull() {
     return records.size() >= FULL_BYTES || decodedBytes >= FULL_DECODED_BYTES;
   }

@@ -6,8 +6,8 @@ import java.util.List;
 
 /** The continuous backup's record of the full backups. Thread-safe; every method blocks. */
 public interface BackupCatalog {
-  /** Notes the place of a verified backup in the change log. */
-  void add(long storeId, BackupName name, ChangePosition position) throws IOException;
+  /** Notes the size of a verified backup, and its place in the change log. */
+  void add(long storeId, BackupName name, long bytes, ChangePosition position) throws IOException;
 
   /** Returns the backups that must stay, whatever the {@link RetentionPolicy} says. */
   List<BackupName> needed(String store) throws IOException;

@@ -17,9 +17,11 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -45,6 +47,9 @@ public final class StoreBackups {
    * request without responding.
    */
   private final Set<String> doubtful = new HashSet<>();
+
+  /** The greatest size that each existing backup has had. */
+  private final Map<String, Long> sizes = new HashMap<>();
 
   /** The result of an attempt to take a backup. */
   public sealed interface Result {
@@ -103,12 +108,19 @@ public final class StoreBackups {
     this.identity = identity;
   }
 
-  /** Returns the store's backups, without those that failed. Blocks. */
+  /** Returns the store's backups, without those that failed or were cut short since. Blocks. */
   public List<BackupName> list() throws IOException {
     Optional<String> own = identity.name();
     Set<String> names = new HashSet<>();
-    target.list().forEach(stored -> names.add(stored.name()));
+    List<BackupStore.Stored> files = target.list();
+    files.forEach(file -> names.add(file.name()));
     doubtful.retainAll(names);
+    sizes.keySet().retainAll(names);
+    for (BackupStore.Stored file : files) {
+      if (file.bytes() < sizes.merge(file.name(), file.bytes(), Math::max)) {
+        names.remove(file.name());
+      }
+    }
     names.removeAll(doubtful);
     for (String name : List.copyOf(doubtful)) {
       try {
@@ -171,7 +183,7 @@ public final class StoreBackups {
           }
           long bytes = keep(name.text(), contents, progress);
           if (catalog != null && position != null) {
-            catalog.add(identity.id(), name, position);
+            catalog.add(identity.id(), name, bytes, position);
           }
           yield new Result.Kept(name, bytes);
         } catch (Damaged damage) {

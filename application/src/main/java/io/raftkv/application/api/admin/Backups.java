@@ -54,7 +54,7 @@ public interface Backups {
    * @param isWriter whether this node writes it; the other nodes know nothing about it
    * @param completeMillis a time such that all writes acknowledged before it are stored; 0 if none
    *     is known
-   * @param lagMillis the age of that time; without one, how long this node has been the writer
+   * @param lagMillis the age of that time; without one, how long this writer has known none
    * @param failure why the backup falls behind; null if it does not
    */
   record Continuous(

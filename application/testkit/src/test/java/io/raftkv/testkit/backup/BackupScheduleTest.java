@@ -415,4 +415,13 @@ final class BackupScheduleTest {
     follower.schedule.takeIfDue(true);
     assertEquals(leader.schedule.state(), follower.schedule.state());
   }
+
+  @Test
+  void aBackupThatIsCutShortIsReplaced() {
+    Node node = new Node(backupStore, true);
+    pass(Duration.ofMinutes(1), node);
+    backupStore.names().forEach(backupStore::plant);
+    pass(Duration.ofMinutes(10), node);
+    assertEquals(2, backupStore.names().size());
+  }
 }

@@ -52,6 +52,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the writer and the readers of the continuous backup together, with the real formats. */
 final class ContinuousBackupTest {
@@ -435,5 +437,92 @@ final class ContinuousBackupTest {
       assertEquals(new Backups.Continuous(true, store.now, 0, null), store.archiver.progress());
       assertEquals(i, revision(points().toLatest()));
     }
+  }
+
+  private void assertHealthyAndRestorable() throws Exception {
+    putAndStore();
+    assertEquals(new Backups.Continuous(true, store.now, 0, null), store.archiver.progress());
+    assertNull(points().brokenEnd());
+    assertEquals(store.machine.view().hash(), hash(points().toLatest()));
+  }
+
+  private String nameWith(String part) {
+    return place.names().stream().filter(name -> name.matches(".*" + part)).findAny().orElseThrow();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rkv, false, false", "rkv, true, true", "position, false, true", "position, true, false",
+    "/0+1-.*chg, false, false", "/0+999-.*chg, true, true", "/0+1000-.*chg, false, true",
+        "/0+2050-.*chg, true, false"
+  })
+  void aLostOrCutFileIsReportedAndRepaired(String file, boolean isCut, boolean hasNewLeader)
+      throws Exception {
+    for (int i = 0; i < (file.endsWith("chg") ? 2_050 : 1); i++) {
+      store.isDemoted = i % 2 == 0; // makes a file due, while no time passes
+      store.put("k", "v");
+      store.archiver.run();
+    }
+    store.isDemoted = false;
+    assertEquals(1, store.backupsTaken);
+    String name = nameWith(file);
+    byte[] bytes = place.read(name).readAllBytes();
+    place.remove(name);
+    if (isCut) {
+      place.write(name, out -> out.write(bytes, 0, bytes.length - 1));
+    }
+    store.failsBackups = true;
+    if (hasNewLeader) {
+      store.elect();
+    } else {
+      store.pass(40);
+    }
+    for (int i = 0; i < 5; i++) {
+      store.pass(1);
+      assertEquals(0, store.archiver.progress().completeMillis());
+    }
+    assertNotNull(store.archiver.progress().failure());
+    store.failsBackups = false;
+    store.pass(60);
+    assertHealthyAndRestorable();
+    assertEquals(2, store.backupsTaken);
+  }
+
+  private Map<String, byte[]> removeAll() throws IOException {
+    Map<String, byte[]> removed = new TreeMap<>();
+    for (String name : place.names()) {
+      removed.put(name, place.read(name).readAllBytes());
+      place.remove(name);
+    }
+    return removed;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "30, false", "5, true"})
+  void theBackupRecoversFromAMountThatWasAway(int seconds, boolean restarts) throws Exception {
+    store.pass(300);
+    Map<String, byte[]> mounted = removeAll();
+    if (restarts) {
+      store.elect();
+    }
+    putAndStore();
+    store.pass(seconds);
+    var _ = removeAll();
+    for (Map.Entry<String, byte[]> file : mounted.entrySet()) {
+      place.write(file.getKey(), out -> out.write(file.getValue()));
+    }
+    store.pass(25);
+    assertHealthyAndRestorable();
+  }
+
+  @Test
+  void aPositionOfAnOlderVersionHasNoSize() throws Exception {
+    String name = nameWith("position");
+    byte[] bytes = place.read(name).readAllBytes();
+    byte[] withEmptyBody = Arrays.copyOf(Arrays.copyOf(bytes, bytes.length - 16), bytes.length - 8);
+    place.write(name, out -> out.write(withEmptyBody));
+    store.pass(30);
+    assertHealthyAndRestorable();
+    assertEquals(1, store.backupsTaken);
   }
 }
