@@ -65,7 +65,6 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   private int unreadReplies;
   private boolean wantsRequest = true;
   private long nextId;
-  private long newestHeader; // the greatest of our revisions in the headers of this stream
   private boolean halfClosed;
   private boolean ended;
 
@@ -264,23 +263,9 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     }
   }
 
-  /**
-   * Sends events up to the revision. The header has that revision, unless an earlier header of the
-   * stream had a higher one. It goes no higher than needed, since some clients resume after it.
-   */
-  synchronized void sendEvents(KeyWatch watch, WatchResponse.Builder events, long revision) {
-    ResponseHeaders group = watch.responseHeaders();
-    // The earlier header may have been that of another shard.
-    long earlier =
-        newestHeader > revision ? Math.min(newestHeader, group.readYourWrites().last()) : 0;
-    send(watch, events.setHeader(group.at(Math.max(revision, earlier))).build(), revision);
-  }
-
   private void send(WatchResponse response) {
     if (!ended) {
-      long revision = ResponseHeaders.fromEtcd(response.getHeader().getRevision());
-      newestHeader = Math.max(newestHeader, revision);
-      progress.sent(revision);
+      progress.sent(ResponseHeaders.fromEtcd(response.getHeader().getRevision()));
       if (client.isReady()) {
         maySendAhead = response.getEventsCount() > 0 && watches.size() >= MANY_WATCHES;
       } else if (maySendAhead) {

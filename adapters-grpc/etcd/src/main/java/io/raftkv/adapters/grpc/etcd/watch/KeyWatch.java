@@ -330,13 +330,16 @@ final class KeyWatch implements Watcher {
     collectedBytes = 0;
   }
 
+  /**
+   * Sends events under the revision of the last collected one, even if the store is further.
+   * Clients, etcd's grpc-proxy among them, take the header for the position of the watch.
+   */
   private void sendEvents(int from, int to) {
     WatchResponse.Builder response =
-        WatchResponse.newBuilder()
-            .setWatchId(id)
+        response(responseHeaders().at(collectedTo))
             .setFragment(to < collected.size())
             .addAllEvents(collected.subList(from, to));
-    stream.sendEvents(this, response, collectedTo);
+    stream.send(this, response.build(), collectedTo);
   }
 
   private void sendEnd(WatchResponse response) {

@@ -161,7 +161,7 @@ final class EtcdWatchStreamTest {
     for (WatchResponse response : client.responses()) {
       long id = response.getWatchId();
       long at = response.getHeader().getRevision();
-      if (!response.getCreated() && !response.getCanceled()) { // these are concurrent with events
+      if (isProgress(response)) {
         assertTrue(at >= header, "the header " + at + " follows " + header);
       }
       header = Math.max(header, at);
@@ -184,6 +184,9 @@ final class EtcdWatchStreamTest {
         assertEquals(next(id, position), event.getKv().getModRevision());
         positions.put(id, event.getKv().getModRevision());
         newest = Math.max(newest, event.getKv().getModRevision());
+      }
+      if (response.getEventsCount() > 0 && !response.getFragment()) {
+        assertEquals(positions.get(id), at, "the header is the position of the watch");
       }
     }
   }

@@ -168,7 +168,7 @@ final class WatchTest {
     assertTrue(next().getCreated());
     WatchResponse first = next();
     assertEquals("PUT a, PUT b", events(first));
-    assertEquals(5, first.getHeader().getRevision(), "that of the created response");
+    assertEquals(3, first.getHeader().getRevision(), "not ahead of the events that follow");
     WatchResponse last = next();
     assertEquals("PUT c, PUT d", events(last));
     assertEquals(5, last.getHeader().getRevision());
