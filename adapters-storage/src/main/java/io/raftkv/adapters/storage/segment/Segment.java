@@ -5,6 +5,7 @@ import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NoSpaceException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 
 /** The segment of the write-ahead log that new records are written to. For one thread. */
@@ -34,10 +35,12 @@ public final class Segment implements AutoCloseable {
    * Creates a file full of zeros. Its bytes and size are durable on return, its name is not.
    *
    * @param isSparse whether to leave a hole instead of writing the zeros
+   * @param isAwaited whether the log waits for the file. The remaining zeros then take one sync
    * @throws IOException if the file cannot be written, for example for lack of space; it is deleted
    *     then
    */
-  public static void preallocate(Folder folder, String name, long size, boolean isSparse)
+  public static void preallocate(
+      Folder folder, String name, long size, boolean isSparse, BooleanSupplier isAwaited)
       throws IOException {
     folder.delete(name);
     try (DiskFile file = folder.create(name)) {
@@ -45,7 +48,9 @@ public final class Segment implements AutoCloseable {
       for (long at = isSparse ? size - 1 : 0; at < size; at += zeros.limit()) {
         zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
         file.write(zeros, at);
-        file.sync();
+        if (at + zeros.limit() == size || !isAwaited.getAsBoolean()) {
+          file.sync();
+        }
       }
     } catch (IOException e) {
       try {

@@ -39,6 +39,9 @@ final class SegmentAllocator {
   private long writes; // since the last spare file was begun
   private long writtenBytes;
 
+  /** Whether the log has asked for a file that it has not got yet. */
+  private volatile boolean isAwaited;
+
   SegmentAllocator(Folder folder, long segmentBytes, Executor executor) {
     this.folder = folder;
     this.segmentBytes = segmentBytes;
@@ -71,7 +74,7 @@ final class SegmentAllocator {
   private String makeSpare(boolean checkSpace, boolean hasLargeWrites) {
     try {
       if (hasLargeWrites && folder.usableBytes() > 2 * segmentBytes + SPARSE_ROOM_BYTES) {
-        Segment.preallocate(folder, SPARE, segmentBytes, true);
+        Segment.preallocate(folder, SPARE, segmentBytes, true, () -> isAwaited);
       } else {
         make(SPARE, segmentBytes, checkSpace);
       }
@@ -95,7 +98,7 @@ final class SegmentAllocator {
         throw new NoSpaceException("No space left on device for a segment");
       }
     }
-    Segment.preallocate(folder, name, bytes, false);
+    Segment.preallocate(folder, name, bytes, false, () -> isAwaited);
   }
 
   /** An open, preallocated file of zeros. */
@@ -120,10 +123,12 @@ final class SegmentAllocator {
    */
   ZeroFile take(long recordBytes) throws IOException {
     long needed = Segment.sizeFor(recordBytes);
+    isAwaited = true;
     try {
       String name = needed > segmentBytes ? makeLarge(needed) : takeSpare();
       ZeroFile zeros = new ZeroFile(name, folder.open(name));
       diskWasFull = false;
+      isAwaited = false;
       return zeros;
     } catch (NoSpaceException e) {
       diskWasFull = true;

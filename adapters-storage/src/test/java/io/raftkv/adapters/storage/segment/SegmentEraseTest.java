@@ -17,7 +17,7 @@ final class SegmentEraseTest {
   void theHoleBehindAFailedWriteIsLeftAlone() throws IOException {
     SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
     Folder folder = disk.folder("wal");
-    Segment.preallocate(folder, "next", 100_000, true);
+    Segment.preallocate(folder, "next", 100_000, true, () -> false);
     DiskFile file = folder.open("next");
     try (Segment segment = Segment.begin(folder, "next", file, 1, 2)) {
       byte[] empty = disk.contents("wal").get(SegmentFile.of(1).name());
