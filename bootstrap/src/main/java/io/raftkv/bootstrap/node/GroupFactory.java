@@ -136,7 +136,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.environment = environment;
     this.status = status;
     this.condition = condition;
-    this.guard = new HeapGuard(configuration);
+    this.guard = new HeapGuard(configuration, nodeValues.hasFiles());
     this.nodeValues = nodeValues;
   }
 

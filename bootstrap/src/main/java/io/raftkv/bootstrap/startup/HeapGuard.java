@@ -25,13 +25,16 @@ public final class HeapGuard implements GrowthObserver {
   private final Runtime runtime = Runtime.getRuntime();
   private final Path dataFolder;
   private final Path logFolder;
+  private final String otherRemedy;
   private volatile @Nullable StartListener listener;
   private @Nullable SoftReference<byte[][]> reserve; // guarded by this
   private boolean isReliable = true; // guarded by this
   private long keys; // guarded by this
   private long keyBytes; // guarded by this
 
-  public HeapGuard(Configuration configuration) {
+  public HeapGuard(Configuration configuration, boolean hasValueFiles) {
+    otherRemedy =
+        hasValueFiles ? "" : "; or set storage.disk_quota_bytes, to keep large values on disk";
     dataFolder = configuration.value(Settings.DATA_DIR);
     logFolder = configuration.logFolder();
   }
@@ -94,7 +97,8 @@ public final class HeapGuard implements GrowthObserver {
       }
     } else {
       long needed = HeapEstimate.bytes(dataFolder, logFolder, keys, keyBytes, heap);
-      current.refused(StartupErrors.heapTooSmall("Java heap space", dataFolder, needed));
+      current.refused(
+          StartupErrors.heapTooSmall("Java heap space", dataFolder, needed) + otherRemedy);
     }
   }
 }

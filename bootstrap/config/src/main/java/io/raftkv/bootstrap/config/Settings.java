@@ -169,8 +169,8 @@ public final class Settings {
           SettingType.AUTO,
           "keeps values of 1 KiB and more on disk, and limits all keys and values to so many bytes;"
               + " 0 keeps all values in memory; auto means a quarter of the room on the disk, at most"
-              + " 20 GiB, for a new folder without storage.quota_bytes and for a folder that has had"
-              + " values on disk, and else 0");
+              + " 20 GiB, for a new folder that joins a cluster or has no storage.quota_bytes, and"
+              + " for a folder that has had values on disk, and else 0");
 
   public static final Setting<Duration> ERASE_INTERVAL =
       plain(

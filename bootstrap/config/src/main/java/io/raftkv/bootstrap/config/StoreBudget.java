@@ -69,10 +69,22 @@ public record StoreBudget(
     if (hadValuesOnDisk) {
       return Mode.DISK_BY_DEFAULT; // the store may be larger than the heap
     }
-    if (configuration.value(Settings.QUOTA_BYTES) != 0) {
+    if (configuration.value(Settings.QUOTA_BYTES) != 0 && !(isNew && joins(configuration))) {
       return Mode.HEAP_BY_SETTING;
     }
     return isNew ? Mode.DISK_BY_DEFAULT : Mode.HEAP_BY_FOLDER;
+  }
+
+  /**
+   * Returns whether the node joins a cluster that others have created. That store may have values
+   * on disk, and so exceed the heap's quota. If it has none, its members limit it.
+   */
+  private static boolean joins(Configuration configuration) {
+    return configuration.value(MemberSettings.AWAIT_ADMISSION)
+        || (!configuration.value(Settings.JOIN_ADDR).isEmpty()
+            && !configuration
+                .value(Settings.INITIAL_CLUSTER)
+                .containsKey(configuration.value(Settings.NODE_ID)));
   }
 
   /** Returns whether large values lie in files. */

@@ -60,4 +60,15 @@ final class StoreBudgetTest {
     }
     assertEquals(MIB, budget(true, false, MIB, "--storage.history-bytes=" + MIB).historyBytes());
   }
+
+  @Test
+  void aNewMemberHasRoomForAStoreBeyondTheHeapQuota() {
+    String[] flags = {
+      "--storage.quota-bytes=7", "--raft.enabled", "--raft.join-addr=http://localhost:1"
+    };
+    StoreBudget budget = budget(true, false, 4 * GIB, flags);
+    assertEquals(GIB, budget.quotaBytes());
+    assertEquals(7, budget.heapQuotaBytes());
+    assertFalse(budget(false, false, GIB, flags).isOnDisk());
+  }
 }
