@@ -93,9 +93,8 @@ public final class QuorumRecovery {
   public static Result of(
       Path dataFolder, DataKeys keys, OfflineMember member, boolean dryRun, Progress progress)
       throws IOException {
-    try {
-      return recover(
-          new QuorumRecovery(dataFolder, keys, member, new SeedState(), false), dryRun, progress);
+    try (SeedState state = new SeedState(keys)) {
+      return recover(new QuorumRecovery(dataFolder, keys, member, state, false), dryRun, progress);
     } catch (UnreadableBytesException e) {
       return new Result.Refused(String.valueOf(e.getMessage()));
     }

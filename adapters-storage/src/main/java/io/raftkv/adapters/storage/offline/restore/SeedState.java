@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.offline.restore;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.recovery.RecoveryTarget;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
@@ -9,29 +10,32 @@ import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
-import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StandbyRole;
 import io.raftkv.domain.state.StateMachine;
+import java.io.Closeable;
 import java.io.IOException;
 
 /** The state of a data folder, written as a seed: the snapshot that a new log starts from. */
-final class SeedState {
-  /** Leaves the values that are in files there, since they may not fit into the heap. */
-  private static final ValueStore IN_PLACE =
-      new ValueStore() {
-        @Override
-        public int thresholdBytes() {
-          return 0;
-        }
-      };
+final class SeedState implements Closeable {
+  private final SpilledValues values;
+  private final StateMachine machine;
+  private final ReplicatedState state;
 
-  private final StateMachine machine =
-      new StateMachine(new Retention(0, 0), RequestLimits.STANDARD, IN_PLACE, ChangeListener.NONE);
-  private final ReplicatedState state = ReplicatedState.of(machine);
+  SeedState(DataKeys keys) {
+    this(keys, Runtime.getRuntime().maxMemory() / 4);
+  }
+
+  /** Creates a state that keeps about so many bytes of values in the heap. */
+  SeedState(DataKeys keys, long heapBytes) {
+    values = new SpilledValues(keys, heapBytes);
+    machine =
+        new StateMachine(new Retention(0, 0), RequestLimits.STANDARD, values, ChangeListener.NONE);
+    state = ReplicatedState.of(machine);
+  }
 
   /** Returns the state that a recovery fills. */
   ReplicatedState state() {
@@ -85,5 +89,11 @@ final class SeedState {
           e);
     }
     return stored;
+  }
+
+  /** Removes the temporary files. The values cannot be read afterwards. */
+  @Override
+  public void close() throws IOException {
+    values.close();
   }
 }

@@ -75,8 +75,12 @@ public final class ShardRecovery {
    */
   public @Nullable String add(long group, Path folder, DataKeys keys, OfflineMember member)
       throws IOException {
-    SeedState state = new SeedState();
-    switch (QuorumRecovery.read(folder, keys, member, state)) {
+    SeedState state = new SeedState(keys);
+    QuorumRecovery.Result read;
+    try (state) {
+      read = QuorumRecovery.read(folder, keys, member, state);
+    }
+    switch (read) {
       case QuorumRecovery.Result.Refused(String reason) -> {
         if (group == 0) {
           return reason;
@@ -189,7 +193,9 @@ public final class ShardRecovery {
       List<SpooledKeys> keys = new ArrayList<>();
       StateMetadata metadata = null;
       for (Map.Entry<Long, KeyRanges> source : sources().entrySet()) {
-        try (StateImage image = loadResolved(Objects.requireNonNull(newest.get(source.getKey())))) {
+        Replica replica = Objects.requireNonNull(newest.get(source.getKey()));
+        try (SeedState loaded = new SeedState(replica.keys());
+            StateImage image = loadResolved(replica, loaded)) {
           metadata = source.getKey() == 0 ? StateMetadata.forBackup(image) : metadata;
           source.getValue().parts().forEach(range -> keys.add(spool(work, image, range)));
         }
@@ -236,8 +242,7 @@ public final class ShardRecovery {
   }
 
   /** Loads a group, and finishes the transactions that other groups have committed. */
-  private StateImage loadResolved(Replica replica) throws IOException {
-    SeedState state = new SeedState();
+  private StateImage loadResolved(Replica replica, SeedState state) throws IOException {
     if (QuorumRecovery.read(replica.folder(), replica.keys(), replica.member(), state)
         instanceof QuorumRecovery.Result.Refused(String reason)) {
       throw new IOException(reason);

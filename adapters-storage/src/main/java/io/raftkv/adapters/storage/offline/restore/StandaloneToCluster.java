@@ -75,19 +75,20 @@ public final class StandaloneToCluster {
     }
     NioFolder log = NioFolder.at(dataFolder.resolve(DataFolderNames.LOG), keys);
     NioFolder snapshots = NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys);
-    try (Closeable lock = log.tryLock(DataFolderNames.LOCK)) {
+    try (Closeable lock = log.tryLock(DataFolderNames.LOCK);
+        SeedState state = new SeedState(keys)) {
       return lock == null
           ? new Result.Refused(
               dataFolder + " is in use by a running server; stop that first: kill -TERM, and wait")
-          : new StandaloneToCluster(dataFolder, progress).run(log, snapshots);
+          : new StandaloneToCluster(dataFolder, progress).run(log, snapshots, state);
     } catch (UnreadableBytesException e) {
       return new Result.Refused(String.valueOf(e.getMessage()));
     }
   }
 
-  private Result run(Folder log, Folder snapshotFiles)
+  private Result run(Folder log, Folder snapshotFiles, SeedState state)
       throws IOException, UnreadableBytesException {
-    SeedState state = new SeedState();
+
     Folder logRead = new ReadOnlyFolder(log, true, progress);
     SnapshotFolder read = new SnapshotFolder(new ReadOnlyFolder(snapshotFiles, true, progress));
     progress.expect(bytes(logRead, read));
