@@ -188,6 +188,7 @@ public final class KvCli {
   }
 
   private int execute(CommandLine.ParseResult parsed) {
+    UsageErrors.refuseAccidentalHelp(parsed);
     if (parsed.hasSubcommand()
         || parsed.isUsageHelpRequested()
         || parsed.isVersionHelpRequested()) {
@@ -201,6 +202,7 @@ public final class KvCli {
   private static void addHelp(CommandLine line) {
     for (CommandLine command : line.getSubcommands().values()) {
       CommandModel.addHelp(command.getCommandSpec());
+      command.getCommandSpec().parser().posixClusteredShortOptionsAllowed(false); // -host is no -h
       addHelp(command);
     }
   }

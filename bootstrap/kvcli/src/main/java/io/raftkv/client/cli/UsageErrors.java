@@ -2,9 +2,12 @@ package io.raftkv.client.cli;
 
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
@@ -39,7 +42,42 @@ final class UsageErrors {
 
   private static final int DIFFERENCE_MAX = 2;
 
+  private static final String DASHES = "; write -- before arguments that begin with a dash";
+
   private UsageErrors() {}
+
+  /**
+   * Refuses an option for the help or the version that may be meant as a key or a value. picocli
+   * would ignore the rest of the line, and report success.
+   */
+  static void refuseAccidentalHelp(ParseResult root) {
+    List<CommandLine> commands = root.asCommandLineList();
+    for (CommandLine command : commands) {
+      for (OptionSpec option : command.getParseResult().matchedOptions()) {
+        if ((option.usageHelp() || option.versionHelp()) && !standsAlone(option, root)) {
+          throw new ParameterException(
+              commands.getLast(),
+              String.join(" or ", option.names()) + " takes no other arguments" + DASHES);
+        }
+      }
+    }
+  }
+
+  private static boolean standsAlone(OptionSpec help, ParseResult parsed) {
+    if (!parsed.unmatched().isEmpty() || !parsed.matchedPositionals().isEmpty()) {
+      return false;
+    }
+    if (parsed.hasSubcommand()) {
+      return !parsed.isVersionHelpRequested() && standsAlone(help, parsed.subcommand());
+    }
+    if (parsed.commandSpec().positionalParameters().isEmpty()
+        || parsed.originalArgs().contains(help.longestName())) {
+      return true;
+    }
+    // In "put --file PATH -h", the short name stands where the key belongs.
+    return parsed.originalArgs().contains(help.shortestName())
+        && parsed.matchedOptions().stream().allMatch(each -> each.equals(help) || each.inherited());
+  }
 
   static String text(ParameterException error) {
     CommandLine command = error.getCommandLine();
@@ -58,7 +96,10 @@ final class UsageErrors {
     CommandLine command = error.getCommandLine();
     if (first.startsWith("-")) {
       String option = first.contains("=") ? first.substring(0, first.indexOf('=')) : first;
-      return "unknown option " + option + near(option, command.getCommandSpec().optionsMap());
+      String near = near(option, command.getCommandSpec().optionsMap());
+      boolean mayBeValue =
+          !first.startsWith("--") && !command.getCommandSpec().positionalParameters().isEmpty();
+      return "unknown option " + option + (mayBeValue ? DASHES : "") + near;
     }
     if (command.getSubcommands().isEmpty()) {
       return "unexpected argument " + first;

@@ -49,6 +49,35 @@ final class GuidanceTest {
         suggestion, error.replaceAll("(?s)^.*unknown (command|option) [-a-z]*|(; s| S)ee .*$", ""));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "put k -h",
+    "put k --version",
+    "put k -Vq3",
+    "put -h v",
+    "put --file f -h",
+    "delete -hV",
+    "delete -h=true",
+    "lock job df -h",
+    "user add ann -h",
+    "-h db1 snapshot",
+    "-V snapshot"
+  })
+  void anArgumentIsNotTakenForARequestForHelp(String line) throws IOException {
+    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+      Ended ended =
+          Ended.of(Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()), line.split(" "));
+      assertEquals(CliException.USAGE, ended.code(), ended.toString());
+      assertTrue(ended.err().contains("write -- before"), ended.err());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-h put", "put --json -h", "put --ttl 1h --help", "user add -h", "get -V"})
+  void aRequestForHelpSucceeds(String line) {
+    assertEquals(0, Ended.of(Map.of(), line.split(" ")).code());
+  }
+
   @Test
   void helpIsACommand() {
     assertEquals(Ended.of(Map.of(), "--help"), Ended.of(Map.of(), "help"));

@@ -89,6 +89,7 @@ public final class Tools {
     help(line);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setExpandAtFiles(false); // a path may begin with @
+    line.setPosixClusteredShortOptionsAllowed(false); // -home is no -h
     line.getCommandSpec()
         .addOption(
             OptionSpec.builder("--version")
@@ -135,6 +136,7 @@ public final class Tools {
    * and the user can give the tool more.
    */
   private int runLast(CommandLine.ParseResult parsed) {
+    refuseAccidentalHelp(parsed, false);
     try {
       return new CommandLine.RunLast().execute(parsed);
     } catch (OutOfMemoryError error) {
@@ -143,6 +145,23 @@ public final class Tools {
           (last == null ? parsed : last).commandSpec().qualifiedName(),
           ToolException.ofMemory(error).text());
       return ToolException.FAILED;
+    }
+  }
+
+  /** Refuses arguments that picocli would ignore for the help or the version, with exit code 0. */
+  private static void refuseAccidentalHelp(CommandLine.ParseResult parsed, boolean afterHelp) {
+    CommandLine command = parsed.commandSpec().commandLine();
+    boolean isHelp = afterHelp || parsed.isUsageHelpRequested();
+    if (!parsed.unmatched().isEmpty() && (isHelp || parsed.isVersionHelpRequested())) {
+      throw new CommandLine.UnmatchedArgumentException(command, parsed.unmatched());
+    }
+    if ((isHelp && !parsed.matchedPositionals().isEmpty())
+        || (parsed.isVersionHelpRequested() && parsed.hasSubcommand())) {
+      throw new CommandLine.ParameterException(
+          command, "-h, --help and --version take no other arguments");
+    }
+    if (parsed.hasSubcommand()) {
+      refuseAccidentalHelp(parsed.subcommand(), isHelp);
     }
   }
 

@@ -349,6 +349,9 @@ final class ToolsTest {
           {"dump", "--data-dir", "x", "--from", "y"},
           {"dump", "--data-dir", "x", "--limit", "0"},
           {"dump", "--data-dir", "x", "--from-index", "one"},
+          {"verify", "--data-dir", "x", "-home"},
+          {"verify", "-h", "x"},
+          {"migrate", "x", "-h"},
           {"grep"},
         }) {
       Ended ended = run(wrong);
