@@ -5,6 +5,7 @@ import { difference } from './diff.js';
 import { confirm, tell } from './dialogs.js';
 import { button, el, refill } from './dom.js';
 import { bytes as size, count } from './format.js';
+import { zonedTime } from './moment.js';
 import { isReachable, leftUntil, readAt, write } from './store.js';
 
 /** The number of changes to load at a time. */
@@ -97,7 +98,7 @@ export class Past {
 
   #item(event, oldestRevision, entry) {
     const facts = [`revision ${count(event.revision)}`, event.version && size(event.size),
-      event.time && new Date(event.time).toLocaleString(), event.author && `by ${event.author}`];
+      event.time && zonedTime(event.time), event.author && `by ${event.author}`];
     const words = [`${KINDS[event.kind] ?? `Version ${count(event.version)}`} `,
       el('small', {}, facts.filter(Boolean).join(', '))];
     if (!event.version || event.revision === entry.revision) {

@@ -5,6 +5,7 @@ import { confirm, field } from './dialogs.js';
 import { button, el, keyText, linkTo, refill } from './dom.js';
 import { count, many } from './format.js';
 import { trail } from './keys.js';
+import { pastOf, pastText } from './moment.js';
 import { may } from './session.js';
 
 const ROWS_MAX = 200;
@@ -12,7 +13,6 @@ const ROWS_MAX = 200;
 /** The longest plan, as JSON. It has the old values, because the history may lose them meanwhile. */
 const PLAN_CHARS_MAX = 64 << 20;
 
-const UNIT_MILLIS = { s: 1000, m: 60_000, h: 3_600_000 };
 const OBSTACLES = {
   changed: 'it has changed since the comparison',
   lease_ended: 'its lease has ended',
@@ -49,25 +49,6 @@ export function undoPage(main, parameters, signal) {
   return 'Changes';
 }
 
-/** Returns the query parameter for the user's text. A time of day means today. */
-function pastOf(text) {
-  if (/^\d+$/.test(text)) {
-    return { revision: text };
-  }
-  const ago = /^(\d+)([smh])$/.exec(text);
-  const clock = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/.exec(text);
-  let millis = /^\d{4}-\d\d-\d\d[ T]\d/.test(text) ? Date.parse(text.replace(' ', 'T')) : NaN;
-  if (ago) {
-    millis = Date.now() - ago[1] * UNIT_MILLIS[ago[2]];
-  } else if (clock) {
-    millis = new Date().setHours(clock[1], clock[2], clock[3] ?? 0, 0);
-  }
-  if (!(millis > 0)) {
-    throw new Error('This is no duration, time or revision.');
-  }
-  return { since: new Date(millis).toISOString() };
-}
-
 /** Reads the whole diff. Its pages are null if the user cannot revert it here. */
 async function compare(query, signal) {
   const plan = { query, pages: may('write') ? [] : null, shown: [], deleted: 0, changed: 0, created: 0 };
@@ -90,8 +71,7 @@ async function compare(query, signal) {
 }
 
 function showPlan(result, plan) {
-  const { since, revision } = plan.query;
-  const when = since ? new Date(since).toLocaleString() : `revision ${revision}`;
+  const when = pastText(plan.query);
   const total = plan.deleted + plan.changed + plan.created;
   const summary = `${count(plan.deleted)} deleted, ${count(plan.changed)} changed, ${count(plan.created)} created`;
   const ask = () => confirm({

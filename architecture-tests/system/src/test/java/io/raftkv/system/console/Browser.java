@@ -223,6 +223,11 @@ final class Browser implements AutoCloseable {
         "const now = Date.now; Date.now = () => now() + arguments[0];", time.toMillis());
   }
 
+  /** Sets the page's time zone. An empty name means the machine's. */
+  void setTimeZone(String name) {
+    driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", name));
+  }
+
   /** Returns the value that the page has stored under this name for its session. */
   String stored(String name) {
     return String.valueOf(

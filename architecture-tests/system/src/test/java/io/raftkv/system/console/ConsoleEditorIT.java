@@ -149,6 +149,16 @@ final class ConsoleEditorIT {
     assertEquals("later", user.value("undo/b"));
   }
 
+  @Test
+  void aRepeatedHourNeedsItsOffset() {
+    user.openPage("undo");
+    browser.setTimeZone("Europe/Berlin");
+    browser.fill("Since", "2025-10-26 2:30");
+    browser.press("Compare");
+    browser.awaitText("Give 2025-10-26T02:30+02:00 or 2025-10-26T02:30+01:00.");
+    browser.setTimeZone("");
+  }
+
   /** An edit preserves line ends, binary bytes, and the spelling of JSON names and numbers. */
   @Test
   void anEditPreservesTheBytesItDoesNotChange() throws IOException {

@@ -10,6 +10,7 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -56,11 +57,29 @@ public record Moment(@Nullable Instant time, long revision) {
   /** A time of day means today. To guess yesterday would turn a typing error into a day's undo. */
   private static Instant absolute(String text, ZonedDateTime now) {
     if (text.matches("[0-9]{1,2}:.*")) {
-      return now.with(LocalTime.parse(text.charAt(1) == ':' ? "0" + text : text)).toInstant();
+      LocalTime time = LocalTime.parse(text.charAt(1) == ':' ? "0" + text : text);
+      return local(now.toLocalDate().atTime(time), now.getZone());
     }
     return text.matches(".*:.*[Zz+-].*")
         ? OffsetDateTime.parse(text).toInstant()
-        : LocalDateTime.parse(text).atZone(now.getZone()).toInstant();
+        : local(LocalDateTime.parse(text), now.getZone());
+  }
+
+  /** Refuses a time that a change of the clocks repeats or skips. */
+  private static Instant local(LocalDateTime time, ZoneId zone) {
+    ZoneOffsetTransition change = zone.getRules().getTransition(time);
+    if (change == null) {
+      return time.atZone(zone).toInstant();
+    }
+    throw new CliException(
+        CliException.USAGE,
+        "%s %s in %s, because the clocks change; give %s or %s"
+            .formatted(
+                time,
+                change.isGap() ? "does not occur" : "occurs twice",
+                zone,
+                time.atOffset(change.getOffsetBefore()),
+                time.atOffset(change.getOffsetAfter())));
   }
 
   /** Returns the time in RFC 3339, with this machine's time zone. */

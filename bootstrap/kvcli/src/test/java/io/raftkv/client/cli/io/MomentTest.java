@@ -30,4 +30,17 @@ final class MomentTest {
   void refuses(String text) {
     assertThrows(CliException.class, () -> Moment.parse("--to", text));
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2:30, 2025-10-26T02:30+02:00 or 2025-10-26T02:30+01:00",
+    "2025-10-26 02:00, 2025-10-26T02:00+02:00 or 2025-10-26T02:00+01:00",
+    "2025-03-30T02:30, 2025-03-30T02:30+01:00 or 2025-03-30T02:30+02:00"
+  })
+  void asksForTheOffsetWhenTheClocksChange(String text, String choices) {
+    ZonedDateTime now = ZonedDateTime.parse("2025-10-26T09:00+01:00[Europe/Berlin]");
+    CliException error =
+        assertThrows(CliException.class, () -> Moment.parseTime("--to", text, now));
+    assertEquals(choices, error.text().replaceFirst(".*; give ", ""));
+  }
 }

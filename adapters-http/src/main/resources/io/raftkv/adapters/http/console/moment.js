@@ -1,0 +1,60 @@
+// A past state of the store, as a user names it.
+
+const UNIT_MILLIS = { s: 1000, m: 60_000, h: 3_600_000 };
+const DAY_MILLIS = 24 * UNIT_MILLIS.h;
+const TIME = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d?\d)(:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d:?\d\d)?$/i;
+
+/** Returns the query parameter of a diff for the user's text. A time of day means today. */
+export function pastOf(text) {
+  if (/^\d+$/.test(text)) {
+    return { revision: text };
+  }
+  const ago = /^(\d+)([smh])$/.exec(text);
+  const time = TIME.exec(text);
+  const millis = ago ? Date.now() - ago[1] * UNIT_MILLIS[ago[2]] : time && millisOf(time);
+  if (!(millis > 0)) {
+    throw new Error('This is no duration, time or revision.');
+  }
+  return { since: new Date(millis).toISOString() };
+}
+
+/** Returns a result of pastOf in words. */
+export function pastText({ since, revision }) {
+  return since ? zonedTime(since) : `revision ${revision}`;
+}
+
+/** Returns a local time with its offset, which tells the two passes of a repeated hour apart. */
+export function zonedTime(text) {
+  return new Date(text).toLocaleString(undefined, { timeZoneName: 'shortOffset' });
+}
+
+function millisOf([, day = dayOf(Date.now() + offsetAt(Date.now())), hour, rest, zone]) {
+  const local = `${day}T${hour.padStart(2, '0')}${rest}`;
+  const asUtc = Date.parse(`${local}Z`);
+  if (Number.isNaN(asUtc) || dayOf(Date.parse(day)) !== day) { // Date.parse takes 30 February for March
+    return NaN;
+  }
+  if (zone) {
+    return Date.parse(local + zone);
+  }
+  const offsets = [...new Set([offsetAt(asUtc - DAY_MILLIS), offsetAt(asUtc + DAY_MILLIS)])];
+  const valid = offsets.filter((offset) => offsetAt(asUtc - offset) === offset);
+  if (valid.length !== 1) {
+    throw new Error(`This time ${valid.length === 0 ? 'does not occur' : 'occurs twice'}, because the clocks change. `
+      + `Give ${offsets.map((offset) => local + offsetText(offset)).join(' or ')}.`);
+  }
+  return asUtc - valid[0];
+}
+
+function dayOf(millis) {
+  return new Date(millis).toISOString().slice(0, 10);
+}
+
+/** Returns the milliseconds by which the local time is ahead of UTC. */
+function offsetAt(millis) {
+  return -new Date(millis).getTimezoneOffset() * UNIT_MILLIS.m;
+}
+
+function offsetText(offset) {
+  return (offset < 0 ? '-' : '+') + new Date(Math.abs(offset)).toISOString().slice(11, 16);
+}
