@@ -399,7 +399,7 @@ spec:
                       format: date-time
                       maxLength: 40
                     toRevision:
-                      description: The revision to restore from a continuous backup.
+                      description: The revision to restore from a continuous backup. Subtract 1 from one of etcd's API.
                       type: integer
                       format: int64
                       minimum: 1

@@ -150,8 +150,8 @@ class KeyPage {
       return;
     }
     refill(this.#version, count(entry.version));
-    refill(this.#written, `revision ${count(entry.revision)}`);
-    refill(this.#created, `revision ${count(entry.created)}`);
+    refill(this.#written, `revision ${count(entry.revision)} (etcd: ${count(entry.revision + 1)})`);
+    refill(this.#created, `revision ${count(entry.created)} (etcd: ${count(entry.created + 1)})`);
     this.#lease.parentElement.hidden = entry.lease === null;
     refill(this.#lease, el('a', { href: linkTo('lease', { id: entry.lease ?? '' }) }, entry.lease));
     this.#value.show(entry.bytes);

@@ -6,7 +6,7 @@ const TIME = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d?\d)(:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+
 
 /** Returns the query parameter of a diff for the user's text. A time of day means today. */
 export function pastOf(text) {
-  if (/^\d+$/.test(text)) {
+  if (/^(etcd:)?\d+$/.test(text)) {
     return { revision: text };
   }
   const ago = /^(\d+)([smh])$/.exec(text);
@@ -20,7 +20,11 @@ export function pastOf(text) {
 
 /** Returns a result of pastOf in words. */
 export function pastText({ since, revision }) {
-  return since ? zonedTime(since) : `revision ${revision}`;
+  if (since) {
+    return zonedTime(since);
+  }
+  const own = BigInt(revision.replace('etcd:', '')) - (revision.startsWith('etcd:') ? 1n : 0n);
+  return `revision ${own} (${own + 1n} in etcd's API)`;
 }
 
 /** Returns a local time with its offset, which tells the two passes of a repeated hour apart. */

@@ -29,7 +29,8 @@ export function undoPage(main, parameters, signal) {
   const form = el('form', { submit },
     field({ name: 'prefix', label: 'Folder', value: prefix, hint: 'It may have been deleted. Empty means all keys.' }),
     field({ name: 'since', label: 'Since', value: '10m', required: true,
-      hint: 'A duration such as 10m, a time such as 14:05 or 2026-03-01 14:05, or a revision.' }),
+      hint: 'A duration such as 10m, a time such as 14:05 or 2026-03-01 14:05, or a revision. '
+        + "Revisions of etcd's API are higher by one than the console's; write them as etcd:4712." }),
     el('div', { class: 'actions' }, go));
 
   async function submit(event) {

@@ -6,6 +6,7 @@ import io.raftkv.client.cli.context.PasswordSource;
 import io.raftkv.client.cli.io.CheckedOutput;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.FileErrors;
+import io.raftkv.client.cli.io.Revisions;
 import io.raftkv.client.cli.shell.ShellCommand;
 import io.raftkv.client.cli.shell.ShellLines;
 import java.io.BufferedOutputStream;
@@ -152,6 +153,8 @@ public final class KvCli {
     cli.addOptions(model);
     spec.usageMessage()
         .footer(
+            "",
+            Revisions.COUNTS,
             "",
             "Environment variables: RAFTKV_SERVER, RAFTKV_PROTOCOL, RAFTKV_TIMEOUT,"
                 + " RAFTKV_TOKEN, RAFTKV_API_KEY, RAFTKV_CA_CERT, RAFTKV_CERT and RAFTKV_KEY"

@@ -37,6 +37,7 @@ import picocli.CommandLine.Model.OptionSpec;
     footer = {
       "",
       "raftkv serve starts the server, as kvstore does; the client is kvcli.",
+      "Revisions are RaftKV's own. Those of etcd's API, which convert prints, are higher by one.",
       "raftkv COMMAND --help shows a command's options."
     })
 public final class Tools {

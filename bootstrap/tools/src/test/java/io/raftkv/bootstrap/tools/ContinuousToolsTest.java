@@ -66,6 +66,8 @@ final class ContinuousToolsTest {
   void eachMomentHasItsKeys() {
     assertEquals("", keys("--to-revision=0"));
     assertEquals("a=2", keys("--to-revision=2"));
+    assertEquals("a=1", keys("--to-revision=etcd:2"));
+    assertTrue(run("export", "--to-revision=2").err().contains("give --to-revision etcd:2"));
     assertEquals("a=1", keys("--to=2026-12-29T18:26:02.701Z"));
     assertEquals("a=2 s/b=1", keys("--to=2026-12-29 19:26:09+01:00"));
     assertEquals("a=3 s/b=3", keys("--to=2026-12-29T18:26:11Z"));

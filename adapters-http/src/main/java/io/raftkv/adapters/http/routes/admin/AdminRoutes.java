@@ -16,6 +16,7 @@ import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.api.admin.StoredValues;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
+import io.raftkv.application.syntax.Revisions;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.undertow.util.Headers;
@@ -81,7 +82,11 @@ public final class AdminRoutes {
         call,
         body -> {
           RequestParser.refuseUnknown(body, COMPACT_FIELDS);
-          long revision = RequestParser.number(body, "revision");
+          String text = body.path("revision").asText();
+          long revision =
+              text.startsWith(Revisions.ETCD)
+                  ? RequestParser.revision("revision", text)
+                  : RequestParser.number(body, "revision");
           if (revision == 0) {
             throw RequestException.badRequest("invalid_revision", "revision is a positive number");
           }

@@ -7,6 +7,7 @@ import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.syntax.GoDuration;
+import io.raftkv.application.syntax.Revisions;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
@@ -103,18 +104,18 @@ public final class RequestParser {
   /** Returns the revision in a parameter, or 0 if it is missing. */
   public static long revision(Query query, String name) {
     String text = query.get(name);
-    if (text == null) {
-      return 0;
+    return text == null ? 0 : revision(name, text);
+  }
+
+  /** Returns the positive revision that the text of a parameter or field names. */
+  public static long revision(String name, String text) {
+    long revision = Revisions.parse(text);
+    if (revision <= 0) {
+      throw RequestException.badRequest(
+          "invalid_revision",
+          name + " is a positive number, or etcd:N for one above 1 of etcd's API");
     }
-    try {
-      long revision = Long.parseLong(text);
-      if (revision > 0) {
-        return revision;
-      }
-    } catch (NumberFormatException _) {
-      // answered below, like a number that is not positive
-    }
-    throw RequestException.badRequest("invalid_revision", name + " is a positive number");
+    return revision;
   }
 
   /** Returns the time in a parameter, in milliseconds since the epoch, or 0 if it is missing. */

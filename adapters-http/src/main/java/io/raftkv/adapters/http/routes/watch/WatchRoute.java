@@ -9,6 +9,7 @@ import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.watch.ResumeToken;
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.syntax.ResumeTokens;
+import io.raftkv.application.syntax.Revisions;
 import io.raftkv.application.syntax.WatchOperations;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.KeyChange;
@@ -107,7 +108,7 @@ public final class WatchRoute {
     if (text == null || text.equals("0")) {
       return 0;
     }
-    if (!text.matches("[1-9][0-9]{0,17}")) {
+    if (!text.matches("(etcd:)?[1-9][0-9]{0,17}")) {
       throw RequestException.badRequest(
           "invalid_revision", "start_revision is a positive number, or 0 for what comes next");
     }
@@ -116,7 +117,7 @@ public final class WatchRoute {
           "invalid_request",
           "send_initial_value shows the keys as they are now: leave out start_revision");
     }
-    return Long.parseLong(text);
+    return Math.max(1, Revisions.parse(text)); // etcd's revision 1 has no change
   }
 
   private static Set<KeyChange.Kind> kinds(String operations) {

@@ -89,6 +89,18 @@ final class UndoRoutesTest extends HttpTestCase {
   }
 
   @Test
+  void takesTheRevisionsOfEtcdsApi() throws IOException {
+    put("/keys/a", "1");
+    put("/keys/a", "2");
+
+    assertEquals("1", get("/keys/a?revision=etcd:2").text());
+    assertEquals(List.of("changed"), texts(json(get("/diff?revision=etcd:2")), "kind"));
+    assertError(400, "invalid_revision", get("/keys/a?revision=etcd:1"));
+    assertEquals(
+        "{\"oldest_revision\":2}\n", post("/admin/compact", "{\"revision\":\"etcd:3\"}").text());
+  }
+
+  @Test
   void aHistoryHasEveryKindOfChangeInPages() throws IOException {
     put("/keys/a/b", "1");
     String first = tick();

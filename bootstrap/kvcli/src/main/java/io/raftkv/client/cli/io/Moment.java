@@ -26,8 +26,8 @@ public record Moment(@Nullable Instant time, long revision) {
 
   /** Parses an option's time or revision, by this machine's clock and time zone. */
   public static Moment parse(String option, String text) {
-    return text.matches("[1-9][0-9]{0,17}")
-        ? new Moment(null, Long.parseLong(text))
+    return text.matches("[1-9][0-9]{0,17}") || text.startsWith(Revisions.ETCD)
+        ? new Moment(null, Revisions.parse(option, text))
         : new Moment(parseTime(option, text), 0);
   }
 

@@ -93,7 +93,7 @@ public final class ExportCommand implements Callable<Integer> {
       return backupOptions.open(from, tools.in());
     }
     ContinuousBackup continuous = ContinuousBackup.at(from, tools, backupOptions);
-    return continuous.open(moment.find(continuous.points()), null);
+    return continuous.open(moment.find(continuous.points(), tools), null);
   }
 
   private static boolean beginsWith(Key key, byte[] start) {

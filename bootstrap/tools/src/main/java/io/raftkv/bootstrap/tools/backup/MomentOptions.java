@@ -3,6 +3,8 @@ package io.raftkv.bootstrap.tools.backup;
 import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.application.archive.Replay;
 import io.raftkv.application.archive.RestorePoints;
+import io.raftkv.application.syntax.Revisions;
+import io.raftkv.bootstrap.tools.context.ToolContext;
 import io.raftkv.bootstrap.tools.context.ToolException;
 import java.io.IOException;
 import java.time.OffsetDateTime;
@@ -26,16 +28,18 @@ final class MomentOptions {
       names = "--to-revision",
       paramLabel = "N",
       description =
-          "use the state at this revision, from the continuous backup of a store without shards")
-  private @Nullable Long revision;
+          "use the state at this revision, from the continuous backup of a store without shards."
+              + " Write etcd:N for a revision of etcd's API")
+  private @Nullable String revision;
 
   /** Checks the options, and returns whether they choose a moment. */
   boolean isGiven() {
     if (time != null && revision != null) {
       throw new ToolException(ToolException.USAGE, "give either --to or --to-revision");
     }
-    if (revision != null && revision < 0) {
-      throw new ToolException(ToolException.USAGE, "--to-revision must not be negative");
+    if (revision != null && Revisions.parse(revision) < 0) {
+      throw new ToolException(
+          ToolException.USAGE, "--to-revision must not be negative, and is a number or etcd:N");
     }
     if (time != null && !time.equals(LATEST)) {
       var _ = millis(time);
@@ -44,10 +48,12 @@ final class MomentOptions {
   }
 
   /** Returns the way to the chosen moment. */
-  Replay find(RestorePoints points) {
+  Replay find(RestorePoints points, ToolContext tools) {
     try {
       if (revision != null) {
-        return points.toRevision(revision);
+        long own = Revisions.parse(revision);
+        tools.say("Note", bothCounts(revision, own));
+        return points.toRevision(own);
       }
       return time == null || time.equals(LATEST) ? points.toLatest() : points.toTime(millis(time));
     } catch (IOException e) {
@@ -55,6 +61,13 @@ final class MomentOptions {
           ToolException.FAILED,
           IoErrors.describe(e) + "; restore --dry-run lists the times that can be reached");
     }
+  }
+
+  private static String bothCounts(String given, long own) {
+    return "RaftKV's revision %s is revision %s in etcd's API".formatted(own, own + 1)
+        + (given.startsWith(Revisions.ETCD)
+            ? ""
+            : ". If your number is from etcd's API, give --to-revision etcd:" + own);
   }
 
   private static long millis(String text) {

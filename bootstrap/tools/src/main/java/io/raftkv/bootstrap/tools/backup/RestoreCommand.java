@@ -152,7 +152,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (dryRun) {
       tools.print(continuous.describe());
     }
-    Replay replay = moment.find(continuous.points());
+    Replay replay = moment.find(continuous.points(), tools);
     Instant time = Instant.ofEpochMilli(replay.millis());
     if (isForCluster && time.plus(QUIET).isAfter(Instant.now()) && replay.endsWithNewestFile()) {
       throw new ToolException(

@@ -81,7 +81,8 @@ record EtcdState(StateSource state, List<Changes> history) {
             + ReportText.count(count(NamedRole.class), "role")
             + "; authentication is "
             + (count(AuthEnabled.class) > 0 ? "on" : "off"),
-        "state: " + revision + "-" + view.hash().hex() + " (must be the same on all members)");
+        "state: " + revision + "-" + view.hash().hex() + " (must be the same on all members)",
+        "These are etcd's revisions; kvcli and the other tools show them lower by one");
   }
 
   private long count(Class<? extends AuthEntry> kind) {

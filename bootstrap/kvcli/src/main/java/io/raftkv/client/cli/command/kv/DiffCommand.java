@@ -3,6 +3,7 @@ package io.raftkv.client.cli.command.kv;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.Moment;
+import io.raftkv.client.cli.io.Revisions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,7 +23,7 @@ public final class DiffCommand implements Runnable {
       names = "--since",
       required = true,
       paramLabel = "WHEN",
-      description = "a revision, " + Moment.TIMES)
+      description = "a revision (" + Revisions.OF_ETCD + "), " + Moment.TIMES)
   private String since = "";
 
   @Option(
@@ -39,6 +40,9 @@ public final class DiffCommand implements Runnable {
   @Override
   public void run() {
     Moment moment = Moment.parse("--since", since);
+    if (moment.time() == null) {
+      cli.hint(Revisions.bothCounts("--since", since));
+    }
     count = 0;
     try (UndoCalls server = new UndoCalls(cli)) {
       server.diff(prefix, moment, values, page -> page.forEach(this::print));

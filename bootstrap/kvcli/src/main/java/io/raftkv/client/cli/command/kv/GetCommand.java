@@ -5,6 +5,7 @@ import io.raftkv.client.cli.context.CommandModel;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.Revisions;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.transport.KvTransport;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ public final class GetCommand implements Runnable {
   private boolean details;
   private boolean stale;
   private @Nullable String at;
-  private long revision;
+  private String revisionText = "0";
 
   public GetCommand(CliContext cli) {
     this.cli = cli;
@@ -48,23 +49,24 @@ public final class GetCommand implements Runnable {
             "--details",
             details,
             given -> details = given,
-            "also print the version, which cas expects, and the revision")
+            "also print the version, which cas expects, and RaftKV's revision")
         .flag("--stale", stale, given -> stale = given, STALE)
         .option(
             "--revision",
             "N",
-            long.class,
-            revision,
-            given -> revision = given,
-            "read the value as of this revision; default: the newest")
+            String.class,
+            revisionText,
+            given -> revisionText = given,
+            "read the value as of this revision, " + Revisions.OF_ETCD + "; default: the newest")
         .option("--at", "TIME", String.class, at, given -> at = given, "read as of " + Moment.TIMES)
         .spec();
   }
 
   @Override
   public void run() {
-    if (revision < 0) {
-      throw new CliException(CliException.USAGE, "--revision is a positive number");
+    long revision = Revisions.parse("--revision", revisionText);
+    if (revision > 0 && cli.isTerminal()) {
+      cli.hint(Revisions.bothCounts("--revision", revisionText));
     }
     if (revision > 0 && at != null) {
       throw new CliException(CliException.USAGE, "give one of --revision and --at");

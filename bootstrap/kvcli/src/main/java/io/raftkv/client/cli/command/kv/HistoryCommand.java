@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Moment;
+import io.raftkv.client.cli.io.Revisions;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.io.TextTable;
 import io.raftkv.client.cli.transport.HttpTransport;
@@ -14,7 +15,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code kvcli history} command, which lists the changes of a key. */
-@Command(name = "history", description = "Shows when and by whom a key was changed.")
+@Command(
+    name = "history",
+    description = {"Shows when and by whom a key was changed.", Revisions.COUNTS})
 public final class HistoryCommand implements Runnable {
   private final CliContext cli;
 

@@ -7,6 +7,7 @@ import io.raftkv.client.cli.io.FileErrors;
 import io.raftkv.client.cli.io.JsonText;
 import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.Revisions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ public final class RevertCommand implements Runnable {
       names = "--to",
       required = true,
       paramLabel = "WHEN",
-      description = "a revision, " + Moment.TIMES)
+      description = "a revision (" + Revisions.OF_ETCD + "), " + Moment.TIMES)
   private String to = "";
 
   @Option(names = "--keep-created", description = "keep the keys that were created since")
@@ -75,6 +76,9 @@ public final class RevertCommand implements Runnable {
   @Override
   public void run() {
     Moment moment = Moment.parse("--to", to);
+    if (moment.time() == null) {
+      cli.hint(Revisions.bothCounts("--to", to));
+    }
     if (prefix.isEmpty() && !all) {
       throw new CliException(
           CliException.USAGE, "an empty PREFIX reverts every key; add --all if you want that");

@@ -8,6 +8,7 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Interruption;
 import io.raftkv.client.cli.io.JsonText;
 import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.Revisions;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.transport.ChangeFeed;
 import io.raftkv.client.cli.transport.CompactedException;
@@ -64,7 +65,11 @@ public final class WatchCommand implements Runnable {
       names = "--start-revision",
       paramLabel = "N",
       description =
-          "start with this revision, if the server still has it; default: new changes only")
+          "start with this revision ("
+              + Revisions.OF_ETCD
+              + "), if the server still has it; default: new changes only")
+  private String start = "0";
+
   private long startRevision;
 
   @Option(names = "--initial", description = "first show the current keys")
@@ -107,9 +112,12 @@ public final class WatchCommand implements Runnable {
 
   @Override
   public void run() {
-    if (startRevision < 0 || (count != null && count <= 0)) {
-      throw new CliException(
-          CliException.USAGE, "--start-revision and --count are positive numbers");
+    startRevision = Revisions.parse("--start-revision", start);
+    if (startRevision > 0 && cli.isTerminal()) {
+      cli.hint(Revisions.bothCounts("--start-revision", start));
+    }
+    if (count != null && count <= 0) {
+      throw new CliException(CliException.USAGE, "--count is a positive number");
     }
     if (initial && startRevision > 0) {
       throw new CliException(CliException.USAGE, "give one of --initial and --start-revision");

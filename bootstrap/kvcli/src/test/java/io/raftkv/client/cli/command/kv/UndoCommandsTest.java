@@ -80,4 +80,16 @@ final class UndoCommandsTest {
       assertTrue(run(server, "", "list --at 1m").err().contains("cannot read at a time"));
     }
   }
+
+  @Test
+  void takesTheRevisionsOfEtcdsApi() throws IOException {
+    try (CannedServer server = CannedServer.http("127.0.0.1", PAGE)) {
+      for (String line : List.of("get a --revision", "diff --since", "revert p --dry-run --to")) {
+        assertEquals(0, run(server, "", line + " etcd:6").code());
+        assertTrue(server.requests().getLast().contains("revision=5"), line);
+        assertEquals(2, run(server, "", line + " etcd:1").code());
+      }
+      assertTrue(run(server, "", "revert p --to 6").err().contains("give --to etcd:6"));
+    }
+  }
 }
