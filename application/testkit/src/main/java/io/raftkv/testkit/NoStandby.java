@@ -41,7 +41,7 @@ public final class NoStandby implements Standby {
   private static final class NoLog implements ChangeLog, ChangeCodec {
     @Override
     public long storeId() {
-      return 0;
+      return 1;
     }
 
     @Override

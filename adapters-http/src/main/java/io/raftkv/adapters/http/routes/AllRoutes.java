@@ -46,7 +46,7 @@ public final class AllRoutes {
     addKeys(routes, new KeyRoutes(useCases.node()), new KeyDetailRoutes(useCases.deadlines()));
     addStore(routes, useCases.deadlines());
     new ImportRoutes(useCases).addTo(routes);
-    UndoRoutes.addTo(routes);
+    UndoRoutes.addTo(routes, useCases.standbyFeed().changes()::storeId);
     addLeases(routes);
     addLocks(routes);
     addNode(routes, options, useCases, new NodeRoutes(useCases, metrics));

@@ -6,6 +6,7 @@ import { button, el, keyText, linkTo, refill } from './dom.js';
 import { count, many } from './format.js';
 import { trail } from './keys.js';
 import { pastOf, pastText } from './moment.js';
+import { deletePlan, planOwner, savedPlans, savePlan, sendPages } from './plans.js';
 import { may } from './session.js';
 
 const ROWS_MAX = 200;
@@ -21,10 +22,15 @@ const OBSTACLES = {
   too_large: 'it exceeds the limits of the server',
 };
 
+/** The obstacles that an admin can remove. The plan keeps the old values of such keys. */
+const REMOVABLE = ['forbidden', 'too_large'];
+
 /** Fills the page and returns its title. */
 export function undoPage(main, parameters, signal) {
   const prefix = parameters.get('prefix') ?? '';
   const result = el('section', { 'aria-label': 'Result', 'aria-live': 'polite' });
+  const unfinished = el('div', {});
+  const view = { result, unfinished };
   const go = el('button', { class: 'button main' }, 'Compare');
   const form = el('form', { submit },
     field({ name: 'prefix', label: 'Folder', value: prefix, hint: 'It may have been deleted. Empty means all keys.' }),
@@ -39,20 +45,24 @@ export function undoPage(main, parameters, signal) {
     go.disabled = true;
     refill(result, el('p', {}, 'Comparing…'));
     try {
-      showPlan(result, await compare({ prefix: given.prefix, ...pastOf(given.since.trim()) }, signal));
+      showPlan(view, await compare({ prefix: given.prefix, ...pastOf(given.since.trim()) }, signal));
     } catch (fault) {
       refill(result, el('p', { class: 'fault' }, fault.message));
     }
     go.disabled = false;
   }
 
-  refill(main, trail(prefix), el('div', { class: 'head' }, el('h1', {}, 'Changes')), form, result);
+  refill(main, trail(prefix), el('div', { class: 'head' }, el('h1', {}, 'Changes')), unfinished, form, result);
+  if (may('write')) {
+    showUnfinished(view);
+  }
   return 'Changes';
 }
 
 /** Reads the whole diff. Its pages are null if the user cannot revert it here. */
 async function compare(query, signal) {
   const plan = { query, pages: may('write') ? [] : null, shown: [], deleted: 0, changed: 0, created: 0 };
+  plan.owner = plan.pages && await planOwner();
   let chars = 0;
   let cursor = '';
   do {
@@ -71,7 +81,8 @@ async function compare(query, signal) {
   return plan;
 }
 
-function showPlan(result, plan) {
+function showPlan(view, plan) {
+  let saved = null;
   const when = pastText(plan.query);
   const total = plan.deleted + plan.changed + plan.created;
   const summary = `${count(plan.deleted)} deleted, ${count(plan.changed)} changed, ${count(plan.created)} created`;
@@ -83,9 +94,13 @@ function showPlan(result, plan) {
       choices: [['remove', 'Remove them'], ['keep', 'Keep them']] }],
     yes: 'Write the old values',
     danger: true,
-    act: ({ created }) => revert(result, plan.pages, created === 'keep'),
+    act: async ({ created }) => {
+      const pages = plan.pages.map((page) => page.filter((change) => created !== 'keep' || change.old !== null));
+      saved ??= await savePlan(plan.owner, plan.query.prefix, when, pages.filter((page) => page.length > 0));
+      await revert(view, saved);
+    },
   });
-  refill(result,
+  refill(view.result,
     el('div', { class: 'head' }, el('h2', {}, `Since ${when}: ${summary}`),
       total > 0 && plan.pages !== null && button('Revert…', ask, { look: 'danger' })),
     plan.pages === null && may('write')
@@ -93,19 +108,52 @@ function showPlan(result, plan) {
     rows(plan.shown, total));
 }
 
-/** Sends the pages. After a fault the user may send all of them again. */
-async function revert(result, pages, keepsCreated) {
+async function showUnfinished(view) {
+  try {
+    refill(view.unfinished, (await savedPlans(await planOwner())).map((plan) => unfinishedNote(view, plan)));
+  } catch (fault) {
+    refill(view.unfinished, el('p', { class: 'fault' }, `Unfinished reverts cannot be listed. ${fault.message}`));
+  }
+}
+
+function unfinishedNote(view, plan) {
+  const resume = () => confirm({
+    title: `Continue the revert to ${plan.when}?`,
+    text: 'Keys that have changed since its comparison are left alone.',
+    yes: 'Write the old values',
+    danger: true,
+    act: () => revert(view, plan),
+  });
+  const abandon = () => confirm({
+    title: 'Give up the revert?',
+    text: 'This browser may have the last copy of the old values. The keys that were written stay.',
+    yes: 'Delete the old values',
+    danger: true,
+    act: async () => {
+      await deletePlan(plan);
+      refill(view.result);
+      await showUnfinished(view);
+    },
+  });
+  return el('div', { class: 'note' },
+    el('p', {}, 'The revert of ', plan.prefix === '' ? 'all keys' : keyText(plan.prefix), ` to ${plan.when} is unfinished.`),
+    el('div', { class: 'actions' }, button('Continue…', resume), button('Give up…', abandon)));
+}
+
+/** Sends the pages that a saved plan still has. */
+async function revert(view, plan) {
   const skipped = [];
   let reverted = 0;
-  for (const page of pages) {
-    const changes = page.filter((change) => !keepsCreated || change.old !== null);
-    if (changes.length > 0) {
-      const done = await json('POST', 'revert', { body: { changes }, patient: true });
-      reverted += done.reverted;
-      skipped.push(...done.skipped);
-    }
+  if (await planOwner() !== plan.owner) {
+    throw new Error('The store or the user has changed since the comparison. Compare again.');
   }
-  refill(result,
+  await sendPages(plan, async (changes) => {
+    const done = await json('POST', 'revert', { body: { changes }, patient: true });
+    reverted += done.reverted;
+    skipped.push(...done.skipped);
+    return !done.skipped.some(({ obstacle }) => REMOVABLE.includes(obstacle));
+  }).finally(() => showUnfinished(view));
+  refill(view.result,
     el('div', { class: 'head' }, el('h2', {}, `Reverted ${many(reverted, 'key')}, skipped ${count(skipped.length)}`)),
     rows(skipped.slice(0, ROWS_MAX), skipped.length));
 }

@@ -48,6 +48,7 @@ final class RulesTest extends LockedTestCase {
       WRITE  POST /import
       READ   GET /history/{key}
       READ   GET /diff
+      READ   GET /revert
       WRITE  POST /revert
       READ   GET /leases
       WRITE  POST /leases

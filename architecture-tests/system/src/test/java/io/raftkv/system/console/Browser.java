@@ -323,6 +323,21 @@ final class Browser implements AutoCloseable {
     driver.executeScript(STUB_RESPONSES, responses);
   }
 
+  /** Leaves the page's POST requests unsent and without a response, until it is loaded again. */
+  void holdPosts() {
+    driver.executeScript(
+        """
+        const ask = window.fetch;
+        window.fetch = (url, options) => options.method === 'POST'
+            ? new Promise(() => document.querySelector('dialog').append('POST is held'))
+            : ask(url, options);
+        """);
+  }
+
+  void reload() {
+    driver.navigate().refresh();
+  }
+
   /** Returns the colour of the paragraph that begins with these words, in the light theme. */
   String colour(String words) {
     setTheme("light");

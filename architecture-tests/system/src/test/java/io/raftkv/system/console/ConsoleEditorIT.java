@@ -142,9 +142,17 @@ final class ConsoleEditorIT {
     browser.awaitText("undo/<b>");
     browser.assertAccessible();
     user.put("undo/b", "later");
+    browser.holdPosts();
     browser.press("Revert…");
     browser.press("Write the old values");
+    browser.awaitText("POST is held");
+    browser.reload();
+    browser.awaitText("is unfinished");
+    browser.assertAccessible();
+    browser.press("Continue…");
+    browser.press("Write the old values");
     browser.awaitText("Reverted 2 keys, skipped 1");
+    browser.awaitNoText("is unfinished");
     assertEquals("old", user.value("undo/a"));
     assertEquals("later", user.value("undo/b"));
   }

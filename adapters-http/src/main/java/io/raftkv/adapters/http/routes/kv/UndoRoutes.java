@@ -31,6 +31,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.undertow.util.Methods;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.LongSupplier;
 
 /**
  * The routes {@code /history}, {@code /diff} and {@code /revert}. A revert takes the changes of a
@@ -59,7 +62,8 @@ public final class UndoRoutes {
 
   private UndoRoutes() {}
 
-  public static void addTo(Routes routes) {
+  /** Adds the routes. {@code storeId} may block, and returns 0 if it cannot create an identity. */
+  public static void addTo(Routes routes, LongSupplier storeId) {
     routes
         .add(
             Route.at("/history/{key}")
@@ -86,6 +90,11 @@ public final class UndoRoutes {
                     "cursor"))
         .add(
             Route.at("/revert")
+                .on(
+                    Methods.GET,
+                    Rule.READ_KEYS,
+                    "get the identity of your key space, for a saved diff",
+                    call -> call.onWorker(() -> keySpace(call, storeId.getAsLong())))
                 .on(
                     Methods.POST,
                     Rule.WRITE_KEYS,
@@ -221,6 +230,20 @@ public final class UndoRoutes {
     }
     EntryJson.writeLease(json, old);
     json.writeEndObject();
+  }
+
+  /** Names the store and the caller's root. With another of either, a diff means other keys. */
+  private static void keySpace(HttpCall call, long storeId) {
+    if (storeId == Command.NO_STORE_ID) {
+      throw new RequestException(
+          503, "no_leader", "the store has no identity yet, and cannot write one now; try again");
+    }
+    Key root = call.admission().caller().root();
+    byte[] prefix = root == null ? new byte[0] : root.toByteArray();
+    UUID id =
+        UUID.nameUUIDFromBytes(
+            ByteBuffer.allocate(Long.BYTES + prefix.length).putLong(storeId).put(prefix).array());
+    call.json(200, json -> json.writeStringField("key_space", id.toString()));
   }
 
   private static void revert(HttpCall call) {

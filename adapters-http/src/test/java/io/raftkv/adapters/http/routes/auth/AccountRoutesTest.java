@@ -2,6 +2,7 @@ package io.raftkv.adapters.http.routes.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -69,6 +70,9 @@ final class AccountRoutesTest extends LockedTestCase {
     String acme = login("acme");
     assertEquals(201, send("PUT", "/keys/motd", "hi", acme).status());
     assertEquals("hi", get("/keys/t%2Facme%2Fmotd", AS_ADMIN).text());
+    assertNotEquals(
+        json(get("/revert", AS_ADMIN)).required("key_space"),
+        json(get("/revert", acme)).required("key_space"));
     assertEquals("motd", json(get("/keys", acme)).path("keys").path(0).asText());
     String path = USERS + "/" + json(added).path("id").asText() + "/scopes";
     assertFalse(json(send("PUT", path, "{\"scopes\":[\"t/acme/\"]}", AS_ADMIN)).has("root"));

@@ -1,6 +1,7 @@
 package io.raftkv.client.cli.shell;
 
 import io.raftkv.client.cli.io.FileErrors;
+import io.raftkv.client.cli.io.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,15 +41,11 @@ final class ShellHistory extends DefaultHistory {
    * @return null if the history cannot be saved
    */
   static @Nullable Path file(Map<String, String> environment, Consumer<String> hint) {
-    String state = environment.getOrDefault("XDG_STATE_HOME", "");
-    String home = environment.getOrDefault("HOME", "");
-    if (!Path.of(state).isAbsolute()) { // the XDG specification ignores relative paths
-      if (home.isEmpty()) {
-        return null;
-      }
-      state = home + "/.local/state";
+    Path folder = StateFolder.of(environment);
+    if (folder == null) {
+      return null;
     }
-    Path file = Path.of(state, "raftkv", "history");
+    Path file = folder.resolve("history");
     try {
       Files.createDirectories(file.getParent(), ownerOnly("rwx------"));
       if (Files.notExists(file)) {

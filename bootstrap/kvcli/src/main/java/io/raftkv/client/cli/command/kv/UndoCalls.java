@@ -18,11 +18,23 @@ final class UndoCalls implements AutoCloseable {
 
   private final RetriedCalls calls;
   private final PrintStream out;
+  private final String servers;
   private boolean wasServed;
 
   UndoCalls(CliContext cli) {
     this.calls = new RetriedCalls(cli);
     this.out = cli.out();
+    this.servers = cli.connection().servers();
+  }
+
+  /** Returns the identity of the store and of the user's root in it. */
+  String keySpace() {
+    HttpReply reply = send("GET", "/revert", new byte[0]);
+    if (reply.status() != 404 && reply.status() != 405) {
+      return reply.orFail().json().path("key_space").asText();
+    }
+    // An older server names no identity, so its address stands for one.
+    return servers + " " + send("GET", "/auth/me", new byte[0]).json().findPath("root").asText();
   }
 
   /** Passes the changes of each page to the consumer, as an array. */
@@ -46,8 +58,8 @@ final class UndoCalls implements AutoCloseable {
     return call("POST", "/revert", body, "skipped");
   }
 
-  /** Returns a response that has this array. A server that has never responded gets no retry. */
-  private JsonNode call(String method, String target, byte[] body, String array) {
+  /** Returns the response. A server that has never responded gets no retry. */
+  private HttpReply send(String method, String target, byte[] body) {
     out.flush(); // so that an error follows the lines of the earlier pages
     long began = System.nanoTime();
     HttpReply reply = calls.attempt(method, target, body);
@@ -60,6 +72,12 @@ final class UndoCalls implements AutoCloseable {
       reply = calls.attempt(method, target, body);
     }
     wasServed = true;
+    return reply;
+  }
+
+  /** Returns a response that has this array. */
+  private JsonNode call(String method, String target, byte[] body, String array) {
+    HttpReply reply = send(method, target, body);
     if (reply.status() == 404) {
       throw new CliException(
           CliException.REFUSED, "the server's version has no diff and revert; upgrade it");

@@ -8,10 +8,12 @@ import io.raftkv.client.cli.transport.CannedServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of {@code kvcli history}, {@code diff}, {@code revert} and {@code --at}. */
 final class UndoCommandsTest {
@@ -20,10 +22,12 @@ final class UndoCommandsTest {
   private static final String PAGE =
       "{\"changes\":[" + DELETED + ",{\"key\":\"b\",\"kind\":\"created\",\"old\":null}]}";
 
-  private static Ended run(CannedServer server, String input, String line) {
+  @TempDir Path home;
+
+  private Ended run(CannedServer server, String input, String line) {
     return Ended.of(
         new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
-        Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()),
+        Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port(), "HOME", home.toString()),
         line.split(" "));
   }
 
@@ -46,6 +50,7 @@ final class UndoCommandsTest {
   void repeatsAPageOfUnknownOutcomeAndNamesSkippedKeys() throws IOException {
     Iterator<CannedServer.Reply> replies =
         List.of(
+                CannedServer.Reply.ok("{\"key_space\":\"one\"}"),
                 CannedServer.Reply.ok(PAGE),
                 new CannedServer.Reply(503, "{\"code\":\"outcome_unknown\"}"),
                 CannedServer.Reply.ok(
@@ -58,7 +63,7 @@ final class UndoCommandsTest {
       assertTrue(
           ended.out().endsWith("a: it has changed since the plan\nReverted 0 keys\n"),
           ended.toString());
-      assertEquals("POST /revert {\"changes\":[" + DELETED + "]}", server.requests().get(2));
+      assertEquals("POST /revert {\"changes\":[" + DELETED + "]}", server.requests().get(3));
     }
   }
 
