@@ -45,7 +45,12 @@ public final class Diff {
    *
    * @param last the key after which the next page begins; null on the last page
    */
-  public record Page(List<Difference> differences, @Nullable Key last) implements Reply {}
+  public record Page(List<Difference> differences, @Nullable Key last) implements Reply {
+    /** Returns the page without the keys that were created since, also anew after a deletion. */
+    public Page withoutCreated() {
+      return new Page(differences.stream().filter(each -> !each.isCreated()).toList(), last);
+    }
+  }
 
   /** One of the two states could not be read. */
   public record Failed(ReadFailure why) implements Reply {}
@@ -59,7 +64,11 @@ public final class Diff {
       Key key,
       @Nullable VersionedValue old,
       @Nullable VersionedValue now,
-      @Nullable Obstacle obstacle) {}
+      @Nullable Obstacle obstacle) {
+    private boolean isCreated() {
+      return old == null || (now != null && now.createRevision() != old.createRevision());
+    }
+  }
 
   /** Creates a comparison. The worker may have to wait for values on disk. */
   public Diff(KeyValueStore store, Executor worker) {

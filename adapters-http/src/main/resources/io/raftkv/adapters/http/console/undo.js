@@ -37,6 +37,9 @@ export function undoPage(main, parameters, signal) {
     field({ name: 'since', label: 'Since', value: '10m', required: true,
       hint: 'A duration such as 10m, a time such as 14:05 or 2026-03-01 14:05, or a revision. '
         + "Revisions of etcd's API are higher by one than the console's; write them as etcd:4712." }),
+    field({ name: 'keep', label: 'Keys that were created since', type: 'select',
+      choices: [['false', 'Revert them too'], ['true', 'Keep them']],
+      hint: 'These include keys that were deleted and then created anew.' }),
     el('div', { class: 'actions' }, go));
 
   async function submit(event) {
@@ -45,7 +48,8 @@ export function undoPage(main, parameters, signal) {
     go.disabled = true;
     refill(result, el('p', {}, 'Comparing…'));
     try {
-      showPlan(view, await compare({ prefix: given.prefix, ...pastOf(given.since.trim()) }, signal));
+      const query = { prefix: given.prefix, keep_created: given.keep, ...pastOf(given.since.trim()) };
+      showPlan(view, await compare(query, signal));
     } catch (fault) {
       refill(result, el('p', { class: 'fault' }, fault.message));
     }
@@ -89,14 +93,12 @@ function showPlan(view, plan) {
   const ask = () => confirm({
     title: `Revert to ${when}?`,
     text: [plan.query.prefix === '' ? 'All keys' : keyText(plan.query.prefix),
-      `: ${summary}. Keys that have changed since the comparison are left alone.`],
-    fields: [plan.created > 0 && { name: 'created', label: 'Keys that were created since', type: 'select',
-      choices: [['remove', 'Remove them'], ['keep', 'Keep them']] }],
+      `: ${summary}. Keys that were created since are ${plan.query.keep_created === 'true' ? 'kept' : 'reverted too'}.`,
+      ` Keys that have changed since the comparison are left alone.`],
     yes: 'Write the old values',
     danger: true,
-    act: async ({ created }) => {
-      const pages = plan.pages.map((page) => page.filter((change) => created !== 'keep' || change.old !== null));
-      saved ??= await savePlan(plan.owner, plan.query.prefix, when, pages.filter((page) => page.length > 0));
+    act: async () => {
+      saved ??= await savePlan(plan.owner, plan.query.prefix, when, plan.pages.filter((page) => page.length > 0));
       await revert(view, saved);
     },
   });

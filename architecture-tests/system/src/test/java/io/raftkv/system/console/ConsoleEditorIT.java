@@ -137,6 +137,10 @@ final class ConsoleEditorIT {
 
     user.openPage("undo?prefix=undo/");
     browser.fill("Since", time);
+    browser.choose("Keys that were created since", "Keep them");
+    browser.press("Compare");
+    browser.awaitText("1 deleted, 1 changed, 0 created");
+    browser.choose("Keys that were created since", "Revert them too");
     browser.press("Compare");
     browser.awaitText("1 deleted, 1 changed, 1 created");
     browser.awaitText("undo/<b>");

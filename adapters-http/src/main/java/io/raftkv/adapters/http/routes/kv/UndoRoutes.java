@@ -87,6 +87,7 @@ public final class UndoRoutes {
                     "since",
                     "revision",
                     "values",
+                    "keep_created",
                     "cursor"))
         .add(
             Route.at("/revert")
@@ -151,6 +152,7 @@ public final class UndoRoutes {
     long since = RequestParser.time(query, "since");
     long revision = RequestParser.revision(query);
     boolean values = query.flag("values");
+    boolean keepCreated = query.flag("keep_created");
     KeyRange all = KeyRange.prefix(ListRoute.bound(query, "prefix", call.options().maxKeyBytes()));
     if (since == 0 && revision == 0) {
       throw RequestException.badRequest("invalid_time", "give one of since and revision");
@@ -173,7 +175,9 @@ public final class UndoRoutes {
           switch (LongResponses.granted(granted)) {
             case Diff.Page page ->
                 LongResponses.json(
-                    call, printedBytes(page, values), json -> write(json, page, values));
+                    call,
+                    printedBytes(page, values),
+                    json -> write(json, keepCreated ? page.withoutCreated() : page, values));
             case Diff.Failed(ReadFailure why) -> call.fail(RequestException.of(Problems.of(why)));
           }
         });

@@ -139,6 +139,22 @@ final class UndoRoutesTest extends HttpTestCase {
   }
 
   @Test
+  void aKeyThatWasCreatedAnewCountsAsCreated() throws IOException {
+    for (String key : List.of("anew", "changed", "deleted")) {
+      put("/keys/" + key, "old");
+    }
+    String time = tick();
+    delete("/keys/anew");
+    delete("/keys/deleted");
+    for (String key : List.of("anew", "changed", "created")) {
+      put("/keys/" + key, "new");
+    }
+
+    assertEquals(
+        List.of("changed", "deleted"), texts(diff(time + "&keep_created=true").getFirst(), "key"));
+  }
+
+  @Test
   void keysKeepTheirLeasesAndDeadlinesOrStayAway() throws IOException {
     String lives = json(post("/leases", "{\"ttl\":\"1h\"}")).get("id").asText();
     String ends = json(post("/leases", "{\"ttl\":\"1h\"}")).get("id").asText();

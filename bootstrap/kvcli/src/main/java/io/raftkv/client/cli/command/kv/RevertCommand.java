@@ -60,7 +60,9 @@ public final class RevertCommand implements Runnable {
       description = "a revision (" + Revisions.OF_ETCD + "), " + Moment.TIMES)
   private String to = "";
 
-  @Option(names = "--keep-created", description = "keep the keys that were created since")
+  @Option(
+      names = "--keep-created",
+      description = "keep the keys that were created since, also anew after a deletion")
   private boolean keepCreated;
 
   @Option(names = "--dry-run", description = "show the whole plan, and change nothing")
@@ -155,7 +157,7 @@ public final class RevertCommand implements Runnable {
   private void begin(UndoCalls server, Path path, Moment moment, Counts counts) throws IOException {
     try (PlanFile draft =
         PlanFile.draft(new PlanFile.Goal(to, moment, keepCreated, Instant.now()))) {
-      server.diff(prefix, moment, !dryRun, page -> addToPlan(page, draft, counts));
+      server.diff(prefix, moment, !dryRun, keepCreated, page -> addToPlan(page, draft, counts));
       printPlan(moment, counts);
       if (!dryRun && counts.planned() > 0) {
         confirm("Revert these keys?");
@@ -273,6 +275,7 @@ public final class RevertCommand implements Runnable {
           case "expired" -> "its time to live is over";
           case "forbidden" -> "you may not write it";
           case "too_large" -> "it exceeds the server's limits";
+          case "maybe_created" -> "it may have been created anew; upgrade the server to find out";
           default -> obstacle;
         };
     cli.out()

@@ -1,6 +1,7 @@
 package io.raftkv.client.cli.command.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.context.RetriedCalls;
 import io.raftkv.client.cli.io.CliException;
@@ -20,6 +21,7 @@ final class UndoCalls implements AutoCloseable {
   private final PrintStream out;
   private final String servers;
   private boolean wasServed;
+  private boolean isOlder;
 
   UndoCalls(CliContext cli) {
     this.calls = new RetriedCalls(cli);
@@ -30,7 +32,8 @@ final class UndoCalls implements AutoCloseable {
   /** Returns the identity of the store and of the user's root in it. */
   String keySpace() {
     HttpReply reply = send("GET", "/revert", new byte[0]);
-    if (reply.status() != 404 && reply.status() != 405) {
+    isOlder = reply.status() == 404 || reply.status() == 405;
+    if (!isOlder) {
       return reply.orFail().json().path("key_space").asText();
     }
     // An older server names no identity, so its address stands for one.
@@ -38,17 +41,24 @@ final class UndoCalls implements AutoCloseable {
   }
 
   /** Passes the changes of each page to the consumer, as an array. */
-  void diff(String prefix, Moment since, boolean values, Consumer<JsonNode> pages) {
+  void diff(
+      String prefix, Moment since, boolean values, boolean keepCreated, Consumer<JsonNode> pages) {
     String target =
         "/diff?prefix="
             + HttpTransport.escaped(prefix)
             + (since.time() == null ? "&revision=" + since.revision() : "&since=" + since.time())
             + "&values="
             + values
+            + (keepCreated && !isOlder ? "&keep_created=true" : "")
             + "&cursor=";
     String cursor = "";
     do {
       JsonNode page = call("GET", target + cursor, new byte[0], "changes");
+      for (JsonNode change : page.path("changes")) {
+        if (keepCreated && isOlder && change.path("kind").asText().equals("changed")) {
+          ((ObjectNode) change).put("obstacle", "maybe_created");
+        }
+      }
       pages.accept(page.path("changes"));
       cursor = page.path("next_cursor").asText();
     } while (!cursor.isEmpty());

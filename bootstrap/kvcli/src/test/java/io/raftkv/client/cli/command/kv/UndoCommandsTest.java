@@ -64,6 +64,18 @@ final class UndoCommandsTest {
           ended.out().endsWith("a: it has changed since the plan\nReverted 0 keys\n"),
           ended.toString());
       assertEquals("POST /revert {\"changes\":[" + DELETED + "]}", server.requests().get(3));
+      assertTrue(server.requests().get(1).contains("&keep_created=true"));
+    }
+  }
+
+  @Test
+  void anOlderServerOverwritesNoKeyThatMayBeNew() throws IOException {
+    String page = PAGE.replace("deleted", "changed");
+    try (CannedServer server =
+        CannedServer.responding(
+            request -> new CannedServer.Reply(request.startsWith("GET /diff") ? 200 : 405, page))) {
+      assertTrue(run(server, "y", "revert p --to 5 --keep-created").out().contains("created anew"));
+      assertEquals(List.of(), server.writes());
     }
   }
 
