@@ -56,7 +56,7 @@ public final class ShellLines {
 
   /** Runs a line and returns its exit code. */
   public int run(String line) {
-    String text = line.strip();
+    String text = escapeQuotedBackslashes(line.strip());
     if (text.isEmpty() || text.startsWith("#")) {
       return 0;
     }
@@ -78,6 +78,25 @@ public final class ShellLines {
     int code = execute.applyAsInt(words);
     cli.out().flush();
     return code;
+  }
+
+  /** Doubles the backslashes that sh keeps within quotes, since JLine's parser would drop them. */
+  private static String escapeQuotedBackslashes(String line) {
+    StringBuilder text = new StringBuilder();
+    char quote = 0;
+    for (int i = 0; i < line.length(); i++) {
+      char next = line.charAt(i);
+      text.append(next);
+      if (next == '\\' && i + 1 < line.length()) {
+        boolean escapes = quote == 0 || (quote == '"' && "\"\\$`".indexOf(line.charAt(i + 1)) >= 0);
+        text.append(escapes ? line.charAt(++i) : '\\');
+      } else if (next == quote) {
+        quote = 0;
+      } else if (quote == 0 && (next == '"' || next == '\'')) {
+        quote = next;
+      }
+    }
+    return text.toString();
   }
 
   /** Runs all lines of a script. Returns the exit code of the first line that failed, or 0. */

@@ -101,6 +101,16 @@ final class ShellTest {
   }
 
   @Test
+  void keepsBackslashesWithinQuotes() throws IOException {
+    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+      script(server, "put a '\"x\\\"\\n\\\\\"'\nput b \"C:\\new \\\"\\\\\"\nput c 'C:\\'\n");
+      assertEquals(
+          List.of("PUT /keys/a \"x\\\"\\n\\\\\"", "PUT /keys/b C:\\new \"\\", "PUT /keys/c C:\\"),
+          server.requests());
+    }
+  }
+
+  @Test
   void printsHelpAndReportsUsageErrors() throws IOException {
     try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
       assertTrue(script(server, "help\n").out().contains("cluster"));
