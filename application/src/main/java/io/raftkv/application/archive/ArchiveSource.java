@@ -1,6 +1,7 @@
 package io.raftkv.application.archive;
 
 import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.port.backup.Decryptor;
@@ -198,6 +199,11 @@ public final class ArchiveSource implements ChangeSource {
       }
     }
     return batch;
+  }
+
+  @Override
+  public @Nullable SiteReport report(long ownId) throws IOException {
+    return ArchivedSite.newest(Archive.all(backupStore, codec), ownId);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.store.WriteHold;
 import io.raftkv.domain.state.StateMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +122,10 @@ public final class Readiness {
       NodeStatus.@Nullable NotReady byHealth) {
     if (readGate.hasCaughtUp() && awaitsFirstUser()) {
       return firstUserMissing();
+    }
+    WriteHold hold = shards.first().store().hold();
+    if (byHealth == null && readGate.hasCaughtUp() && hold != null && hold.isStarting()) {
+      return because("recovering", hold.why());
     }
     long lag =
         Math.max(leadership.commitIndex(), part.leaderCommitIndex()) - leadership.appliedIndex();

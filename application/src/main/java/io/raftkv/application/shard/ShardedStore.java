@@ -13,6 +13,7 @@ import io.raftkv.application.shard.routing.RetryBudget;
 import io.raftkv.application.shard.routing.ShardSpan;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.txn.TransactionCounts;
+import io.raftkv.application.store.WriteHold;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,10 @@ final class ShardedStore implements KeyValueStore {
 
   @Override
   public <R> CompletableFuture<R> execute(KvRequest<R> request) {
+    WriteHold hold = groups.first().store().hold();
+    if (hold != null && request instanceof KvRequest.Write<R>) {
+      return CompletableFuture.completedFuture(request.refused(hold.refusal()));
+    }
     return switch (request) {
       case KvRequest.Get get -> request.futureOf(get, readKey(get.key(), get));
       case KvRequest.History history -> request.futureOf(history, readKey(history.key(), history));

@@ -1,6 +1,7 @@
 package io.raftkv.application.standby;
 
 import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.ServerLog;
@@ -11,6 +12,7 @@ import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.PositionTracker;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
@@ -192,10 +194,30 @@ public final class StandbyFollower {
     }
   }
 
+  /** A forced promotion leaps past the former primary, which only shards let leap by itself. */
+  private boolean isSuperseded(StandbyState state) {
+    AppliedState own = group.stateMachine().view();
+    try {
+      SiteReport other = source().report(own.storeId());
+      return other != null
+          && other.storeId() == state.peer()
+          && other.writes() == SiteReport.Writes.TAKEN
+          && !other.hasShards()
+          && other.revision() >= own.revision()
+          && state.equals(group.stateMachine().role().state());
+    } catch (IOException _) {
+      return false; // an earlier version gives no report, but can be demoted
+    }
+  }
+
   private void demotePeer(StandbyState state) throws IOException {
     StandbySteps.awaitReadable(group, ReadConsistency.LINEARIZABLE);
     if (!state.equals(group.stateMachine().role().state())) {
       return; // the role was one of the past, and the other site may be the rightful primary again
+    }
+    if (isSuperseded(state)) {
+      new OwnSite(groups).stepDown(state.peer(), "the other site was promoted later", log);
+      return;
     }
     ChangeSource.Demotion demotion =
         source().demote(state.peer(), group.stateMachine().view().storeId());

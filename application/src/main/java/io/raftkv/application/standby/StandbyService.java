@@ -1,13 +1,13 @@
 package io.raftkv.application.standby;
 
 import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.api.admin.Standby;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.application.shard.routing.LocalReplicas;
-import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.application.store.WriteHold;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.shard.Shard;
@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class StandbyService implements Standby {
   private final LocalReplicas groups;
   private final Group group;
+  private final OwnSite site;
   private final ChangeLog changes;
   private final StandbyFollower follower;
   private final ServerLog log;
@@ -43,6 +44,7 @@ public final class StandbyService implements Standby {
       Executor threads) {
     this.groups = groups;
     this.group = groups.first();
+    this.site = new OwnSite(groups);
     this.changes = changes;
     this.follower = follower;
     this.log = log;
@@ -58,6 +60,10 @@ public final class StandbyService implements Standby {
   public Status status() {
     AppliedState view = group.stateMachine().view();
     StandbyState state = state();
+    WriteHold hold = group.store().hold();
+    if (hold != null) {
+      return new Status(view.storeId(), view.revision(), null, null, hold.why(), true);
+    }
     Duration lag =
         state != null && state.role() == StandbyState.Role.FOLLOWING
             ? Duration.ofMillis(
@@ -65,6 +71,15 @@ public final class StandbyService implements Standby {
             : null;
     return new Status(
         view.storeId(), view.revision(), state, lag, state == null ? null : follower.problem());
+  }
+
+  @Override
+  public @Nullable SiteReport report() {
+    try {
+      return site.report();
+    } catch (IOException _) {
+      return null;
+    }
   }
 
   private @Nullable StandbyState state() {
@@ -77,7 +92,7 @@ public final class StandbyService implements Standby {
 
   private Reply run(String result, Change preparation, Change change) {
     try {
-      awaitCurrent();
+      site.awaitCurrent();
       String rejection = preparation.make();
       StandbyState before = state();
       if (rejection == null) {
@@ -86,7 +101,7 @@ public final class StandbyService implements Standby {
       if (rejection != null) {
         return new Reply.Rejected(rejection);
       }
-      awaitCurrent();
+      site.awaitCurrent();
       log.info(StandbyService.class, result);
       return new Reply.Done(status(), before == null ? 0 : before.completeMillis());
     } catch (IOException e) {
@@ -96,15 +111,6 @@ public final class StandbyService implements Standby {
 
   private LastWrites lastWrites() {
     return new LastWrites(groups, follower, log, threads);
-  }
-
-  private void awaitCurrent() throws IOException {
-    StandbySteps.awaitReadable(group, ReadConsistency.LINEARIZABLE);
-  }
-
-  private boolean submit(long toGroup, StandbyCommand command) throws IOException {
-    return StandbySteps.isApplied(
-        ShardLocator.byId(toGroup, groups).submit(new Command.StandbyOp(command)).join());
   }
 
   @Override
@@ -141,7 +147,7 @@ public final class StandbyService implements Standby {
       if (group.stateMachine().view().keys() > 0 && lastWrites().refusesWrites(base)) {
         return "the other site is a standby or demoted, so this cluster may have the newer keys; run this at the other site";
       }
-      return submit(
+      return site.submit(
               0,
               new StandbyCommand.Follow(
                   base.storeId(), group.environment().secureRandom().nextLong(), discard))
@@ -159,6 +165,13 @@ public final class StandbyService implements Standby {
   }
 
   private @Nullable String becomePrimary(boolean force) throws IOException {
+    WriteHold hold = group.store().hold();
+    if (hold != null) {
+      if (!force) {
+        return hold.why();
+      }
+      var _ = site.demote(Command.NO_STORE_ID); // the promotion then ends the wait of all nodes
+    }
     StandbyState state = state();
     if (state != null && state.role() != StandbyState.Role.PROMOTED) {
       LastWrites last = lastWrites();
@@ -174,7 +187,7 @@ public final class StandbyService implements Standby {
       if (rejection != null) {
         return rejection;
       }
-      if (!submit(
+      if (!site.submit(
           0,
           force ? new StandbyCommand.Promote(true) : new StandbyCommand.TakeOver(last.token()))) {
         throw new IOException(
@@ -182,7 +195,7 @@ public final class StandbyService implements Standby {
       }
     }
     for (Shard shard : groups.map().live()) {
-      var _ = submit(shard.id(), new StandbyCommand.EndRole(StandbyState.Role.DEMOTED));
+      var _ = site.submit(shard.id(), new StandbyCommand.EndRole(StandbyState.Role.DEMOTED));
     }
     return null;
   }
@@ -198,14 +211,9 @@ public final class StandbyService implements Standby {
       return "this is another store";
     }
     cancelTakeOver(successor);
-    if (!submit(0, new StandbyCommand.Demote(successor))) {
-      return "this cluster is a standby, or has handed over to another one";
-    }
-    awaitCurrent(); // no shard is added from now on
-    for (Shard shard : groups.map().live()) {
-      var _ = submit(shard.id(), new StandbyCommand.Demote(Command.NO_STORE_ID));
-    }
-    return null;
+    return site.demote(successor)
+        ? null
+        : "this cluster is a standby, or has handed over to another one";
   }
 
   /**
@@ -224,7 +232,8 @@ public final class StandbyService implements Standby {
               state.completeMillis());
       // If this is rejected, another step has replaced the token.
       var _ =
-          submit(0, new StandbyCommand.Advance(state.token(), next, StandbyCommand.Replay.NOTHING));
+          site.submit(
+              0, new StandbyCommand.Advance(state.token(), next, StandbyCommand.Replay.NOTHING));
     }
   }
 }

@@ -81,6 +81,7 @@ public final class ReplicatedStore implements KeyValueStore {
   private final long nextEpoch; // as in Fence
 
   private volatile boolean open;
+  private volatile Supplier<@Nullable WriteHold> hold = () -> null;
 
   /**
    * Creates a store whose keys may use any amount of memory, and in which nobody can renew a lease.
@@ -193,6 +194,16 @@ public final class ReplicatedStore implements KeyValueStore {
     quota.ofPeers(quotaBytes);
   }
 
+  /** Sets the source of {@link #hold}. Call this method before {@link #open}. */
+  public void holdWrites(Supplier<@Nullable WriteHold> source) {
+    base.hold = source;
+  }
+
+  /** Returns why this node takes no writes although its cluster's role allows them, or null. */
+  public @Nullable WriteHold hold() {
+    return base.hold.get();
+  }
+
   /** Starts to serve requests. Call this method once the log has been read to its end. */
   public void open() {
     base.open = true;
@@ -208,10 +219,13 @@ public final class ReplicatedStore implements KeyValueStore {
 
   /**
    * Returns whether the store serves reads and watches. A standby does not while it copies its
-   * primary.
+   * primary. Neither does a new store beside a primary, which would report all keys as missing.
    */
   public boolean isReadable() {
-    return isOpen() && !stateMachine.role().is(StandbyState.Role.COPYING);
+    return isOpen()
+        && !stateMachine.role().is(StandbyState.Role.COPYING)
+        && !(stateMachine.isNew()
+            && (hold() != null || stateMachine.role().is(StandbyState.Role.DEMOTED)));
   }
 
   /**
@@ -296,6 +310,10 @@ public final class ReplicatedStore implements KeyValueStore {
       Command command, @Nullable RequestId id, @Nullable Fence fence) {
     if (!isOpen()) {
       return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.RECOVERING));
+    }
+    WriteHold held = hold();
+    if (held != null && !isRemembered(id)) {
+      return CompletableFuture.completedFuture(new WriteReply.Refused(held.refusal()));
     }
     if (stateMachine.role().refusesWrites() && !isRemembered(id)) {
       return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.NOT_PRIMARY));

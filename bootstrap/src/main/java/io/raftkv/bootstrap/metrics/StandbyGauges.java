@@ -11,7 +11,8 @@ public final class StandbyGauges {
   private StandbyGauges() {}
 
   public static void bind(MeterRegistry registry, Standby standby) {
-    for (String role : List.of("primary", "copying", "following", "demoted", "promoted")) {
+    for (String role :
+        List.of("primary", "copying", "following", "demoted", "promoted", "waiting")) {
       Gauge.builder("raftkv_standby_role", () -> standby.status().role().equals(role) ? 1 : 0)
           .description("1 for the role that the cluster has among two sites")
           .tag("role", role)

@@ -59,7 +59,8 @@ final class AuthMaintenance {
       logWarnings(first);
       return;
     }
-    if (!standby.status().takesWrites()) {
+    Standby.Status status = standby.status();
+    if (!status.takesWrites() && !status.isWaiting()) {
       return; // each attempt would hash a password in vain
     }
     var _ =

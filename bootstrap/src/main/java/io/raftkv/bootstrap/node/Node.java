@@ -134,6 +134,7 @@ public final class Node implements LocalServer {
           values.started();
           if (group.readGate().hasCaughtUp()) {
             authMaintenance.createFirstAdmin();
+            tasks.checkSite();
           }
           serve(ready, began);
           yield null;

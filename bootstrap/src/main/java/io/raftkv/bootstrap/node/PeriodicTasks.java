@@ -16,6 +16,7 @@ import io.raftkv.application.shard.routing.AuthStatePropagator;
 import io.raftkv.application.shard.routing.LeaseCopies;
 import io.raftkv.application.shard.transfer.RangeTransferWorker;
 import io.raftkv.application.shard.txn.IntentResolver;
+import io.raftkv.application.standby.SiteCheck;
 import io.raftkv.application.standby.StandbyAuth;
 import io.raftkv.application.standby.StandbyFollower;
 import io.raftkv.application.store.HistoryCompactor;
@@ -88,6 +89,7 @@ final class PeriodicTasks {
   private final AuthMaintenance authMaintenance;
   private final StandbyFollower follower;
   private final StandbyAuth standbyAuth;
+  private final Optional<SiteCheck> siteCheck;
   private final HealthMonitor health;
   private final AlarmMonitor alarms;
   private final ReadWarmup reads;
@@ -131,6 +133,7 @@ final class PeriodicTasks {
       AuthMaintenance authMaintenance,
       StandbyFollower follower,
       StandbyAuth standbyAuth,
+      Optional<SiteCheck> siteCheck,
       HealthMonitor health,
       AlarmMonitor alarms,
       ReadWarmup reads,
@@ -151,6 +154,7 @@ final class PeriodicTasks {
     this.authMaintenance = authMaintenance;
     this.follower = follower;
     this.standbyAuth = standbyAuth;
+    this.siteCheck = siteCheck;
     this.health = health;
     this.alarms = alarms;
     this.reads = reads;
@@ -199,6 +203,11 @@ final class PeriodicTasks {
     ValueMeters.bindMaintenance(registry, reserve::isLow, this::lastErasure);
   }
 
+  /** Asks the other site, if there is one, before a node without peers serves. Blocks. */
+  void checkSite() {
+    siteCheck.ifPresent(SiteCheck::run);
+  }
+
   /** Starts the tasks of a node that serves. */
   void serve() {
     reads.tick(); // completes at once if there are no peers
@@ -208,6 +217,7 @@ final class PeriodicTasks {
     every(LeaseExpirer.PERIOD, group.leaseExpirer()::tick);
     every(OVERDUE, this::abandonOverdue);
     every(MAINTENANCE, this::startFollower);
+    siteCheck.ifPresent(check -> every(StandbyFollower.PERIOD, following, check::run));
     if (configuration.value(Settings.RAFT_ENABLED)) {
       startShardTasks();
     }

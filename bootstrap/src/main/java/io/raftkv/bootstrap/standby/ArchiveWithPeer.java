@@ -1,9 +1,11 @@
 package io.raftkv.bootstrap.standby;
 
 import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.domain.changelog.ChangePosition;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** A site whose changes come from its continuous backup, while a demotion goes to its cluster. */
 public record ArchiveWithPeer(ChangeSource archive, ChangeSource peer) implements ChangeSource {
@@ -35,5 +37,19 @@ public record ArchiveWithPeer(ChangeSource archive, ChangeSource peer) implement
   @Override
   public boolean admitsAnybody(long storeId) throws IOException {
     return peer.admitsAnybody(storeId);
+  }
+
+  @Override
+  public @Nullable SiteReport report(long ownId) throws IOException {
+    SiteReport report;
+    try {
+      report = peer.report(ownId);
+    } catch (IOException e) {
+      report = archive.report(ownId);
+      if (report == null) {
+        throw e;
+      }
+    }
+    return report == null ? archive.report(ownId) : report;
   }
 }

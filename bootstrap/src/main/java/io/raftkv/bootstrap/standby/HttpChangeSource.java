@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.standby;
 import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
 import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.changelog.ChangeCodec;
 import io.raftkv.application.port.changelog.ChangeFrame;
@@ -14,6 +15,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The cluster of the other site, through its routes below {@code /admin/standby}. */
 public final class HttpChangeSource implements ChangeSource {
@@ -132,5 +136,41 @@ public final class HttpChangeSource implements ChangeSource {
       }
       return false;
     }
+  }
+
+  @Override
+  public @Nullable SiteReport report(long ownId) throws IOException {
+    try {
+      return site.call(
+          "/admin/standby/report", null, silence, body -> parseReport(PeerSite.text(body)));
+    } catch (IOException e) {
+      if (!PeerSite.isAbsent(e)) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  private static SiteReport parseReport(String json) throws IOException {
+    try {
+      return new SiteReport(
+          HexFormat.fromHexDigitsToLong(field(json, "store")),
+          SiteReport.Writes.valueOf(field(json, "writes")),
+          HexFormat.fromHexDigitsToLong(field(json, "peer")),
+          Long.parseLong(field(json, "revision")),
+          Boolean.parseBoolean(field(json, "has_shards")),
+          Long.parseLong(field(json, "followed_revision")),
+          0);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the response is no report of a site", e);
+    }
+  }
+
+  private static String field(String json, String name) {
+    Matcher field = Pattern.compile("\"" + name + "\":\"?(\\w+)[\",}]").matcher(json);
+    if (!field.find()) {
+      throw new IllegalArgumentException(name + " is missing");
+    }
+    return field.group(1);
   }
 }

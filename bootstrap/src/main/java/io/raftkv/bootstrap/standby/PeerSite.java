@@ -4,12 +4,14 @@ import io.raftkv.bootstrap.tls.TlsException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -81,6 +83,15 @@ public final class PeerSite {
       }
     }
     return null;
+  }
+
+  /**
+   * Returns whether a failed {@link #call} has found no such host or no listener, at every node.
+   */
+  static boolean isAbsent(IOException failure) {
+    return Arrays.stream(failure.getSuppressed())
+        .allMatch(
+            ofNode -> ofNode instanceof ConnectException || ofNode instanceof UnknownHostException);
   }
 
   /**

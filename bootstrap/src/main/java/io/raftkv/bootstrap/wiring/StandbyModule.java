@@ -11,6 +11,7 @@ import io.raftkv.application.group.Group;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.application.shard.backup.MergedChangeLog;
 import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.standby.SiteCheck;
 import io.raftkv.application.standby.StandbyAuth;
 import io.raftkv.application.standby.StandbyFollower;
 import io.raftkv.application.standby.StandbyService;
@@ -65,6 +66,24 @@ final class StandbyModule {
   @Singleton
   static StandbyFollower follower(ReplicaHost groups, Optional<ChangeSource> source) {
     return new StandbyFollower(groups, source.orElse(null), new Log4jServerLog());
+  }
+
+  @Provides
+  @Singleton
+  static Optional<SiteCheck> check(
+      ReplicaHost groups,
+      StandbyFeed feed,
+      Configuration configuration,
+      Optional<ChangeSource> source) {
+    return source.map(
+        other ->
+            new SiteCheck(
+                groups,
+                feed.changes(),
+                other,
+                configuration.value(Settings.AUTH_ENABLED),
+                new Log4jServerLog(),
+                task -> Thread.ofVirtual().name("raftkv-site-check").start(task)));
   }
 
   @Provides

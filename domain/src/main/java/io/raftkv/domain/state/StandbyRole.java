@@ -19,6 +19,8 @@ public final class StandbyRole {
 
   private volatile long lastCopyIndex = -1;
   private volatile boolean renumbers;
+  private volatile long promotions;
+  private volatile boolean isRestored;
 
   StandbyRole() {}
 
@@ -47,6 +49,22 @@ public final class StandbyRole {
    */
   public long lastCopyIndex() {
     return lastCopyIndex;
+  }
+
+  /** Returns the number of promotions that this replica has applied since its start. */
+  public long promotions() {
+    return promotions;
+  }
+
+  /**
+   * Returns whether this replica has started from a restored state, and has applied no promotion.
+   */
+  public boolean isRestored() {
+    return isRestored && promotions == 0;
+  }
+
+  void restored() {
+    isRestored = true;
   }
 
   void endEntry(long index, long revision) {
@@ -123,6 +141,8 @@ public final class StandbyRole {
       authState.endTokens(keys.revision());
       keys.journal().add(new ChangeEvent.TokensEnded(keys.revision()));
     }
+    long before = promotions;
+    promotions = before + 1;
     state =
         forced && now.peer() != Command.NO_STORE_ID
             ? new StandbyState(

@@ -229,6 +229,11 @@ public final class StateMachine {
     return ownership;
   }
 
+  /** Returns whether this store has never had a key or a shard. */
+  public boolean isNew() {
+    return view.revision() == 0 && ownership.isUndivided();
+  }
+
   /** Returns whether the group is a primary or a standby. */
   public StandbyRole role() {
     return role;
@@ -348,6 +353,7 @@ public final class StateMachine {
     long from = RevisionBump.after(keys.revision(), proposedAtMillis);
     keys.skipTo(from);
     authState.endTokens(from);
+    role.restored();
   }
 
   /**

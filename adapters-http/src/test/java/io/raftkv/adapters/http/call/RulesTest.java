@@ -69,6 +69,7 @@ final class RulesTest extends LockedTestCase {
       ADMIN  GET /admin/backups
       ADMIN  POST /admin/backups
       ADMIN  GET /admin/standby
+      ADMIN  GET /admin/standby/report
       ADMIN  POST /admin/standby/follow
       ADMIN  POST /admin/standby/promote
       ADMIN  POST /admin/standby/demote

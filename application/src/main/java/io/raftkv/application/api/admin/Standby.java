@@ -17,21 +17,36 @@ public interface Standby {
    * @param lag the age of a following standby's data; otherwise null
    * @param problem why the last attempt to reach the other site has failed; only the leader knows
    *     that
+   * @param isWaiting whether this node takes no writes, because the other site may be the primary
    */
   record Status(
       long storeId,
       long revision,
       @Nullable StandbyState state,
       @Nullable Duration lag,
-      @Nullable String problem) {
+      @Nullable String problem,
+      boolean isWaiting) {
+    /** Creates the status of a node that does not wait. */
+    public Status(
+        long storeId,
+        long revision,
+        @Nullable StandbyState state,
+        @Nullable Duration lag,
+        @Nullable String problem) {
+      this(storeId, revision, state, lag, problem, false);
+    }
+
     /** Returns the role's name in the APIs and metrics. */
     public String role() {
+      if (isWaiting) {
+        return "waiting";
+      }
       return state == null ? "primary" : state.role().name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns whether this cluster takes writes. Otherwise its reads may be stale. */
     public boolean takesWrites() {
-      return state == null || state.role() == StandbyState.Role.PROMOTED;
+      return state == null ? !isWaiting : state.role() == StandbyState.Role.PROMOTED;
     }
   }
 
@@ -64,6 +79,11 @@ public interface Standby {
 
   /** Returns the role. This is cheap enough for every request. */
   Status status();
+
+  /** Returns the report for the other site; null if no quorum confirms it. */
+  default @Nullable SiteReport report() {
+    return null;
+  }
 
   /**
    * Makes this cluster the standby of the other site.

@@ -1,6 +1,7 @@
 package io.raftkv.application.port.changelog;
 
 import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.snapshot.StateSink;
 import java.io.Closeable;
@@ -68,5 +69,15 @@ public interface ChangeSource {
    */
   default boolean admitsAnybody(long storeId) throws IOException {
     return false;
+  }
+
+  /**
+   * Returns the other site's report; null if nothing runs or is stored there.
+   *
+   * @param ownId this store, whose own backups do not count
+   * @throws IOException if a site may be there, but gives no report
+   */
+  default @Nullable SiteReport report(long ownId) throws IOException {
+    return null;
   }
 }

@@ -28,6 +28,7 @@ import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.application.port.auth.AuthObserver;
 import io.raftkv.application.port.auth.RateLimiter;
+import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.shard.ShardServer;
@@ -50,6 +51,7 @@ import io.raftkv.application.shard.transfer.RangeTransferWorker;
 import io.raftkv.application.shard.txn.IntentResolver;
 import io.raftkv.application.shard.watch.RangeFeedServer;
 import io.raftkv.application.shard.watch.ShardedWatches;
+import io.raftkv.application.standby.SiteCheck;
 import io.raftkv.application.standby.StandbyFollower;
 import io.raftkv.application.standby.StandbyService;
 import io.raftkv.application.store.HistoryCompactor;
@@ -219,7 +221,11 @@ public final class Server implements ReplicaFactory {
     startShardTasks();
     process.start(this::joinWhileNoMember);
     cluster.started(this);
-    if (cluster.otherSite(process) != null) {
+    ChangeSource other = cluster.otherSite(process);
+    if (other != null) {
+      SiteCheck check =
+          new SiteCheck(host, changeLog(), other, settings.hasUsers(), this::log, process::start);
+      repeat(StandbyFollower.PERIOD, check::run);
       repeat(StandbyFollower.PERIOD, follower::run);
     }
     return true;

@@ -4,6 +4,7 @@ import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.changelog.ChangeCodec;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server's connection to any node of the other site, through that site's network and the real
@@ -94,5 +96,18 @@ record SimulatedPeerSite(SimulatedProcess own, SimulatedCluster other) implement
       case Standby.Reply.Rejected _ -> Demotion.REJECTED;
       case Standby.Reply.Failed(String why) -> throw new IOException(why);
     };
+  }
+
+  @Override
+  public @Nullable SiteReport report(long ownId) throws IOException {
+    return other.servers().isEmpty()
+        ? null
+        : call(server -> Optional.ofNullable(server.standby().report()))
+            .orElseThrow(() -> new IOException("the other site has no quorum"));
+  }
+
+  @Override
+  public boolean admitsAnybody(long storeId) {
+    return !other.settings().hasUsers();
   }
 }

@@ -99,6 +99,8 @@ final class StandbyIT {
     InProcessNode eastNode = start(eastPort, westPort);
     InProcessNode westNode = start(westPort, eastPort);
     expect(201, east.put("copied", "first"));
+    await(west, "/admin/standby", "demoted");
+    expect(503, west.read("copied"));
     expect(200, west.post("/admin/standby/follow", ""));
     await(west, "/keys/copied", "first");
     long revision = east.put("followed", "second").revision();

@@ -6,6 +6,8 @@ import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Routes;
 import io.raftkv.adapters.http.call.Rule;
 import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.standby.StandbyState;
@@ -13,6 +15,7 @@ import io.undertow.util.Methods;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -34,6 +37,13 @@ public final class StandbyRoutes {
                     "get this cluster's role among two sites",
                     call -> call.json(200, json -> write(json, standby.status()))))
         .add(
+            Route.at("/admin/standby/report")
+                .on(
+                    Methods.GET,
+                    Rule.READ_CHANGES,
+                    "tell the other site whether this cluster takes writes",
+                    this::report))
+        .add(
             post(
                 "follow",
                 "make this cluster the standby of the other site",
@@ -48,6 +58,25 @@ public final class StandbyRoutes {
     return Route.at("/admin/standby/" + name)
         .longLived()
         .on(Methods.POST, Rule.MANAGE_CLUSTER, purpose, action, parameters);
+  }
+
+  private void report(HttpCall call) {
+    call.await(
+        CompletableFuture.supplyAsync(
+            () -> Optional.ofNullable(standby.report()), Thread::startVirtualThread),
+        reply ->
+            reply.ifPresentOrElse(
+                report -> call.json(200, json -> writeReport(json, report)),
+                () -> call.refuse(Refusal.NO_LEADER)));
+  }
+
+  private static void writeReport(JsonGenerator json, SiteReport report) throws IOException {
+    json.writeStringField("store", HexFormat.of().toHexDigits(report.storeId()));
+    json.writeStringField("writes", report.writes().name());
+    json.writeStringField("peer", HexFormat.of().toHexDigits(report.peer()));
+    json.writeNumberField("revision", report.revision());
+    json.writeBooleanField("has_shards", report.hasShards());
+    json.writeNumberField("followed_revision", report.followedRevision());
   }
 
   private void follow(HttpCall call) {

@@ -56,6 +56,7 @@ public final class StandbyCommands {
         + switch (role) {
           case "copying" -> "standby, copying its primary";
           case "following" -> "standby, following its primary";
+          case "waiting" -> "takes no writes; the other site may be the primary";
           case "demoted" -> "demoted; takes no writes";
           case "promoted" -> "primary; the former one is not demoted yet, and may take writes";
           default -> TerminalText.printable(role);

@@ -1,0 +1,35 @@
+package io.raftkv.application.api.admin;
+
+/**
+ * What a site tells the other one, so that only one of them takes writes.
+ *
+ * @param peer the store that the site follows, or has handed over to; otherwise 0
+ * @param revision the revision of the site's first group
+ * @param followedRevision the revision of its primary's first group that a standby has; otherwise 0
+ * @param archivedMillis the time of a report from the site's continuous backup; 0 if a quorum of
+ *     the site has just confirmed the report
+ */
+public record SiteReport(
+    long storeId,
+    Writes writes,
+    long peer,
+    long revision,
+    boolean hasShards,
+    long followedRevision,
+    long archivedMillis) {
+  /** What the site does with writes. The names travel between sites. */
+  public enum Writes {
+    TAKEN,
+    UNDECIDED,
+    REFUSED
+  }
+
+  /** Returns whether the site has never had a key. */
+  public boolean isEmpty() {
+    return revision == 0 && !hasShards;
+  }
+
+  public boolean isArchived() {
+    return archivedMillis != 0;
+  }
+}

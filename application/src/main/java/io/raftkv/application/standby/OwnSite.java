@@ -1,0 +1,73 @@
+package io.raftkv.application.standby;
+
+import io.raftkv.application.api.admin.SiteReport;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.port.ServerLog;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.standby.StandbyCommand;
+import io.raftkv.domain.standby.StandbyState;
+import io.raftkv.domain.state.StateMachine;
+import java.io.IOException;
+
+/** Reads and changes the role of this cluster, in all its groups. Thread-safe; blocks. */
+record OwnSite(LocalReplicas groups) {
+  SiteReport report() throws IOException {
+    awaitCurrent();
+    StateMachine machine = groups.first().stateMachine();
+    boolean isHeld = groups.first().store().hold() != null;
+    StandbyState state = machine.role().state();
+    ChangePosition followed = state == null ? null : state.position();
+    SiteReport.Writes allowed = isHeld ? SiteReport.Writes.UNDECIDED : SiteReport.Writes.TAKEN;
+    return new SiteReport(
+        machine.view().storeId(),
+        state == null || state.role() == StandbyState.Role.PROMOTED
+            ? allowed
+            : SiteReport.Writes.REFUSED,
+        state == null ? Command.NO_STORE_ID : state.peer(),
+        machine.view().revision(),
+        !machine.ownership().isUndivided(),
+        followed == null ? 0 : followed.first().revision(),
+        0);
+  }
+
+  /** Returns false if this cluster is a standby, or has another successor. */
+  boolean demote(long successor) throws IOException {
+    if (!submit(0, new StandbyCommand.Demote(successor))) {
+      return false;
+    }
+    awaitCurrent(); // no shard is added from now on
+    demoteShards();
+    return true;
+  }
+
+  /** Demotes the first group last, since no caller repeats this once that group is demoted. */
+  void stepDown(long successor, String why, ServerLog log) throws IOException {
+    demoteShards();
+    if (demote(successor)) {
+      log.warn(
+          OwnSite.class,
+          "This cluster has demoted itself, because "
+              + why
+              + "; let it follow the other site (kvcli standby follow), or run kvcli standby promote --force at the site that shall be the primary");
+    }
+  }
+
+  private void demoteShards() throws IOException {
+    for (Shard shard : groups.map().live()) {
+      var _ = submit(shard.id(), new StandbyCommand.Demote(Command.NO_STORE_ID));
+    }
+  }
+
+  void awaitCurrent() throws IOException {
+    StandbySteps.awaitReadable(groups.first(), ReadConsistency.LINEARIZABLE);
+  }
+
+  boolean submit(long toGroup, StandbyCommand command) throws IOException {
+    return StandbySteps.isApplied(
+        ShardLocator.byId(toGroup, groups).submit(new Command.StandbyOp(command)).join());
+  }
+}

@@ -1,0 +1,141 @@
+package io.raftkv.simulation.cluster;
+
+import static io.raftkv.simulation.cluster.Sites.CALM;
+import static io.raftkv.simulation.cluster.Sites.contents;
+import static io.raftkv.simulation.cluster.Sites.once;
+import static io.raftkv.simulation.cluster.Sites.submit;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.raftkv.application.api.admin.Standby;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.standby.StandbyCommand;
+import io.raftkv.domain.standby.StandbyState;
+import org.junit.jupiter.api.Test;
+
+/** Sites that start with empty or old disks, and meet the other site. */
+class ReturningSiteTest {
+  private final Sites sites = new Sites(1, true);
+
+  private void play(Runnable steps) {
+    sites.play(
+        _ -> {
+          sites.hasOnePrimary = false;
+          sites.isWriting = false;
+          settle();
+          steps.run();
+        });
+  }
+
+  private void settle() {
+    sites.operator.sleep(CALM);
+  }
+
+  private SimulatedCluster emptySite(SimulatedCluster peer) {
+    SimulatedCluster site =
+        new SimulatedCluster(sites.simulator, sites.east.settings(), sites, "x");
+    site.connectTo(process -> new SimulatedPeerSite(process, peer));
+    site.start(null);
+    return site;
+  }
+
+  private static void assertRole(String role, SimulatedCluster site) {
+    site.servers().forEach(server -> assertEquals(role, server.standby().status().role()));
+  }
+
+  private void force(SimulatedCluster site) {
+    var _ = site.changeRole(sites.operator, standby -> standby.promote(Standby.Promotion.FORCED));
+  }
+
+  @Test
+  void anEmptySiteBesideAPrimaryServesNothingUntilItFollows() {
+    play(
+        () -> {
+          SimulatedCluster empty = emptySite(sites.east);
+          assertRole("waiting", empty);
+          settle();
+          assertRole("demoted", empty);
+          assertFalse(empty.servers().getFirst().first().store().isReadable());
+          var _ = once(empty, standby -> standby.follow(false));
+          settle();
+          assertEquals(contents(sites.east), contents(empty));
+        });
+  }
+
+  @Test
+  void anEmptySiteWaitsForASilentOneUntilItIsForced() {
+    play(
+        () -> {
+          SimulatedCluster empty = emptySite(sites.east);
+          empty
+              .nodes()
+              .forEach(
+                  from ->
+                      sites
+                          .east
+                          .nodes()
+                          .forEach(to -> sites.east.network().cut(from.name(), to.name())));
+          sites.rest();
+          assertRole("waiting", empty);
+          assertInstanceOf(
+              Standby.Reply.Rejected.class,
+              once(empty, standby -> standby.promote(Standby.Promotion.PLANNED)));
+          force(empty);
+          settle();
+          assertRole("primary", empty);
+        });
+  }
+
+  @Test
+  void aFormerPrimaryTakesNoWriteAfterItsStartThoughNobodyDemotesIt() {
+    play(
+        () -> {
+          sites.split();
+          sites.east.nodes().forEach(Node::crash);
+          force(sites.west);
+          var _ =
+              submit(
+                  sites.west,
+                  new Command.StandbyOp(new StandbyCommand.EndRole(StandbyState.Role.PROMOTED)));
+          var before = contents(sites.east);
+          sites.east.nodes().forEach(Node::start);
+          sites.write("s");
+          settle();
+          sites.write("s");
+          assertRole("demoted", sites.east);
+          assertRole("primary", sites.west);
+          assertEquals(before, contents(sites.east));
+        });
+  }
+
+  @Test
+  void aPrimaryStartsWithoutItsStandby() {
+    play(
+        () -> {
+          sites.west.nodes().subList(0, 2).forEach(Node::crash);
+          sites.east.nodes().forEach(Node::crash);
+          sites.east.nodes().forEach(Node::start);
+          sites.rest();
+          assertRole("primary", sites.east);
+        });
+  }
+
+  @Test
+  void theLaterOfTwoForcedPromotionsWins() {
+    play(
+        () -> {
+          sites.cut();
+          force(sites.west);
+          settle();
+          var _ = once(sites.east, standby -> standby.demote(0, 0));
+          force(sites.east);
+          sites.west.nodes().forEach(Node::crash);
+          sites.east.network().reconnect();
+          sites.west.nodes().forEach(Node::start);
+          settle();
+          assertRole("primary", sites.east);
+          assertRole("demoted", sites.west);
+        });
+  }
+}
