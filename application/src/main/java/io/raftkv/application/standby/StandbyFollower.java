@@ -44,6 +44,9 @@ public final class StandbyFollower {
   static final String NO_SOURCE =
       "the other site is not known; give all nodes of this cluster standby.peer or standby.from";
 
+  private static final String FORKED =
+      "the primary has lost writes that only this cluster has; keep them by kvcli standby promote --force, or take a backup here and run kvcli standby follow --discard";
+
   private final LocalReplicas groups;
   private final Group group;
   private final @Nullable ChangeSource source;
@@ -66,7 +69,8 @@ public final class StandbyFollower {
 
   /** Returns why this leader's last attempt has failed; null if it has not. Thread-safe. */
   @Nullable String problem() {
-    return problem;
+    StandbyState state = group.stateMachine().role().state();
+    return state != null && state.isForked() ? FORKED : problem;
   }
 
   boolean hasSource() {
@@ -122,7 +126,7 @@ public final class StandbyFollower {
       switch (source()
           .read(steps.state().peer(), Objects.requireNonNull(steps.state().position()))) {
         case ChangeLog.Reply.Unavailable(String why) -> throw new IOException(why);
-        case ChangeLog.Reply.Gap(String why) -> copy(steps, why);
+        case ChangeLog.Reply.Gap(String why) -> copyUnlessForked(steps, why);
         case ChangeLog.Reply.Read(ChangeBatch batch) -> {
           try {
             hasBacklog = replay(batch, steps) && batch.end() == ChangeBatch.End.PARTIAL;
@@ -164,6 +168,24 @@ public final class StandbyFollower {
       steps.replay(records, tracker.position(), complete);
     }
     return hasMoved;
+  }
+
+  private void copyUnlessForked(StandbySteps steps, String why) throws IOException {
+    pause = RETRY_COPY;
+    steps.requireRoom();
+    StandbySteps.awaitReadable(
+        group, ReadConsistency.LINEARIZABLE); // the keys must be those of the role
+    StandbyState state = steps.state();
+    if (ForkCheck.isForked(source(), state, group.stateMachine())) {
+      steps.take(
+          StandbyCommand.Replay.NOTHING,
+          StandbyState.Role.DEMOTED,
+          state.position(),
+          state.completeMillis());
+      log.warn(StandbyFollower.class, "The standby has stopped: " + FORKED);
+    } else {
+      copy(steps, why);
+    }
   }
 
   private void copy(StandbySteps steps, String why) throws IOException {

@@ -65,7 +65,7 @@ public final class StandbyService implements Standby {
       return new Status(view.storeId(), view.revision(), null, null, hold.why(), true);
     }
     Duration lag =
-        state != null && state.role() == StandbyState.Role.FOLLOWING
+        state != null && (state.role() == StandbyState.Role.FOLLOWING || state.isForked())
             ? Duration.ofMillis(
                 Math.max(0, group.environment().clock().millis() - state.completeMillis()))
             : null;

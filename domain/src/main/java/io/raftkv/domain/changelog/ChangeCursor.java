@@ -36,6 +36,14 @@ public record ChangeCursor(long revision, long revisionMillis, long index, int o
     return revision >= other.revision && BY_ENTRY.compare(this, other) >= 0;
   }
 
+  /** Returns whether both places have the same revision, from different writes. */
+  public boolean contradicts(ChangeCursor other) {
+    return revision == other.revision
+        && revisionMillis != 0
+        && other.revisionMillis != 0
+        && revisionMillis != other.revisionMillis;
+  }
+
   /** Returns the first place that covers both. */
   public ChangeCursor max(ChangeCursor other) {
     ChangeCursor byRevision =

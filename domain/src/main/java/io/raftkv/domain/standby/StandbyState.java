@@ -24,7 +24,7 @@ public record StandbyState(
     COPYING,
     /** A standby that applies its primary's change log. */
     FOLLOWING,
-    /** A former primary that takes no more writes. */
+    /** A former primary that takes no more writes, or a standby whose primary has lost some. */
     DEMOTED,
     /** A primary that was promoted by force, and has yet to demote the former one. */
     PROMOTED
@@ -44,5 +44,10 @@ public record StandbyState(
 
   public boolean isStandby() {
     return role == Role.COPYING || role == Role.FOLLOWING;
+  }
+
+  /** Returns whether this was a standby, and has stopped because its primary has lost writes. */
+  public boolean isForked() {
+    return role == Role.DEMOTED && position != null;
   }
 }

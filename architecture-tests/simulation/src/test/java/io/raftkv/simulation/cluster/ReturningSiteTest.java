@@ -10,8 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Sites that start with empty or old disks, and meet the other site. */
@@ -136,6 +139,63 @@ class ReturningSiteTest {
           settle();
           assertRole("primary", sites.east);
           assertRole("demoted", sites.west);
+        });
+  }
+
+  /** Replaces the primary by a store with its identity, which has that many other writes. */
+  private SimulatedCluster rolledBack(long writes) {
+    SimulatedCluster fork =
+        new SimulatedCluster(sites.simulator, sites.east.settings(), sites, "x");
+    fork.start(null);
+    settle();
+    var _ = submit(fork, new Command.SetStoreId(sites.east.first().view().storeId()));
+    LongStream.range(0, writes).forEach(i -> submit(fork, put("other" + i, 0)));
+    return fork;
+  }
+
+  private void assertKeepsItsWrites(SimulatedCluster fork) {
+    sites.west.connectTo(process -> new SimulatedPeerSite(process, fork));
+    sites.west.nodes().forEach(Node::crash);
+    sites.west.nodes().forEach(Node::start);
+    settle();
+    assertRole("demoted", sites.west);
+    assertTrue(
+        String.valueOf(sites.west.servers().getFirst().standby().status().problem())
+            .contains("lost writes"));
+    force(sites.west);
+    settle();
+    assertEquals(contents(sites.east), contents(sites.west));
+    assertRole("demoted", fork);
+  }
+
+  @Test
+  void aStandbyKeepsItsWritesIfItsPrimaryIsBehindIt() {
+    play(() -> assertKeepsItsWrites(rolledBack(2)));
+  }
+
+  @Test
+  void aStandbyKeepsItsWritesIfItsPrimaryHasUsedTheirRevisionsAgain() {
+    play(
+        () -> {
+          SimulatedCluster fork = rolledBack(0);
+          for (int i = 0; i < 100; i++) { // no key is left to compare
+            var _ = submit(fork, put("other", 0));
+            var _ = submit(fork, new Command.Delete(Key.of("other"), Precondition.NONE));
+          }
+          assertKeepsItsWrites(fork);
+        });
+  }
+
+  @Test
+  void aStandbyKeepsItsWritesIfOnlyTheKeysShowTheRollback() {
+    play(
+        () -> {
+          SimulatedCluster fork = rolledBack(200);
+          settle();
+          var _ = submit(fork, new Command.Compact(200));
+          sites.rest();
+          var _ = submit(fork, put("later", 0));
+          assertKeepsItsWrites(fork);
         });
   }
 }

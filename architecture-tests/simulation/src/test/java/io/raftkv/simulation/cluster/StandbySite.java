@@ -95,6 +95,8 @@ public final class StandbySite implements CommitObserver {
   private void check() {
     StateMachine state = cluster.first();
     StandbyState role = state.role().state();
+    simulator.check(
+        role == null || !role.isForked(), () -> "the standby takes a gap for a rollback");
     if (role != null && role.role() == StandbyState.Role.FOLLOWING) {
       Map<Key, VersionedValue> keys = cluster.keys();
       rules.check(keys, role.completeMillis(), "the standby");
