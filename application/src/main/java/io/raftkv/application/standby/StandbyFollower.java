@@ -47,11 +47,15 @@ public final class StandbyFollower {
   private static final String FORKED =
       "the primary has lost writes that only this cluster has; keep them by kvcli standby promote --force, or take a backup here and run kvcli standby follow --discard";
 
+  private static final String PRIMARY_DEMOTED =
+      "the primary is demoted; promote this standby, or point it at the new primary and run kvcli standby follow --discard";
+
   private final LocalReplicas groups;
   private final Group group;
   private final @Nullable ChangeSource source;
   private final ServerLog log;
   private volatile @Nullable String problem;
+  private volatile boolean isPrimaryDemoted;
   private long retryNanos;
   private Duration pause = RETRY;
 
@@ -70,7 +74,15 @@ public final class StandbyFollower {
   /** Returns why this leader's last attempt has failed; null if it has not. Thread-safe. */
   @Nullable String problem() {
     StandbyState state = group.stateMachine().role().state();
-    return state != null && state.isForked() ? FORKED : problem;
+    if (state != null && state.isForked()) {
+      return FORKED;
+    }
+    String failure = problem;
+    return failure == null
+            && isPrimaryDemoted
+            && group.stateMachine().role().is(StandbyState.Role.FOLLOWING)
+        ? PRIMARY_DEMOTED
+        : failure;
   }
 
   boolean hasSource() {
@@ -90,6 +102,7 @@ public final class StandbyFollower {
     StandbyState state = group.stateMachine().role().state();
     if (state == null || !group.store().isOpen() || !group.replication().cluster().leads()) {
       problem = null;
+      isPrimaryDemoted = false;
     } else if (problem == null || groups.nanoTime() - retryNanos >= 0) {
       pause = RETRY;
       try {
@@ -128,6 +141,7 @@ public final class StandbyFollower {
         case ChangeLog.Reply.Unavailable(String why) -> throw new IOException(why);
         case ChangeLog.Reply.Gap(String why) -> copyUnlessForked(steps, why);
         case ChangeLog.Reply.Read(ChangeBatch batch) -> {
+          isPrimaryDemoted = batch.end() == ChangeBatch.End.FINAL;
           try {
             hasBacklog = replay(batch, steps) && batch.end() == ChangeBatch.End.PARTIAL;
             problem = null;
@@ -162,7 +176,10 @@ public final class StandbyFollower {
       }
     }
     tracker.finish(batch);
-    long complete = batch.completeMillis() == 0 ? before.completeMillis() : batch.completeMillis();
+    // A demoted primary knows nothing of its successor's writes, so the lag must grow.
+    boolean hasEnded = batch.end() == ChangeBatch.End.FINAL && batch.records().isEmpty();
+    long complete =
+        batch.completeMillis() == 0 || hasEnded ? before.completeMillis() : batch.completeMillis();
     boolean hasMoved = !tracker.position().equals(from);
     if (hasMoved || Math.abs(complete - before.completeMillis()) >= PROGRESS_MILLIS) {
       steps.replay(records, tracker.position(), complete);

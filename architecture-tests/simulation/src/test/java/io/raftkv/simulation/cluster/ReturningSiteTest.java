@@ -3,10 +3,12 @@ package io.raftkv.simulation.cluster;
 import static io.raftkv.simulation.cluster.Sites.CALM;
 import static io.raftkv.simulation.cluster.Sites.contents;
 import static io.raftkv.simulation.cluster.Sites.once;
+import static io.raftkv.simulation.cluster.Sites.put;
 import static io.raftkv.simulation.cluster.Sites.submit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.domain.command.Command;
@@ -14,6 +16,7 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -196,6 +199,26 @@ class ReturningSiteTest {
           sites.rest();
           var _ = submit(fork, put("later", 0));
           assertKeepsItsWrites(fork);
+        });
+  }
+
+  @Test
+  void aSecondStandbyShowsThatItsPrimaryIsDemotedAndCannotTakeOver() {
+    play(
+        () -> {
+          SimulatedCluster second = emptySite(sites.east);
+          var _ = second.changeRole(sites.operator, standby -> standby.follow(false));
+          settle();
+          sites.switchTo(sites.west);
+          sites.rest();
+          var all = second.servers().stream().map(server -> server.standby().status()).toList();
+          assertTrue(Objects.requireNonNull(all.getFirst().lag()).compareTo(CALM) > 0);
+          assertTrue(
+              all.stream()
+                  .anyMatch(status -> String.valueOf(status.problem()).contains("is demoted")));
+          assertInstanceOf(
+              Standby.Reply.Rejected.class,
+              once(second, standby -> standby.promote(Standby.Promotion.PLANNED)));
         });
   }
 }
