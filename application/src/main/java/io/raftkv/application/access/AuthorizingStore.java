@@ -80,7 +80,7 @@ final class AuthorizingStore implements KeyValueStore {
       case KvRequest.OrderedTxn txn -> denial(caller, txn.transaction().accesses());
       case KvRequest.DeleteRange delete -> deletionDenial(delete.deletion());
       case KvRequest.Compact _ -> denial(Action.COMPACT, access.decide(caller, Action.COMPACT));
-      case KvRequest.BumpRevision _ -> roleDenial(Action.COMPACT);
+      case KvRequest.CompactAll _, KvRequest.BumpRevision _ -> roleDenial(Action.COMPACT);
     };
   }
 
@@ -117,6 +117,8 @@ final class AuthorizingStore implements KeyValueStore {
                   .execute(compact)
                   .thenCompose(reply -> retriedForOwner(compact, reply))
                   .thenApply(this::auditedCompaction));
+      case KvRequest.CompactAll all ->
+          request.futureOf(all, store.execute(all).thenApply(this::auditedCompaction));
       case KvRequest.BumpRevision bump ->
           request.futureOf(bump, store.execute(bump).thenApply(this::auditedCompaction));
     };

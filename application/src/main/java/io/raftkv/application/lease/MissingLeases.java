@@ -33,6 +33,7 @@ public record MissingLeases(Set<Long> ids, RandomGenerator random) {
               KvRequest.SetTimeToLive _,
               KvRequest.DeleteRange _,
               KvRequest.Compact _,
+              KvRequest.CompactAll _,
               KvRequest.BumpRevision _ ->
               request;
         };

@@ -83,7 +83,8 @@ final class NamespacedStore implements KeyValueStore {
           CompletableFuture.completedFuture(request.refused(Refusal.TOO_LARGE));
       case KvRequest.Scan scan -> request.futureOf(scan, forward(scan));
       case KvRequest.DeleteRange delete -> request.futureOf(delete, forward(delete));
-      case KvRequest.Compact _, KvRequest.BumpRevision _ -> store.execute(request);
+      case KvRequest.Compact _, KvRequest.CompactAll _, KvRequest.BumpRevision _ ->
+          store.execute(request);
     };
   }
 

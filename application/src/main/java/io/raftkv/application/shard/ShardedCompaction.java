@@ -7,11 +7,13 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.shard.routing.AuthStatePropagator;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.RetryBudget;
 import io.raftkv.application.shard.routing.ShardLocator;
 import io.raftkv.application.shard.rpc.RequestContext;
+import io.raftkv.application.store.GroupCompaction;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.command.Outcome;
@@ -26,7 +28,8 @@ import java.util.function.Predicate;
 /**
  * Sends one caller's compactions and revision bumps to the groups. A revision does not say which
  * shard has counted it. So a shard that is {@linkplain CallerShards#isSetApart set apart} is
- * compacted only by its own user, or by a revision that no other group has reached.
+ * compacted only by its own user, by a revision that no other group has reached, or by {@link
+ * #compactAll}.
  */
 record ShardedCompaction(LocalReplicas groups, Caller caller) {
   CompletableFuture<WriteReply> run(KvRequest.PlainWrite request) {
@@ -49,14 +52,54 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
     }
     Predicate<Shard> isApart = shard -> CallerShards.isSetApart(shard, map);
     return writeAll(
-            filled.stream().filter(isApart.negate()).toList(),
-            request,
-            (one, other) -> !isCompacted(one) && !isAhead(other) ? other : one)
+            filled.stream().filter(isApart.negate()).toList(), request, ShardedCompaction::combined)
         .thenCompose(
             reply ->
                 isAhead(reply)
                     ? compactSole(filled.stream().filter(isApart).toList(), compact, reply)
                     : CompletableFuture.completedFuture(reply));
+  }
+
+  /** Compacts every group. An admin with a shard of its own compacts only that shard. */
+  CompletableFuture<WriteReply> compactAll(KvRequest.CompactAll request) {
+    Shard own = new CallerShards(caller, groups.map()).ownShard();
+    if (own != null) {
+      return GroupCompaction.run(request, this::run);
+    }
+    // The first group goes first: this node then knows all shards that were made before.
+    return GroupCompaction.run(
+            request, compact -> LocalShard.first(groups).write(RequestContext.of(caller), compact))
+        .thenCompose(
+            first -> {
+              CompletableFuture<WriteReply> reply = CompletableFuture.completedFuture(first);
+              for (Shard shard : groups.map().all()) {
+                if (shard.stage() != Shard.Stage.FILLING && shard.epoch() > 0) {
+                  reply =
+                      reply.thenCombine(compactShard(shard, request), ShardedCompaction::combined);
+                }
+              }
+              return reply;
+            });
+  }
+
+  private CompletableFuture<WriteReply> compactShard(Shard shard, KvRequest.CompactAll request) {
+    // A shard that has ended gets no changes of users, and may not know this admin.
+    CompletableFuture<Boolean> knowsCaller =
+        shard.isLive()
+            ? CompletableFuture.completedFuture(true)
+            : new AuthStatePropagator(groups).propagate(ShardLocator.ownGroup(shard, groups));
+    return knowsCaller.thenCompose(
+        _ -> GroupCompaction.run(request, compact -> write(shard, compact)));
+  }
+
+  /** Returns the reply for two groups. The failure of one group is a failure of the request. */
+  static WriteReply combined(WriteReply one, WriteReply other) {
+    if (!(one instanceof WriteReply.Applied)) {
+      return one;
+    }
+    return !(other instanceof WriteReply.Applied) || !(isCompacted(one) || isAhead(other))
+        ? other
+        : one;
   }
 
   private CompletableFuture<WriteReply> write(Shard shard, KvRequest.PlainWrite request) {

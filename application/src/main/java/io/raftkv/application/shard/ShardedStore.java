@@ -50,6 +50,8 @@ final class ShardedStore implements KeyValueStore {
           request.futureOf(delete, new MultiShardDelete(router, delete).run());
       case KvRequest.Compact compact ->
           request.futureOf(compact, new ShardedCompaction(groups, caller).run(compact));
+      case KvRequest.CompactAll all ->
+          request.futureOf(all, new ShardedCompaction(groups, caller).compactAll(all));
       case KvRequest.BumpRevision bump ->
           request.futureOf(bump, new ShardedCompaction(groups, caller).run(bump));
       case KvRequest.Write<R> write -> router.run(write);

@@ -412,6 +412,8 @@ public final class ReplicatedStore implements KeyValueStore {
       case KvRequest.Compact compact ->
           request.futureOf(
               compact, submitCompaction(compact.revision()).thenCompose(this::appliedHere));
+      case KvRequest.CompactAll all ->
+          request.futureOf(all, GroupCompaction.run(all, this::execute));
       case KvRequest.BumpRevision bump ->
           request.futureOf(bump, submit(new Command.BumpRevision(bump.above()), null));
     };

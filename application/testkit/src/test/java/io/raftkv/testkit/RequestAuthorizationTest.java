@@ -44,30 +44,36 @@ final class RequestAuthorizationTest {
 
   /** The requests that a reader of "own/" may not make, with the audit event of each. */
   private static final Map<KvRequest<?>, String> DENIED =
-      Map.of(
-          new KvRequest.Get(KEY, KvRequest.Get.NOW, ReadConsistency.STALE),
-              "read_keys other/k DENIED scope",
-          new KvRequest.Put(PUT, null), "write_keys other/k DENIED role",
-          new KvRequest.Delete(KEY, Precondition.NONE, null), "write_keys other/k DENIED role",
-          new KvRequest.Batch(List.of(PUT), null), "write_keys other/k DENIED role",
-          new KvRequest.SetTimeToLive(KEY, null, null), "write_keys other/k DENIED role",
-          new KvRequest.Txn(
+      Map.ofEntries(
+          Map.entry(
+              new KvRequest.Get(KEY, KvRequest.Get.NOW, ReadConsistency.STALE),
+              "read_keys other/k DENIED scope"),
+          Map.entry(new KvRequest.Put(PUT, null), "write_keys other/k DENIED role"),
+          Map.entry(
+              new KvRequest.Delete(KEY, Precondition.NONE, null), "write_keys other/k DENIED role"),
+          Map.entry(new KvRequest.Batch(List.of(PUT), null), "write_keys other/k DENIED role"),
+          Map.entry(new KvRequest.SetTimeToLive(KEY, null, null), "write_keys other/k DENIED role"),
+          Map.entry(
+              new KvRequest.Txn(
                   new Transaction(
                       List.of(), List.of(new Transaction.Operation.Read(KEY)), List.of()),
                   null),
-              "read_keys other/k DENIED scope",
-          new KvRequest.OrderedTxn(
+              "read_keys other/k DENIED scope"),
+          Map.entry(
+              new KvRequest.OrderedTxn(
                   new OrderedTransaction(
                       List.of(),
                       List.of(new OrderedTransaction.Operation.Write(new TxnTree.Write.Put(PUT))),
                       List.of(),
                       99),
                   null),
-              "write_keys other/k DENIED role",
-          new KvRequest.DeleteRange(new RangeDeletion(KeyRange.ALL), null),
-              "write_keys  DENIED role",
-          new KvRequest.Compact(1), "compact  DENIED role",
-          new KvRequest.BumpRevision(1), "compact  DENIED role");
+              "write_keys other/k DENIED role"),
+          Map.entry(
+              new KvRequest.DeleteRange(new RangeDeletion(KeyRange.ALL), null),
+              "write_keys  DENIED role"),
+          Map.entry(new KvRequest.Compact(1), "compact  DENIED role"),
+          Map.entry(new KvRequest.CompactAll(1), "compact  DENIED role"),
+          Map.entry(new KvRequest.BumpRevision(1), "compact  DENIED role"));
 
   private final TestStore live =
       new TestStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system());

@@ -221,7 +221,8 @@ public final class MeteredStore implements KeyValueStore {
       case KvRequest.SetTimeToLive _ -> Operation.TTL;
       case KvRequest.Txn _, KvRequest.OrderedTxn _ -> Operation.TXN;
       case KvRequest.DeleteRange _ -> Operation.DELETE_RANGE;
-      case KvRequest.Compact _, KvRequest.BumpRevision _ -> Operation.COMPACT; // both end history
+      case KvRequest.Compact _, KvRequest.CompactAll _, KvRequest.BumpRevision _ ->
+          Operation.COMPACT; // all end history
     };
   }
 

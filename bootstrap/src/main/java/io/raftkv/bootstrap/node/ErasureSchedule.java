@@ -2,6 +2,9 @@ package io.raftkv.bootstrap.node;
 
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.ValueEraser.Result;
+import io.raftkv.domain.mvcc.ChangeHistory;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,9 +74,12 @@ final class ErasureSchedule {
     }
     try {
       if (eraseGroups()) {
+        warnOfKeptValues();
         end(since);
       } else if (!isDiskLow.getAsBoolean()) {
-        LOG.warn("the erasure needs writes and snapshots, which fail now; trying again");
+        LOG.warn(
+            "the erasure needs writes and snapshots, which fail now, or waits for keys that move"
+                + " between shards; trying again");
       }
     } catch (IOException e) {
       LOG.warn("compacted values could not be erased: {}; trying again", e.getMessage());
@@ -109,8 +115,47 @@ final class ErasureSchedule {
     if (isDiskLow.getAsBoolean() || !group.store().isOpen()) {
       return Result.FAILED;
     }
+    if (request > 0 && hasMovingKeys(group.stateMachine())) {
+      return Result.FAILED;
+    }
     // A request skips no group: a write whose condition has failed leaves its value in the log.
     return request == 0 ? group.eraser().eraseIfChanged() : group.eraser().erase();
+  }
+
+  /**
+   * Returns whether the group has copies of keys that another group serves, and may have deleted.
+   */
+  private static boolean hasMovingKeys(StateMachine state) {
+    long revision = state.view().revision();
+    return state.ownership().ownedRanges().complement().parts().stream()
+        .anyMatch(range -> state.counter().count(range, revision) > 0);
+  }
+
+  /** A revision belongs to one group, so the compaction before a request may have missed others. */
+  private void warnOfKeptValues() {
+    List<StateMachine> states = groups.get().stream().map(Group::stateMachine).toList();
+    if (request == 0
+        || (states.size() == 1 && states.getFirst().ownership().ownedRanges().isAll())) {
+      return;
+    }
+    states.stream()
+        .mapToLong(ErasureSchedule::oldestChangeMillis)
+        .filter(millis -> millis < Long.MAX_VALUE)
+        .min()
+        .ifPresent(
+            millis ->
+                LOG.warn(
+                    "a shard keeps the values that were replaced since {}, and the erasure has left them;"
+                        + " POST /admin/compact with {\"all\":true} compacts every shard",
+                    Instant.ofEpochMilli(millis)));
+  }
+
+  /** Returns the time of the first change after the compacted revision; the maximum if none. */
+  private static long oldestChangeMillis(StateMachine state) {
+    ChangeHistory history = state.history();
+    Changes oldest =
+        history.at(history.afterBump(Math.max(history.floor(), state.compacted()) + 1));
+    return oldest == null ? Long.MAX_VALUE : oldest.atMillis();
   }
 
   private void end(Instant since) {

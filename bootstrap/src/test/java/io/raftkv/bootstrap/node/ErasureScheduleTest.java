@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.RangeTransfer;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.testkit.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -143,6 +146,33 @@ final class ErasureScheduleTest {
     assertErasuresAfter(MINUTE, 0, 0);
     Files.writeString(folder.resolve("last-erasure"), "");
     start();
+    assertErasuresAfter(MINUTE, 1, 1);
+  }
+
+  @Test
+  void aRequestNamesTheHistoryThatAShardStillHas() {
+    shard.put();
+    try (LogLines log = new LogLines(ErasureSchedule.class)) {
+      file.request();
+      assertErasuresAfter(MINUTE, 1, 1);
+      shard.compact();
+      file.request();
+      assertErasuresAfter(MINUTE, 2, 2);
+      assertEquals(
+          1, log.lines().stream().filter(line -> line.startsWith("WARN a shard keeps")).count());
+    }
+  }
+
+  @Test
+  void aRequestWaitsForTheCopiesOfMovedKeys() {
+    shard.put();
+    shard.write(
+        new Command.ShardOp(
+            new ShardCommand.Release(1, new RangeTransfer(1, false), KeyRange.ALL)));
+    file.request();
+    assertErasuresAfter(MINUTE, 1, 0);
+    assertEquals(Instant.EPOCH, file.lastComplete());
+    shard.write(new Command.ShardOp(new ShardCommand.Discard(1, KeyRange.ALL, 9)));
     assertErasuresAfter(MINUTE, 1, 1);
   }
 }

@@ -213,6 +213,7 @@ final class WireNames {
           entry(ShardCommand.RequireFences.class, "RequireFences"),
           entry(KvRequest.Batch.class, "Batch"),
           entry(KvRequest.Compact.class, "Compact"),
+          entry(KvRequest.CompactAll.class, "CompactAll"),
           entry(KvRequest.Delete.class, "Delete"),
           entry(KvRequest.DeleteRange.class, "DeleteRange"),
           entry(KvRequest.Get.class, "Get"),

@@ -16,7 +16,7 @@ final class SegmentAllocatorTest {
   private final SegmentAllocator allocator =
       new SegmentAllocator(disk.folder("wal"), BYTES, Runnable::run);
 
-  /** On a slow disk, a sync for each step would keep a write waiting for many seconds. */
+  /** A sync for each step would keep a write waiting for many seconds on a slow disk. */
   @ParameterizedTest
   @ValueSource(ints = {1, BYTES})
   void zerosAreSyncedInStepsOnlyWhileNoWriteWaits(int recordBytes) throws IOException {

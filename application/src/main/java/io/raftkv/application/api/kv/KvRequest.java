@@ -277,6 +277,15 @@ public sealed interface KvRequest<R> {
   /** Drops history. */
   record Compact(long revision) implements PlainWrite {}
 
+  /**
+   * Works as {@link Compact}, but also in the shards that are set apart or have ended. Only admins
+   * may request it.
+   */
+  record CompactAll(long revision) implements PlainWrite {
+    /** Stands for the newest revision of each group. */
+    public static final long NEWEST = Long.MAX_VALUE;
+  }
+
   /** Makes the revisions go on above those of another store. */
   record BumpRevision(long above) implements PlainWrite {}
 

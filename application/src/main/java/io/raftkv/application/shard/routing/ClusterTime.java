@@ -51,6 +51,7 @@ public final class ClusterTime {
               KvRequest.SetTimeToLive _,
               KvRequest.DeleteRange _,
               KvRequest.Compact _,
+              KvRequest.CompactAll _,
               KvRequest.BumpRevision _ ->
               request;
         };

@@ -39,6 +39,7 @@ public final class KvRequests {
           new Command.DeleteRange(
               deletion.ranges(), Math.max(1, deletion.atOnceKeys()), Long.MAX_VALUE, true, 0);
       case KvRequest.Compact(long revision) -> new Command.Compact(revision);
+      case KvRequest.CompactAll(long revision) -> new Command.Compact(revision);
       case KvRequest.BumpRevision(long above) -> new Command.BumpRevision(above);
     };
   }

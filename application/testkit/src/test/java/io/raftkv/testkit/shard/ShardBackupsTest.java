@@ -11,6 +11,7 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.LeaseReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.port.backup.StateExport;
@@ -249,5 +250,29 @@ final class ShardBackupsTest extends ShardsTestCase {
     store().compact(state(other).view().revision()).join();
     assertEquals(state(other).view().revision(), state(other).keySpace().floor());
     assertEquals(floor, state(one).keySpace().floor());
+  }
+
+  @Test
+  void anAdminCanCompactEveryGroup() throws InterruptedException {
+    put(store(), "b", "secret");
+    long one = split(range("b", "c"));
+    long ended = split(range("c", "d"));
+    put(store(), "c", "secret");
+    merge(ended);
+    put(store(), "b", "v");
+    for (int i = 0; i < 20; i++) {
+      put(store(), "a", "v");
+    }
+    long revision = state(one).view().revision();
+    store().execute(new KvRequest.CompactAll(revision)).join();
+    assertEquals(revision, state(one).compacted());
+    for (int repeated = 0; repeated < 2; repeated++) {
+      assertEquals(
+          new WriteReply.Applied(new Outcome.Compacted(state(0).view().revision())),
+          store().execute(new KvRequest.CompactAll(KvRequest.CompactAll.NEWEST)).join());
+    }
+    for (long group : new long[] {0, one, ended}) {
+      assertEquals(state(group).view().revision(), state(group).compacted());
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.http.routes.admin;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.routes.auth.AuthResponses;
@@ -14,6 +15,7 @@ import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.api.admin.StoredValues;
+import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.application.syntax.Revisions;
@@ -33,7 +35,7 @@ public final class AdminRoutes {
   private static final HttpString INDEX = new HttpString("X-Raft-Index");
   private static final HttpString QUORUM = new HttpString("X-Raft-Quorum");
 
-  private static final Set<String> COMPACT_FIELDS = Set.of("revision");
+  private static final Set<String> COMPACT_FIELDS = Set.of("revision", "all");
   private static final Set<String> BUMP_FIELDS = Set.of("above");
 
   private final Snapshots snapshots;
@@ -75,23 +77,34 @@ public final class AdminRoutes {
         json -> json.writeStringField("message", "the erasure begins; the log says when it ends"));
   }
 
-  /** Drops the history before a revision, on all nodes. */
+  /** Drops the history before a revision, or all history, in all groups and on all nodes. */
   public static void compact(HttpCall call) {
     AuthResponses.refuseConditions(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
           RequestParser.refuseUnknown(body, COMPACT_FIELDS);
-          String text = body.path("revision").asText();
-          long revision =
-              text.startsWith(Revisions.ETCD)
-                  ? RequestParser.revision("revision", text)
-                  : RequestParser.number(body, "revision");
-          if (revision == 0) {
-            throw RequestException.badRequest("invalid_revision", "revision is a positive number");
-          }
-          call.await(call.store().compact(revision), reply -> compacted(call, reply));
+          KvRequest.CompactAll request = new KvRequest.CompactAll(revisionToCompact(body));
+          call.await(call.store().execute(request), reply -> compacted(call, reply));
         });
+  }
+
+  private static long revisionToCompact(JsonNode body) {
+    if (RequestParser.flag(body, "all")) {
+      if (body.has("revision")) {
+        throw RequestException.badRequest("invalid_request", "give either revision or all");
+      }
+      return KvRequest.CompactAll.NEWEST;
+    }
+    String text = body.path("revision").asText();
+    long revision =
+        text.startsWith(Revisions.ETCD)
+            ? RequestParser.revision("revision", text)
+            : RequestParser.number(body, "revision");
+    if (revision == 0) {
+      throw RequestException.badRequest("invalid_revision", "revision is a positive number");
+    }
+    return Math.min(revision, KvRequest.CompactAll.NEWEST - 1); // stays a future revision
   }
 
   private static void compacted(HttpCall call, WriteReply reply) {

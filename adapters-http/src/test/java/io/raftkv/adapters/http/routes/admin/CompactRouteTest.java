@@ -25,6 +25,9 @@ final class CompactRouteTest extends HttpTestCase {
     assertError(410, "compacted", again);
     assertEquals(2, json(again).path("oldest_revision").asInt());
     assertError(400, "future_revision", post("/admin/compact", "{\"revision\":4}"));
+    assertError(400, "invalid_request", post("/admin/compact", "{\"revision\":3,\"all\":true}"));
+    assertEquals("{\"oldest_revision\":3}\n", post("/admin/compact", "{\"all\":true}").text());
+    assertError(410, "compacted", get("/keys/k?revision=2"));
   }
 
   @Test
