@@ -8,6 +8,7 @@ import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.KeyEntry;
@@ -119,12 +120,21 @@ final class BaseCopy implements StateSink {
     VersionedValue known =
         next != null && next.key().equals(key) ? ownKeys.remove().versioned() : null;
     if (known == null || known.modRevision() < modRevision || revision == position.revision()) {
-      if (known == null || !known.content().equals(content)) {
+      if (known == null || !has(known, content)) {
         write(new TransferredKey(key, content));
       }
-    } else if (!known.content().equals(modifiedAt(known.modRevision(), content))) {
+    } else if (!has(known, modifiedAt(known.modRevision(), content))) {
       write(
           new TransferredKey(key, modifiedAt(revision, content))); // its revision must not go back
+    }
+  }
+
+  /** Returns whether the version has this content. The copy replaces a damaged value. */
+  private static boolean has(VersionedValue known, TransferredKey.Content content) {
+    try {
+      return known.content().equals(content);
+    } catch (UnreadableValueException e) {
+      return false;
     }
   }
 

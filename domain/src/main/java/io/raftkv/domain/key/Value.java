@@ -53,6 +53,16 @@ public sealed class Value implements Comparable<Value> permits StoredValue {
     return this;
   }
 
+  /** Returns whether the bytes can be read now. May wait for the disk. */
+  public boolean isReadable() {
+    try {
+      var _ = unsafeArray();
+      return true;
+    } catch (UnreadableValueException e) {
+      return false;
+    }
+  }
+
   /** Appends the bytes to the buffer. */
   public void writeTo(ByteBuffer target) {
     target.put(unsafeArray());

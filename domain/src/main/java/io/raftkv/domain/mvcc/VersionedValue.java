@@ -255,7 +255,12 @@ public sealed class VersionedValue {
 
   /** Returns this version as it moves to another group. It must not be a tombstone. */
   public TransferredKey.Content content() {
+    return contentWith(value().inMemory());
+  }
+
+  /** Returns the numbers of this version with the given value. Reads no bytes. */
+  public TransferredKey.Content contentWith(Value other) {
     return new TransferredKey.Content(
-        value().inMemory(), version(), createRevision(), modRevision(), deadlineMillis(), lease());
+        other, version(), createRevision(), modRevision(), deadlineMillis(), lease());
   }
 }

@@ -6,9 +6,11 @@ import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.RangeTransfer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -127,10 +129,20 @@ final class ChangeJournal {
    */
   private void keepIfRecent(Changes changes) {
     if (isRecent(changes.atMillis())) {
-      ChangeRecord record = record(changes);
+      ChangeRecord record =
+          changes.revision() > reads.oldestRevision() ? loaded(record(changes)) : record(changes);
       droppedBytes +=
           dropped.put(changes.revision(), record) == null ? record.approximateBytes() : 0;
       trimDropped();
+    }
+  }
+
+  /** Loads the values of a record that a reader still needs, since their files may go first. */
+  private static ChangeRecord loaded(ChangeRecord record) {
+    try {
+      return record.withKeys(record.keys().stream().map(KeyWrite::inMemory).toList());
+    } catch (UnreadableValueException reportedToTheReader) {
+      return record;
     }
   }
 
@@ -283,7 +295,8 @@ final class ChangeJournal {
           case DELETE -> KeyWrite.Kind.DELETE;
           case EXPIRE -> KeyWrite.Kind.EXPIRE;
         };
+    VersionedValue now = change.now();
     return new KeyWrite(
-        kind, change.key(), change.now().isTombstone() ? null : change.now().content());
+        kind, change.key(), now.isTombstone() ? null : now.contentWith(now.value()));
   }
 }

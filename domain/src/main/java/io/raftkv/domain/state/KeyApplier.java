@@ -219,7 +219,9 @@ final class KeyApplier {
     boolean isTtl = write.kind() == KeyWrite.Kind.TTL;
     VersionedValue next =
         VersionedValue.of(
-            isTtl && current != null ? current.value() : values.keep(content.value()),
+            isTtl && current != null && current.value().isReadable()
+                ? current.value()
+                : values.keep(content.value()),
             content.version(),
             keepsCreateRevision ? content.createRevision() : created,
             revision,

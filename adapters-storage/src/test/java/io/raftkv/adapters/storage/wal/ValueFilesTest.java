@@ -26,6 +26,7 @@ import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
@@ -563,6 +564,25 @@ final class ValueFilesTest {
       change(name, bytes -> new byte[bytes.length]);
     }
     start(false); // so that the start tries the older snapshot and the log
+    assertHasAll();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCompactionDropsADamagedValue(boolean hasReader) throws IOException {
+    write(put("k", VALUE_BYTES));
+    write(put("k", 10));
+    var _ = snapshot();
+    try (DiskFile file = disk.folder("snapshots").open(FIRST_FILE)) {
+      file.write(ByteBuffer.allocate(100), 100);
+    }
+    if (hasReader) {
+      var _ = machine.changesAfter(0, ChangeCursor.afterEntry(0, 0), 1);
+    }
+
+    write(new Command.Compact(3));
+    assertEquals(hasReader ? 1 : 0, environment.reads());
+    start();
     assertHasAll();
   }
 
