@@ -34,7 +34,8 @@ public interface ValueStore {
   /**
    * Waits while too many values are unwritten. The state calls this before it changes anything.
    *
-   * @throws RuntimeException if values cannot be written, and no more may wait
+   * @throws RuntimeException an {@code UncheckedIOException} if values cannot be written, and no
+   *     more may wait
    */
   default void awaitRoom() {}
 }

@@ -21,6 +21,7 @@ import io.raftkv.domain.hash.AppliedState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -156,6 +157,21 @@ public final class ReplicaEventHandler implements ReplicaEvents {
             + " cannot be applied ("
             + error.getMessage()
             + "); this version cannot continue, see the log of the node");
+  }
+
+  @Override
+  public void cannotWriteValues(Throwable error) {
+    Refusal refusal =
+        Objects.requireNonNullElse(snapshots.valuesUnavailableReason(), Refusal.LOG_STALLED);
+    if (refusal == Refusal.LOG_FAILED) {
+      serving.logFailed(error.getMessage() + "; repair its disk");
+      return;
+    }
+    String reason =
+        error.getMessage()
+            + "; make room on the disk of storage.data_dir or repair it, and the node comes back by itself";
+    threads.work(
+        () -> supervisor.pause(refusal, reason, () -> snapshots.valuesUnavailableReason() == null));
   }
 
   @Override

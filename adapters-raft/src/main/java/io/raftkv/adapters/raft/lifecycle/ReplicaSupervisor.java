@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ public final class ReplicaSupervisor {
   private @Nullable ReplicaPorts ports; // guarded by this
   private long openedNanos; // guarded by this
   private final FollowerStall stall = new FollowerStall();
+  private BooleanSupplier canApply = () -> true; // guarded by this
 
   public ReplicaSupervisor(
       PeerNetwork network,
@@ -187,10 +189,13 @@ public final class ReplicaSupervisor {
     }
     if (unavailableReason != null) {
       if (unavailableReason.refusal() == Refusal.DISK_FULL
-          && usableBytes() > FREE_BYTES_TO_RETURN) {
+          && usableBytes() > FREE_BYTES_TO_RETURN
+          && isPauseOver()) {
         reopen("there is room again");
-      } else if (unavailableReason.refusal() == Refusal.LOG_STALLED && !FdExhaustion.isNow()) {
-        reopen("files can be opened again");
+      } else if (unavailableReason.refusal() == Refusal.LOG_STALLED
+          && !FdExhaustion.isNow()
+          && isPauseOver()) {
+        reopen("its files may be usable again");
       } else {
         closeReplica(); // a node that does not serve must not lead
       }
@@ -210,6 +215,23 @@ public final class ReplicaSupervisor {
     } else if (isStuck(replica)) {
       reopen("it stands still while its leader goes on");
     }
+  }
+
+  /**
+   * Takes the node out of Raft until its next entry can be applied. Waits for a restart of the
+   * replica, which would else put the node back into service.
+   */
+  synchronized void pause(Refusal refusal, String reason, BooleanSupplier until) {
+    canApply = until;
+    serving.stop(refusal, reason);
+  }
+
+  /**
+   * A pause also ends from time to time, since the leader may send a snapshot in place of the
+   * entry.
+   */
+  private synchronized boolean isPauseOver() {
+    return canApply.getAsBoolean() || System.nanoTime() - openedNanos > RESTART_INTERVAL.toNanos();
   }
 
   private long usableBytes() throws IOException {
@@ -291,6 +313,7 @@ public final class ReplicaSupervisor {
   }
 
   private void serveAgain() {
+    canApply = () -> true;
     serving.resume(Refusal.DISK_FULL);
     serving.resume(Refusal.LOG_STALLED);
   }

@@ -23,6 +23,9 @@ public interface ReplicaEvents extends SyncObserver {
   /** Called when an entry cannot be applied: this version does not know it, or fails on it. */
   void cannotApply(long index, Throwable error);
 
+  /** Called when an entry was not applied because too many values wait for their files. */
+  void cannotWriteValues(Throwable error);
+
   /** Called when the replica has broken a rule of Raft. The text says which. */
   void ruleBroken(String violation);
 

@@ -16,6 +16,7 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.snapshot.StateLoader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -199,7 +200,11 @@ final class ReplicaStateMachine extends BaseStateMachine {
       return CompletableFuture.completedFuture(reply == null ? Message.EMPTY : reply);
     } catch (MalformedBytesException | RuntimeException error) {
       stuck = true;
-      events.cannotApply(index, error);
+      if (error instanceof UncheckedIOException) { // the state is unchanged
+        events.cannotWriteValues(error);
+      } else {
+        events.cannotApply(index, error);
+      }
       return CompletableFuture.failedFuture(error);
     }
   }

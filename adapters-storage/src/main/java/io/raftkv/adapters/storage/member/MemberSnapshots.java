@@ -277,6 +277,11 @@ public final class MemberSnapshots implements SnapshotStore {
   }
 
   @Override
+  public @Nullable Refusal valuesUnavailableReason() {
+    return values.unavailableReason();
+  }
+
+  @Override
   public boolean keepsHistory() {
     return values.keepsHistory();
   }

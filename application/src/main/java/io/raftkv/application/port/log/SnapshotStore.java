@@ -1,5 +1,6 @@
 package io.raftkv.application.port.log;
 
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.domain.hash.AppliedState;
@@ -67,6 +68,11 @@ public interface SnapshotStore {
 
   /** Returns the last entry in the older snapshot, as {@link Listener#taken} reports it. */
   long oldest();
+
+  /** Works as {@link ValueLog#unavailableReason}, for the value files of these snapshots. */
+  default @Nullable Refusal valuesUnavailableReason() {
+    return null;
+  }
 
   /** Returns whether these snapshots hold the history, and so should one from elsewhere. */
   boolean keepsHistory();
