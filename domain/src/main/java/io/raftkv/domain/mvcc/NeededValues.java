@@ -1,12 +1,19 @@
 package io.raftkv.domain.mvcc;
 
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Comparison;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.shard.Mutation;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.TransferredKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,16 +42,75 @@ public final class NeededValues {
    */
   public static @Nullable List<StoredValue> of(Command command, KeySpace keys) {
     NeededValues needed = new NeededValues(keys);
+    needed.add(command);
+    return needed.bytes > BYTES_MAX ? null : needed.found;
+  }
+
+  /**
+   * Returns the values that the commands of a batch may need in this state, whatever their size.
+   */
+  public static List<StoredValue> of(
+      CommandBatch batch,
+      KeySpace keys,
+      LongFunction<Iterable<Key>> keysOfLease,
+      Predicate<Key> isOwned) {
+    List<StoredValue> all = new ArrayList<>();
+    for (Command wrapped : batch.commands()) {
+      Command command = unwrapped(wrapped);
+      NeededValues needed = new NeededValues(keys);
+      needed.add(command);
+      // A key that another group serves keeps its value in a new version when its lease ends.
+      for (long lease : leasesEndedBy(command)) {
+        for (Key key : keysOfLease.apply(lease)) {
+          if (!isOwned.test(key)) {
+            needed.add(key);
+          }
+        }
+      }
+      all.addAll(needed.found);
+    }
+    return all;
+  }
+
+  private static Command unwrapped(Command command) {
+    return switch (command) {
+      case Command.Authenticated sent -> unwrapped(sent.command());
+      case Command.Idempotent retried -> retried.command();
+      default -> command;
+    };
+  }
+
+  private static List<Long> leasesEndedBy(Command command) {
+    return switch (command) {
+      case Command.RevokeLease revoke -> List.of(revoke.id());
+      case Command.EndLeases end -> end.leases().stream().map(Command.OverdueLease::id).toList();
+      case Command.ShardOp(ShardCommand.EndCopies(var copies)) ->
+          copies.stream().map(TransferredKey.LeaseCopy::id).toList();
+      default -> List.of();
+    };
+  }
+
+  private void add(Command command) {
     switch (command) {
-      case Command.SetDeadline set -> needed.add(set.key());
+      case Command.SetDeadline set -> add(set.key());
       case Command.Txn txn ->
           txn.comparisons().stream()
               .filter(comparison -> comparison.operand() instanceof Comparison.Operand.Content)
-              .forEach(comparison -> needed.add(comparison.key()));
-      case Command.OrderedTxn txn -> needed.add(txn.branches());
+              .forEach(comparison -> add(comparison.key()));
+      case Command.OrderedTxn txn -> add(txn.branches());
+      case Command.TwoPhaseOp(TwoPhaseCommand.Commit commit) ->
+          commit.primaryWrites().forEach(this::add);
+      case Command.TwoPhaseOp(TwoPhaseCommand.Resolve resolve) ->
+          resolve.mutations().forEach(this::add);
+      case Command.ShardOp(ShardCommand.Append append) -> add(append.key());
       default -> {}
     }
-    return needed.bytes > BYTES_MAX ? null : needed.found;
+  }
+
+  private void add(Mutation mutation) {
+    if (mutation instanceof Mutation.Put put && put.value() == null) {
+      add(put.key());
+    }
   }
 
   private void add(TxnTree branches) {

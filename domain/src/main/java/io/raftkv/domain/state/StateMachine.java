@@ -32,6 +32,7 @@ import io.raftkv.domain.mvcc.DeadlineIndex;
 import io.raftkv.domain.mvcc.KeyCounter;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.MemoryEstimate;
+import io.raftkv.domain.mvcc.NeededValues;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -174,6 +175,15 @@ public final class StateMachine {
       version = history().versionOf(key, modRevision);
     }
     return version == null || version.isTombstone() ? null : version.value();
+  }
+
+  /**
+   * Returns the values on disk that the batch may read if it is applied next. Apply thread only.
+   */
+  public List<StoredValue> neededValues(CommandBatch batch) {
+    return storesValues()
+        ? NeededValues.of(batch, keySpace(), leases()::keys, ownership::owns)
+        : List.of();
   }
 
   /** Returns the approximate memory of the remembered requests, in bytes. */

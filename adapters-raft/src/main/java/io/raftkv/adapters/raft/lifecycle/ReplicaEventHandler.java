@@ -18,6 +18,7 @@ import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.StoredValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -172,6 +173,17 @@ public final class ReplicaEventHandler implements ReplicaEvents {
             + "; make room on the disk of storage.data_dir or repair it, and the node comes back by itself";
     threads.work(
         () -> supervisor.pause(refusal, reason, () -> snapshots.valuesUnavailableReason() == null));
+  }
+
+  @Override
+  public void cannotReadValue(long index, StoredValue value, Throwable error) {
+    String reason =
+        "entry "
+            + index
+            + " needs a value, but "
+            + error.getMessage()
+            + "; the node comes back by itself with the copy of another member. If its log says that no other node has the value, replace this node";
+    threads.work(() -> supervisor.pause(Refusal.LOG_STALLED, reason, value::isReadable));
   }
 
   @Override

@@ -107,7 +107,10 @@ public final class ValueExchange implements ValueReplicas {
   public PeerMessage handle(PeerMessage.FetchValue request) {
     StateMachine state = own;
     Refusal refusal = serving.refusal();
-    if (state == null || refusal != null || state.view().revision() < request.modRevision()) {
+    // A paused replica has a sound state. Two replicas may each wait for a value of the other.
+    boolean isSound =
+        refusal == null || refusal == Refusal.LOG_STALLED || refusal == Refusal.DISK_FULL;
+    if (state == null || !isSound || state.view().revision() < request.modRevision()) {
       return new PeerMessage.Refused(refusal == null ? Refusal.RECOVERING : refusal);
     }
     byte[] key = arrayOf(request.key());

@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.application.port.log.SyncObserver;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.StoredValue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ public interface ReplicaEvents extends SyncObserver {
 
   /** Called when an entry was not applied because too many values wait for their files. */
   void cannotWriteValues(Throwable error);
+
+  /** Called when an entry was not applied because it needs a value that cannot be read. */
+  void cannotReadValue(long index, StoredValue value, Throwable error);
 
   /** Called when the replica has broken a rule of Raft. The text says which. */
   void ruleBroken(String violation);

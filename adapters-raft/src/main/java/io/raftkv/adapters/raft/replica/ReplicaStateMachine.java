@@ -14,6 +14,8 @@ import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.snapshot.StateLoader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,6 +65,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private volatile RaftServer.@Nullable Division division;
   private volatile boolean stuck;
   private volatile boolean hasUnusedSnapshot;
+  private @Nullable StoredValue unreadable; // apply thread only
 
   /**
    * Creates the state machine of one replica.
@@ -200,7 +203,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
       return CompletableFuture.completedFuture(reply == null ? Message.EMPTY : reply);
     } catch (MalformedBytesException | RuntimeException error) {
       stuck = true;
-      if (error instanceof UncheckedIOException) { // the state is unchanged
+      if (unreadable != null) {
+        events.cannotReadValue(index, unreadable, error);
+      } else if (error instanceof UncheckedIOException) { // the state is unchanged
         events.cannotWriteValues(error);
       } else {
         events.cannotApply(index, error);
@@ -219,6 +224,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         context instanceof Proposal proposal
             ? proposal.batch()
             : codec.decode(cipher.decrypt(data.asReadOnlyByteBuffer()));
+    loadValues(batch);
     List<Outcome> outcomes = state.apply(new LogEntry(entry.getTerm(), entry.getIndex(), batch));
     int writes = 0;
     for (Command command : batch.commands()) {
@@ -227,6 +233,25 @@ final class ReplicaStateMachine extends BaseStateMachine {
     snapshots.applied(writes, data.size());
     events.applied(state.view(), batch.commands().size());
     return new AppliedReply(entry.getIndex(), outcomes);
+  }
+
+  /**
+   * Reads the values that the batch may need while the state is unchanged, so that the entry can
+   * wait for the repair of a damaged value. A lone member gets no repair, and tries the entry
+   * anyway.
+   */
+  private void loadValues(CommandBatch batch) {
+    for (StoredValue value : state.neededValues(batch)) {
+      try {
+        value.cache(value.unsafeArray());
+      } catch (UnreadableValueException e) {
+        if (e.isPassing()
+            || Members.of(Objects.requireNonNull(division).getRaftConf()).names().size() > 1) {
+          unreadable = value;
+          throw e;
+        }
+      }
+    }
   }
 
   /** Notes an entry of Ratis's own, such as a change of the members. */

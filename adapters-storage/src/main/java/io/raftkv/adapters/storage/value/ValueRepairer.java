@@ -22,6 +22,7 @@ public final class ValueRepairer {
   private final Set<ValueFile.Address> waiting = ConcurrentHashMap.newKeySet();
   private final LongAdder repaired = new LongAdder();
   private boolean isPaused;
+  private boolean awaitsReplicas;
   private long pausedUntilNanos;
 
   ValueRepairer() {}
@@ -50,7 +51,9 @@ public final class ValueRepairer {
    * @param nowNanos the time of a monotonic clock
    */
   public void tick(long nowNanos) {
-    if (isPaused ? nowNanos - pausedUntilNanos < 0 : waiting.isEmpty()) {
+    // A failed snapshot delays no repair: a replica that waits for a value takes no snapshot.
+    boolean isRetryDue = isPaused && nowNanos - pausedUntilNanos >= 0;
+    if (!isRetryDue && (waiting.isEmpty() || awaitsReplicas)) {
       return;
     }
     Set<ValueFile.Address> due = Set.copyOf(waiting);
@@ -61,7 +64,8 @@ public final class ValueRepairer {
       areSaved &= group.save();
     }
     waiting.removeIf(place -> due.contains(place) && !later.contains(place));
-    isPaused = !later.isEmpty() || !areSaved;
+    awaitsReplicas = !later.isEmpty();
+    isPaused = awaitsReplicas || !areSaved;
     pausedUntilNanos = nowNanos + PAUSE.toNanos();
   }
 

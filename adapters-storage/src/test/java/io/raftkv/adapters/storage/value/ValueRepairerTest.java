@@ -13,11 +13,13 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.shard.Mutation;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
@@ -142,6 +145,30 @@ final class ValueRepairerTest {
     tick(Duration.ofMinutes(1));
     tick(Duration.ofMinutes(1));
     assertEquals(1, replacements);
+  }
+
+  @Test
+  void aFailedSnapshotDelaysNoRepair() throws IOException {
+    snapshotsFail = true;
+    meetDamage();
+    tick(Duration.ZERO);
+    folder.delete(ValueFormat.name(1));
+    assertThrows(UnreadableValueException.class, () -> read(2));
+    tick(Duration.ZERO);
+    assertEquals(value(2), read(2));
+  }
+
+  @Test
+  void theValuesThatABatchKeepsAreKnownBeforeItIsApplied() {
+    var resolve =
+        new TwoPhaseCommand.Resolve(new UUID(1, 2), List.of(new Mutation.Put(KEY, null, 0, 0)));
+    List<Command> commands =
+        List.of(
+            new Command.SetDeadline(KEY, 9),
+            new Command.TwoPhaseOp(resolve),
+            new Command.RevokeLease(7),
+            new Command.Delete(KEY, Precondition.NONE));
+    assertEquals(List.of(value(6), value(6)), machine.neededValues(new CommandBatch(1, commands)));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.raftkv.application.port.log;
 
 import io.raftkv.application.port.GrowthObserver;
+import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.hash.AppliedState;
@@ -24,6 +25,11 @@ public interface ReplicatedState {
    * disk.
    */
   List<Outcome> apply(LogEntry entry);
+
+  /** Works as {@link StateMachine#neededValues}. */
+  default List<StoredValue> neededValues(CommandBatch batch) {
+    return List.of();
+  }
 
   /** Returns how far the state has come. */
   AppliedState view();
@@ -78,6 +84,11 @@ public interface ReplicatedState {
         List<Outcome> outcomes = machine.apply(entry);
         growth.applied();
         return outcomes;
+      }
+
+      @Override
+      public List<StoredValue> neededValues(CommandBatch batch) {
+        return machine.neededValues(batch);
       }
 
       @Override

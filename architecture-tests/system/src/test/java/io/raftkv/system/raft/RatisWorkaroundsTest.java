@@ -19,10 +19,12 @@ import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +35,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -161,6 +164,44 @@ final class RatisWorkaroundsTest {
   }
 
   @Test
+  void entryThatWaitsForAValueFileOnlyPausesTheNode() throws IOException {
+    AtomicBoolean isFull = new AtomicBoolean(true);
+    StoredValue value = StoredValue.at(new DamagedPlace(), 1, 1);
+    startTamperedFollower(
+        entry -> {
+          if (isFull.getAndSet(false)) {
+            throw new UncheckedIOException(new IOException("no space"));
+          }
+          return entry;
+        },
+        value);
+    applied(nodes.get("n1").node(), put("poison", 1));
+    TestNodes.Running paused = nodes.get("n3");
+    TestNodes.await("n3 pauses", () -> paused.node().unavailableReason() == Refusal.LOG_STALLED);
+    assertTrue(isFull.get(), "the entry was not begun");
+
+    value.hold(new byte[1]);
+    TestNodes.await(
+        "n3 applies the entry",
+        () -> paused.state().view().revision() == 1 && paused.node().unavailableReason() == null);
+  }
+
+  private static final class DamagedPlace implements StoredValue.Location {
+    @Override
+    public byte[] read() {
+      throw new UnreadableValueException("it is damaged", new IOException());
+    }
+
+    @Override
+    public byte @Nullable [] cached() {
+      return null;
+    }
+
+    @Override
+    public void cache(byte[] bytes) {}
+  }
+
+  @Test
   void nodeWithADivergedStateStopsServing() throws IOException {
     startTamperedFollower(Tampered::falsify);
     ReplicatedLog log = nodes.get("n1").node();
@@ -179,11 +220,12 @@ final class RatisWorkaroundsTest {
    * Starts n3 with a tampered state while another node leads. As the leader, n3 would step down at
    * the wrong entry, and writes would rightly be refused meanwhile.
    */
-  private void startTamperedFollower(UnaryOperator<LogEntry> wrong) throws IOException {
+  private void startTamperedFollower(UnaryOperator<LogEntry> wrong, StoredValue... needed)
+      throws IOException {
     nodes.start("n1", nodes.together());
     nodes.start("n2", nodes.together());
     assertNotNull(nodes.leader());
-    nodes.start("n3", nodes.together(), state -> new Tampered(state, wrong));
+    nodes.start("n3", nodes.together(), state -> new Tampered(state, wrong, List.of(needed)));
     TestNodes.await(
         "all know the leader",
         () ->
@@ -192,7 +234,8 @@ final class RatisWorkaroundsTest {
   }
 
   /** A state that treats the entry with the key {@code poison} wrongly. */
-  private record Tampered(ReplicatedState state, UnaryOperator<LogEntry> wrong)
+  private record Tampered(
+      ReplicatedState state, UnaryOperator<LogEntry> wrong, List<StoredValue> needed)
       implements ReplicatedState {
     static LogEntry fail(LogEntry entry) {
       throw new IllegalStateException("this version cannot do that");
@@ -208,6 +251,11 @@ final class RatisWorkaroundsTest {
           entry.batch().commands().getFirst() instanceof Command.Put put
               && put.key().equals(Key.of("poison"));
       return state.apply(poison ? wrong.apply(entry) : entry);
+    }
+
+    @Override
+    public List<StoredValue> neededValues(CommandBatch batch) {
+      return needed;
     }
 
     @Override
