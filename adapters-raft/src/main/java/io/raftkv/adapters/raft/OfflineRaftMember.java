@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft;
 
 import io.raftkv.adapters.raft.log.BatchReader;
+import io.raftkv.adapters.raft.log.ConfigurationFile;
 import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogRewrite;
 import io.raftkv.adapters.raft.log.LogScan;
@@ -144,6 +145,11 @@ public final class OfflineRaftMember implements OfflineMember {
           case LogScan.Result.Torn torn -> torn.lastTerm();
           case LogScan.Result.Damaged _ -> 0; // read() reports the damage
         });
+  }
+
+  @Override
+  public boolean hasPeers() throws IOException {
+    return ConfigurationFile.hasPeers(presentLog(member()));
   }
 
   @Override

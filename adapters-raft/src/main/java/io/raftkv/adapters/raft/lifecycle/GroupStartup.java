@@ -1,6 +1,8 @@
 package io.raftkv.adapters.raft.lifecycle;
 
 import io.raftkv.adapters.raft.group.JoinState;
+import io.raftkv.adapters.raft.log.ConfigurationFile;
+import io.raftkv.adapters.raft.log.LogScan;
 import io.raftkv.adapters.raft.log.RatisLogPrefix;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
@@ -14,6 +16,7 @@ import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.hash.AppliedState;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +78,12 @@ public final class GroupStartup {
     if (known != null && known.incarnation().wasAdmitted() && !known.joined()) {
       joinState.joinAsNewMember(); // a leader was about to admit it
     }
+    List<SnapshotStore.Skipped> skipped = ports.snapshots().skipped();
+    if (known != null && !skipped.isEmpty() && !canReplace(known, skipped.getFirst(), snapshot)) {
+      return new LogStart.Refused(
+          skipped.getFirst().reason()
+              + "; the log cannot replace it, and nothing was changed: bring the files back, replace this node, or restore a backup");
+    }
     StartCheck.Decision decision =
         new StartCheck(options, identity).decide(known, identity.incarnation(), snapshot);
     supervisor.prepare(ports);
@@ -86,19 +95,43 @@ public final class GroupStartup {
         torn = resume.tornBytes();
         refusal = probe.otherClusterReason(resume.member(), options.startMode());
         if (refusal == null) {
+          ports.snapshots().confirmStart();
           supervisor.resume(resume);
           voteRecovery.check(); // a lone node can decide at once
         }
       }
-      case StartCheck.Decision.AwaitAdmission _ -> supervisor.listen();
+      case StartCheck.Decision.AwaitAdmission _ -> {
+        ports.snapshots().confirmStart();
+        supervisor.listen();
+      }
       case StartCheck.Decision.Create(Member member, Map<String, String> members) ->
           refusal = createCluster(member, members, known != null, snapshot != null);
     }
     if (refusal != null) {
       return new LogStart.Refused(refusal);
     }
+    if (decision instanceof StartCheck.Decision.Create) {
+      ports.snapshots().confirmStart();
+    }
     long covered = snapshot == null ? 0 : snapshot.appliedIndex();
     return new LogStart.Ready(covered, covered, 0, torn);
+  }
+
+  /**
+   * Returns whether the log, or else a leader, has the entries from the loaded snapshot to a
+   * skipped one.
+   */
+  private boolean canReplace(
+      Member known, SnapshotStore.Skipped skipped, @Nullable AppliedState loaded)
+      throws IOException {
+    Path log = options.logFolder(known.clusterId());
+    long next = loaded == null ? 0 : loaded.appliedIndex() + 1;
+    long required = ConfigurationFile.hasPeers(log) ? -1 : skipped.index();
+    return switch (new LogScan(log).run()) {
+      case LogScan.Result.Sound sound -> sound.first() <= next && sound.last() >= required;
+      case LogScan.Result.Torn torn -> torn.first() <= next && torn.last() >= required;
+      case LogScan.Result.Damaged _ -> false;
+    };
   }
 
   private LogPrefix earlierEntries(BatchCodec codec) throws IOException, NewerFormatException {

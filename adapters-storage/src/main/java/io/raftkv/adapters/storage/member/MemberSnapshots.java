@@ -30,7 +30,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -64,6 +67,10 @@ public final class MemberSnapshots implements SnapshotStore {
   private boolean closed; // guarded by gate
   private volatile @Nullable AppliedState newest;
   private volatile long oldest = NONE;
+  private volatile boolean isConfirmed;
+
+  /** Only the thread that starts the group uses this map. */
+  private final Map<SnapshotFolder.Stored, Skipped> skipped = new LinkedHashMap<>();
 
   private record Parts(SnapshotFolder folder, Snapshotter snapshotter, Closeable lock) {}
 
@@ -116,17 +123,12 @@ public final class MemberSnapshots implements SnapshotStore {
       if (damage != null) {
         return new Opened.Refused(damage);
       }
-      folder.openValues();
+      openValues(folder, entries);
       AppliedState loaded = loadNewest(folder, state, entries);
-      folder.removeUnfinished();
-      if (loaded != null) { // else the start may still be refused for its missing snapshots
-        folder.removeUnlistedValues();
-      }
       newest = loaded;
       Snapshotter snapshotter =
           new Snapshotter(
               folder, compactableLog(listener), every, observer, state, this::run, this::end);
-      snapshotter.recovered(0, 0);
       values.scrub(state);
       synchronized (gate) {
         parts = new Parts(folder, snapshotter, lock);
@@ -171,11 +173,27 @@ public final class MemberSnapshots implements SnapshotStore {
     }
   }
 
+  private void openValues(SnapshotFolder folder, LogPrefix entries) throws IOException {
+    folder.openValues();
+    List<SnapshotFolder.Stored> stored = folder.newestFirst();
+    if (stored.isEmpty()) {
+      return;
+    }
+    long last = stored.getFirst().index();
+    // Only a snapshot that holds its values needs room for them before the start is confirmed.
+    if (folder.lacksRoomForValues()
+        && !values.hasFullFiles()
+        && (!Files.exists(memberFile(dataFolder))
+            || entries.reachBackTo(last + 1, last + 1, Long.MAX_VALUE))) {
+      folder.removeUnlistedValues();
+    }
+  }
+
   /**
-   * Loads the newest sound snapshot and sets damaged ones aside. Whether the log reaches back to an
-   * older snapshot is checked later.
+   * Loads the newest sound snapshot. Whether the log reaches back to an older snapshot is checked
+   * later.
    */
-  private static @Nullable AppliedState loadNewest(
+  private @Nullable AppliedState loadNewest(
       SnapshotFolder folder, ReplicatedState state, LogPrefix entries)
       throws IOException, UnreadableBytesException {
     SnapshotHeader reached = new HistoryReplay(folder, state, entries).run();
@@ -189,14 +207,39 @@ public final class MemberSnapshots implements SnapshotStore {
         state.install(loader, view);
         return view;
       } catch (MalformedSnapshotException e) {
-        LOG.error(
-            "{} is corrupt {}; using the snapshot before it, if there is one",
-            folder.describe(stored),
-            e.getMessage());
-        folder.setAside(stored);
+        skipped.put(
+            stored,
+            new Skipped(stored.index(), folder.describe(stored) + " is corrupt " + e.getMessage()));
       }
     }
     return null;
+  }
+
+  @Override
+  public List<Skipped> skipped() {
+    return List.copyOf(skipped.values());
+  }
+
+  @Override
+  public void confirmStart() throws IOException {
+    SnapshotFolder folder = folder();
+    isConfirmed = true;
+    writing.lock();
+    try {
+      for (Map.Entry<SnapshotFolder.Stored, Skipped> bad : skipped.entrySet()) {
+        LOG.error("{}; the start used older data instead", bad.getValue().reason());
+        folder.setAside(bad.getKey());
+      }
+      folder.removeUnfinished();
+      if (newest != null) {
+        folder.removeUnlistedValues();
+      }
+      synchronized (gate) {
+        Objects.requireNonNull(parts).snapshotter().recovered(0, 0);
+      }
+    } finally {
+      writing.unlock();
+    }
   }
 
   private Snapshotter.CompactableLog compactableLog(Listener listener) {
@@ -358,7 +401,11 @@ public final class MemberSnapshots implements SnapshotStore {
     if (open != null) {
       open.snapshotter().refuseUnstarted();
       try (Closeable _ = open.lock()) {
-        values.close();
+        if (isConfirmed) {
+          values.close();
+        } else {
+          values.discard();
+        }
       }
     }
   }

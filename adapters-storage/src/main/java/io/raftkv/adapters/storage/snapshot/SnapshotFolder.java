@@ -311,7 +311,8 @@ public final class SnapshotFolder {
 
   private Listed listValueFiles() throws IOException {
     Listed listed = new Listed(new ArrayList<>(), new ArrayList<>());
-    if (hasValueFiles()) {
+    // A new file must not get the number of a missing one, even if all are missing.
+    if (values.keepsHistory() || hasValueFiles()) {
       for (Stored stored : newestFirst()) {
         try {
           listed.extents().addAll(valueFiles(stored));
@@ -325,17 +326,21 @@ public final class SnapshotFolder {
 
   /**
    * Opens the value log. Call this before the state is recovered, which writes the values after the
-   * snapshots again. Their earlier copies are removed now only if the disk has no room for both.
+   * snapshots again. Changes nothing.
    */
   public void openValues() throws IOException {
     Listed listed = listValueFiles();
     unknownAtStart = listed.unknown();
     values.open(folder, listed.extents());
-    if (values.hasUnused()
+  }
+
+  /**
+   * Returns whether the values that a start writes again may not fit beside their earlier copies.
+   */
+  public boolean lacksRoomForValues() throws IOException {
+    return values.hasUnused()
         && !newestFirst().isEmpty()
-        && folder.usableBytes() < 2 * values.unusedBytes()) {
-      removeUnlistedValues();
-    }
+        && folder.usableBytes() < 2 * values.unusedBytes();
   }
 
   /**

@@ -6,6 +6,7 @@ import io.raftkv.adapters.storage.recovery.HistoryReplay;
 import io.raftkv.adapters.storage.recovery.Recovery;
 import io.raftkv.adapters.storage.recovery.RecoveryTarget;
 import io.raftkv.adapters.storage.recovery.SegmentEntries;
+import io.raftkv.adapters.storage.recovery.StartPreview;
 import io.raftkv.adapters.storage.segment.DurableMark;
 import io.raftkv.adapters.storage.segment.Segment;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
@@ -89,7 +90,7 @@ final class OpenedLog {
     GroupValues values = environment.values();
     try {
       SnapshotFolder snapshots = new SnapshotFolder(environment.snapshots(), values);
-      snapshots.openValues();
+      openValues(folder, snapshots);
       SnapshotHeader reached =
           new HistoryReplay(snapshots, state, new SegmentEntries(folder)).run();
       RecoveryTarget target = RecoveryTarget.of(state, reached);
@@ -142,6 +143,15 @@ final class OpenedLog {
           values.discard();
         }
       }
+    }
+  }
+
+  /** Makes room for the values in the log, but only if the log is known to have them. */
+  private static void openValues(Folder log, SnapshotFolder snapshots)
+      throws IOException, UnreadableBytesException {
+    snapshots.openValues();
+    if (snapshots.lacksRoomForValues() && StartPreview.ofStandalone(log, snapshots) == null) {
+      snapshots.removeUnlistedValues();
     }
   }
 

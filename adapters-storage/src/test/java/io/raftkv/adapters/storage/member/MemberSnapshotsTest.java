@@ -190,7 +190,12 @@ final class MemberSnapshotsTest {
     putAndTakeSnapshot(1, 2);
     Files.writeString(MemberSnapshots.memberFile(folder), "of a member");
     damage(newestFile());
+    Path damaged = newestFile();
     assertEquals(new SnapshotStore.Opened.Loaded(first), reopen());
+    assertEquals(2, snapshots.skipped().getFirst().index());
+    assertTrue(Files.exists(damaged), "the start may still be refused");
+    snapshots.confirmStart();
+    assertTrue(Files.exists(Path.of(damaged + ".bad")));
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
+import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.adapters.storage.value.GroupValues;
@@ -539,6 +540,19 @@ final class ValueFilesTest {
     String reason = assertInstanceOf(OpenedLog.Result.Refused.class, open(true)).reason();
     assertTrue(reason.contains(FIRST_FILE + " is missing"), reason);
     assertEquals(before, disk.contents("snapshots").keySet());
+  }
+
+  @Test
+  void aRefusedStartOnAFullDiskKeepsUnlistedValues() throws IOException {
+    fill(45);
+    var _ = snapshot();
+    fill(45);
+    Folder wal = disk.folder("wal");
+    wal.delete(SegmentFile.list(wal).reversed().get(1).name());
+    disk.capacity(disk.usedBytes() + 6 * FILE_BYTES);
+    long before = fileBytes();
+    assertInstanceOf(OpenedLog.Result.Refused.class, open(true));
+    assertEquals(before, fileBytes());
   }
 
   @Test

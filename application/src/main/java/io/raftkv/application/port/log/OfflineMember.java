@@ -93,6 +93,11 @@ public interface OfflineMember {
    */
   @Nullable String rejectionReason() throws IOException;
 
+  /** Returns whether the group is known to have other members. */
+  default boolean hasPeers() throws IOException {
+    return false;
+  }
+
   /**
    * Writes each file of the log again whose batches lack the current key of the node. The entries
    * stay the same. Does nothing if the data folder belongs to no cluster.

@@ -7,6 +7,7 @@ import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.snapshot.StateLoader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,24 @@ public interface SnapshotStore {
    * @param log the log from which the state gets the history before the snapshot
    */
   Opened open(ReplicatedState state, LogPrefix log, Listener listener) throws IOException;
+
+  /**
+   * A snapshot that {@link #open} could not load.
+   *
+   * @param index the last entry in the snapshot
+   */
+  record Skipped(long index, String reason) {}
+
+  /** Returns the snapshots that are newer than the loaded one, the newest first. */
+  default List<Skipped> skipped() {
+    return List.of();
+  }
+
+  /**
+   * Sets the skipped snapshots aside, and removes leftovers. Call this once the start can no longer
+   * be refused. Without this call, {@link #close} leaves the folder as {@link #open} found it.
+   */
+  default void confirmStart() throws IOException {}
 
   /**
    * Notes that so many writes were applied, which take so many bytes in the log. The store may take

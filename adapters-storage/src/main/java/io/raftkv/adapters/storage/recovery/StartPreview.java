@@ -1,0 +1,73 @@
+package io.raftkv.adapters.storage.recovery;
+
+import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.adapters.storage.segment.SegmentFile;
+import io.raftkv.adapters.storage.segment.SegmentReader;
+import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
+import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
+import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.application.port.log.OfflineMember;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.snapshot.StateCheck;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A check whether the snapshots and the log of a group allow a start. It keeps no keys, and changes
+ * nothing.
+ */
+public final class StartPreview {
+  private static final RecoveryTarget CHECK =
+      new RecoveryTarget() {
+        @Override
+        public SnapshotHeader load(SnapshotFolder snapshots, SnapshotFolder.Stored stored)
+            throws IOException, MalformedSnapshotException, UnreadableBytesException {
+          return snapshots.load(stored, new StateCheck());
+        }
+
+        @Override
+        public void apply(LogEntry entry) {}
+
+        @Override
+        public void segmentRead(SegmentFile segment, SegmentReader.End end) {}
+      };
+
+  private StartPreview() {}
+
+  /** Returns why a standalone server would refuse to start; null if it would start. */
+  public static @Nullable String ofStandalone(Folder log, SnapshotFolder snapshots)
+      throws IOException, UnreadableBytesException {
+    return new Recovery(log, snapshots, CHECK).run() instanceof Recovery.Result.Refused refused
+        ? refused.reason()
+        : null;
+  }
+
+  /** Returns why a member would refuse to start; null if it would start. */
+  public static @Nullable String ofMember(OfflineMember member, SnapshotFolder snapshots)
+      throws IOException, UnreadableBytesException {
+    boolean hasPeers = member.hasPeers();
+    List<SnapshotFolder.Stored> all = snapshots.newestFirst();
+    String damage = "";
+    long covered = -1;
+    for (SnapshotFolder.Stored stored : all) {
+      try {
+        var _ = CHECK.load(snapshots, stored);
+        covered = stored.index();
+        break;
+      } catch (MalformedSnapshotException e) {
+        damage = snapshots.describe(stored) + " is corrupt " + e.getMessage() + "; ";
+      }
+    }
+    long next = covered + 1;
+    long required = hasPeers || damage.isEmpty() ? -1 : all.getFirst().index();
+    return switch (member.read(-1, _ -> {})) {
+      case OfflineMember.Log.Damaged(String what) -> what;
+      case OfflineMember.Log.Sound log
+          when (log.last() >= log.first() && log.first() > next) || log.last() < required ->
+          damage + "some entries are neither in a sound snapshot nor in " + log.folder();
+      case OfflineMember.Log.Sound _, OfflineMember.Log.Missing _ -> member.rejectionReason();
+    };
+  }
+}
