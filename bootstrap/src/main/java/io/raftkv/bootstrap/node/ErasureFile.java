@@ -16,6 +16,8 @@ import org.apache.logging.log4j.Logger;
  * the disk.
  */
 final class ErasureFile {
+  static final String NAME = "last-erasure";
+
   private static final Logger LOG = LogManager.getLogger(ErasureFile.class);
   private static final String PENDING = "pending";
 
@@ -29,7 +31,7 @@ final class ErasureFile {
 
   /** Reads the file, or creates it with a first interval that begins now. */
   ErasureFile(Path dataFolder, Instant now) {
-    file = dataFolder.resolve("last-erasure");
+    file = dataFolder.resolve(NAME);
     last = now;
     if (!Files.exists(file)) {
       write();

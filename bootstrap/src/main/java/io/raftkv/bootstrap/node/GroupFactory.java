@@ -16,6 +16,7 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
+import io.raftkv.adapters.storage.offline.inspect.IncompleteFolder;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
@@ -148,7 +149,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     Path data = configuration.value(Settings.DATA_DIR);
     return !inCluster && Files.exists(MemberSnapshots.memberFile(data))
         ? StartupErrors.ofMember(data)
-        : null;
+        : IncompleteFolder.rejectionReason(
+            data, !inCluster && Files.exists(data.resolve(ErasureFile.NAME)));
   }
 
   /** Creates the group that holds all keys, and the users. */

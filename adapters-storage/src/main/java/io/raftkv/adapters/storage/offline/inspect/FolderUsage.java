@@ -42,13 +42,9 @@ public record FolderUsage(boolean isNew, boolean hadValuesOnDisk, long roomBytes
             .flatMap(folder -> filesBelow(folder.toFile(), DEPTH))
             .distinct()
             .toList();
-    boolean hasRun =
-        entries(log.toFile())
-                .filter(File::isFile)
-                .anyMatch(file -> !file.getName().equals(DataFolderNames.LOCK))
-            || entries(data.toFile()).map(File::getName).anyMatch(FolderUsage::isLeftByRun);
+
     return new FolderUsage(
-        !hasRun,
+        !hasRun(data),
         Files.exists(data.resolve(DataFolderNames.VALUES_ON_DISK))
             || files.stream().map(File::getName).anyMatch(ValueFormat::isValueFile),
         freeBytes(data) + files.stream().mapToLong(File::length).sum());
@@ -65,6 +61,14 @@ public record FolderUsage(boolean isNew, boolean hadValuesOnDisk, long roomBytes
       }
     }
     folder.sync();
+  }
+
+  /** Returns whether the folder has a server's log or a member's identity. */
+  static boolean hasRun(Path data) {
+    return entries(data.resolve(DataFolderNames.LOG).toFile())
+            .filter(File::isFile)
+            .anyMatch(file -> !file.getName().equals(DataFolderNames.LOCK))
+        || entries(data.toFile()).map(File::getName).anyMatch(FolderUsage::isLeftByRun);
   }
 
   /** A recovery keeps the node's identity under a longer name, and a migration keeps the log so. */
