@@ -53,6 +53,9 @@ public final class NodeEncryption {
     folder =
         new FolderEncryption(
             data,
+            configuration.value(Settings.RAFT_ENABLED)
+                ? configuration.value(Settings.NODE_ID)
+                : null,
             (group, cipher) ->
                 new OfflineRaftMember(
                     MemberSnapshots.memberFile(data.resolve(group)),

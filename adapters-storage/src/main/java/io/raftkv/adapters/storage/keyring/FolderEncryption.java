@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.keyring;
 
+import io.raftkv.adapters.storage.cipher.DataKey;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.UnreadableBytesException;
@@ -53,12 +54,17 @@ public final class FolderEncryption {
   /**
    * Touches nothing before {@link #prepare}.
    *
+   * @param nodeId the name of the node in its cluster; null for a standalone server
    * @param masters null if no master key was given
    * @param enabled whether files are to be encrypted; then {@code masters} must not be null
    */
   public FolderEncryption(
-      Path dataFolder, RaftLogs raftLogs, @Nullable MasterKeys masters, boolean enabled) {
-    this(new LocalFiles(dataFolder, raftLogs), masters, enabled);
+      Path dataFolder,
+      @Nullable String nodeId,
+      RaftLogs raftLogs,
+      @Nullable MasterKeys masters,
+      boolean enabled) {
+    this(new LocalFiles(dataFolder, nodeId, raftLogs), masters, enabled);
   }
 
   FolderEncryption(NodeFiles files, @Nullable MasterKeys masters, boolean enabled) {
@@ -80,7 +86,8 @@ public final class FolderEncryption {
 
   /**
    * Opens the keyring, and rewrites the files that lack the current key. Call this before any log
-   * is opened. A crash does no harm: the next call continues the work.
+   * is opened. A crash does no harm: the next call continues the work. Changes nothing if the files
+   * allow no start.
    *
    * @return why the server cannot start, in one line; null if it can
    */
@@ -106,10 +113,21 @@ public final class FolderEncryption {
       opened =
           Keyring.open(
               new KeyringFiles(files.keyring()), found.content(), masters, files.describe());
-      resume(opened, found.defects());
+      opened.fill(keys, false);
+      boolean isRotated = enabled && isRotated(opened);
+      if (!enabled || isRotated || !opened.isComplete() || !found.defects().isEmpty()) {
+        String refusal = files.startRejectionReason(keys);
+        if (refusal != null) {
+          return refusal;
+        }
+        resume(opened, found.defects(), isRotated);
+      }
     } else if (enabled) {
-      // Without keys this changes no data, but finds encrypted files whose keyring is lost.
-      var _ = files.rewrite(DataKeys.none());
+      // This also finds encrypted files whose keyring is lost.
+      String refusal = files.startRejectionReason(DataKeys.none());
+      if (refusal != null) {
+        return refusal;
+      }
       try {
         opened = Keyring.create(new KeyringFiles(files.keyring()), Objects.requireNonNull(masters));
       } catch (IOException e) {
@@ -129,7 +147,16 @@ public final class FolderEncryption {
     return null;
   }
 
-  private void resume(Keyring opened, List<String> defects) throws IOException {
+  private boolean isRotated(Keyring opened) {
+    try {
+      return !opened.isWrappedLike(DataKey.random().wrap(Objects.requireNonNull(masters)));
+    } catch (IOException e) {
+      LOG.warn("the master key cannot be checked for a rotation: {}", e.getMessage());
+      return false;
+    }
+  }
+
+  private void resume(Keyring opened, List<String> defects, boolean isRotated) throws IOException {
     if (!defects.isEmpty()) {
       LOG.warn("{}; writing the keyring again from its other file", String.join(", and ", defects));
       opened.repair();
@@ -139,9 +166,11 @@ public final class FolderEncryption {
       return;
     }
     try {
-      var _ = follow(opened);
+      if (isRotated) {
+        var _ = follow(opened);
+      }
     } catch (IOException e) {
-      LOG.warn("the master key cannot be checked for a rotation: {}", e.getMessage());
+      LOG.warn("the rotation of the master key cannot be followed now: {}", e.getMessage());
     }
   }
 

@@ -86,7 +86,7 @@ final class Keyring {
   MasterKeyChange follow(MasterKeys masters) throws IOException {
     DataKey next = DataKey.random();
     MasterKeys.Wrapped wrapped = next.wrap(masters);
-    if (!content.keys().stream().allMatch(key -> key.masterKey().equals(wrapped.masterKey()))) {
+    if (!isWrappedLike(wrapped)) {
       List<DataKey> all = new ArrayList<>(keys);
       List<MasterKeys.Wrapped> rewrapped = wrapAll(masters);
       all.add(next);
@@ -106,6 +106,11 @@ final class Keyring {
       repair();
     }
     return MasterKeyChange.NONE;
+  }
+
+  /** Returns whether all data keys name the same master key as this one. */
+  boolean isWrappedLike(MasterKeys.Wrapped other) {
+    return content.keys().stream().allMatch(key -> key.masterKey().equals(other.masterKey()));
   }
 
   private boolean decryptsAll(MasterKeys masters) {

@@ -3,9 +3,14 @@ package io.raftkv.adapters.storage.keyring;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
+import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.member.TemporarySnapshots;
+import io.raftkv.adapters.storage.offline.inspect.IncompleteFolder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
+import io.raftkv.adapters.storage.recovery.StartPreview;
+import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.application.port.log.OfflineMember;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -16,7 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link NodeFiles} on the machine's file system. */
-record LocalFiles(Path dataFolder, FolderEncryption.RaftLogs raftLogs) implements NodeFiles {
+record LocalFiles(Path dataFolder, @Nullable String nodeId, FolderEncryption.RaftLogs raftLogs)
+    implements NodeFiles {
   @Override
   public String describe() {
     return dataFolder.toString();
@@ -38,10 +44,61 @@ record LocalFiles(Path dataFolder, FolderEncryption.RaftLogs raftLogs) implement
   }
 
   @Override
+  public @Nullable String startRejectionReason(DataKeys keys)
+      throws IOException, UnreadableBytesException {
+    OfflineMember.Identity identity = raftLogs.of(Path.of(""), keys).identity();
+    if (identity != null && !identity.nodeId().equals(nodeId)) {
+      return dataFolder
+          + " belongs to the node "
+          + identity.nodeId()
+          + "; start it with that raft.node_id, or with another storage.data_dir";
+    }
+    String reason = nodeId == null ? null : MemberSnapshots.standaloneLogReason(dataFolder);
+    for (Path group : groups()) {
+      String ofGroup = rejectionReason(group, keys);
+      if (reason == null && group.equals(dataFolder)) { // the node starts without a damaged shard
+        reason = ofGroup;
+      }
+    }
+    return reason;
+  }
+
+  private @Nullable String rejectionReason(Path group, DataKeys keys)
+      throws IOException, UnreadableBytesException {
+    OfflineMember member = raftLogs.of(dataFolder.relativize(group), keys);
+    SnapshotFolder snapshots =
+        new SnapshotFolder(NioFolder.at(group.resolve(DataFolderNames.SNAPSHOTS), keys));
+    try {
+      if (member.identity() != null) {
+        String reason = StartPreview.ofMember(member, snapshots);
+        return reason == null
+            ? null
+            : reason
+                + "; nothing was changed: bring the files back, replace this node, or restore a backup";
+      }
+      String incomplete = IncompleteFolder.rejectionReason(group, false);
+      return incomplete != null
+          ? incomplete
+          : StartPreview.ofStandalone(
+              NioFolder.at(group.resolve(DataFolderNames.LOG), keys), snapshots);
+    } catch (IOException e) {
+      if (group.equals(dataFolder)) {
+        throw e;
+      }
+      return group + " cannot be read: " + e.getMessage();
+    }
+  }
+
+  @Override
   public List<String> rewrite(DataKeys keys) throws IOException, UnreadableBytesException {
     TemporarySnapshots.removeLeftovers(dataFolder);
     List<String> left = new ArrayList<>();
     for (Path group : groups()) {
+      String refused = group.equals(dataFolder) ? null : rejectionReason(group, keys);
+      if (refused != null) {
+        left.add(refused);
+        continue;
+      }
       left.addAll(
           GroupRewrite.run(
               NioFolder.at(group.resolve(DataFolderNames.LOG), keys),

@@ -23,6 +23,14 @@ interface NodeFiles {
   @Nullable Closeable lock() throws IOException;
 
   /**
+   * Returns why the node would refuse to start with its files; null if it would start. Changes
+   * nothing.
+   *
+   * @throws UnreadableBytesException if any group needs a key that is missing
+   */
+  @Nullable String startRejectionReason(DataKeys keys) throws IOException, UnreadableBytesException;
+
+  /**
    * Writes all files again that lack the current key.
    *
    * @return a line for each file that had to stay as it is

@@ -99,6 +99,19 @@ public final class MemberSnapshots implements SnapshotStore {
     return dataFolder.resolve(DataFolderNames.MEMBER);
   }
 
+  /**
+   * Returns why a member cannot use the locked folder of a standalone server; null for any other
+   * folder.
+   */
+  public static @Nullable String standaloneLogReason(Path dataFolder) throws IOException {
+    return NioFolder.existing(dataFolder.resolve(DataFolderNames.LOG)).list().stream()
+            .allMatch(DataFolderNames.LOCK::equals)
+        ? null
+        : dataFolder
+            + " holds the log of a standalone server; make it ready for a cluster with: raftkv migrate "
+            + dataFolder;
+  }
+
   @Override
   public Opened open(ReplicatedState state, LogPrefix entries, Listener listener)
       throws IOException {
@@ -109,12 +122,9 @@ public final class MemberSnapshots implements SnapshotStore {
     }
     boolean opened = false;
     try {
-      if (!log.list().stream().allMatch(DataFolderNames.LOCK::equals)) {
-        return new Opened.Refused(
-            dataFolder
-                + " holds the log of a standalone server; make it ready for a cluster with: raftkv"
-                + " migrate "
-                + dataFolder);
+      String standalone = standaloneLogReason(dataFolder);
+      if (standalone != null) {
+        return new Opened.Refused(standalone);
       }
       SnapshotFolder folder =
           new SnapshotFolder(

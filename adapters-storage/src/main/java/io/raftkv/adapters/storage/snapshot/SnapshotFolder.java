@@ -537,7 +537,9 @@ public final class SnapshotFolder {
 
   /**
    * Writes each snapshot and value file again that lacks the current key of the folder, also
-   * snapshots that were set aside. Nobody else may use the folder meanwhile.
+   * snapshots that were set aside. Nobody else may use the folder meanwhile. The caller has checked
+   * that the group can start, since only its log can replace the unlisted values, which are
+   * removed.
    *
    * @return a line for each file that is damaged, and stays as it is
    */

@@ -12,8 +12,10 @@ import io.raftkv.adapters.storage.cipher.DataKey;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
+import io.raftkv.adapters.storage.recovery.StartPreview;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.segment.SegmentRewrite;
+import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.wal.SampleLog;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.UnreadableBytesException;
@@ -64,6 +66,14 @@ final class FolderEncryptionTest {
     @Override
     public @Nullable Closeable lock() throws IOException {
       return disk.folder("wal").tryLock("LOCK");
+    }
+
+    @Override
+    public @Nullable String startRejectionReason(DataKeys keys)
+        throws IOException, UnreadableBytesException {
+      disk.keys(keys);
+      return StartPreview.ofStandalone(
+          disk.folder("wal"), new SnapshotFolder(disk.folder("snapshots")));
     }
 
     @Override
@@ -276,6 +286,45 @@ final class FolderEncryptionTest {
       }
     }
     assertTrue(operations > 50, "only " + operations + " operations");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Change.class)
+  void aStartWithMissingOrDamagedFilesLosesNothingOrChangesNothing(Change change)
+      throws IOException {
+    if (change != Change.ON) {
+      var _ = started(masters, true);
+      masters.rotate();
+    }
+    Map<String, ByteBuffer> sound = files();
+    List<String> names =
+        sound.keySet().stream().filter(name -> name.matches(".*\\.(log|rkv|copy)")).toList();
+    int refusals = 0;
+    for (int seed = 0; seed < 40; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      Map<String, ByteBuffer> broken = new TreeMap<>(sound);
+      broken.put("snapshots/values-00000000000000000001.val", ByteBuffer.allocate(100));
+      for (int i = 0; i <= seed % 3; i++) {
+        String name = names.get(random.nextInt(names.size()));
+        byte[] bytes = bytes(sound, name).clone();
+        int at = random.nextInt(bytes.length);
+        bytes[at] ^= 1;
+        switch (random.nextInt(3)) {
+          case 0 -> broken.remove(name);
+          case 1 -> broken.put(name, ByteBuffer.wrap(Arrays.copyOf(bytes, at)));
+          default -> broken.put(name, ByteBuffer.wrap(bytes));
+        }
+      }
+      restore(broken);
+      SampleLog.Start start = start(encryption(masters, change != Change.OFF));
+      if (start instanceof SampleLog.Start.Refused) {
+        refusals++;
+        assertEquals(broken, files(), "seed " + seed);
+      } else {
+        assertEquals(expected, start, "seed " + seed);
+      }
+    }
+    assertTrue(refusals > 5 && refusals < 35, refusals + " refusals");
   }
 
   @Test
