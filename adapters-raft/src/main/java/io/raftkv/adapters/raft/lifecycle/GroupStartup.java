@@ -67,8 +67,14 @@ public final class GroupStartup {
 
   private LogStart openKnown(ReplicaPorts ports, SnapshotStore.Listener listener)
       throws IOException, NewerFormatException {
+    Member stored = identity.read();
+    if (stored != null && ConfigurationFile.hasPeers(options.logFolder(stored.clusterId()))) {
+      ports.snapshots().allowMissingValues();
+    }
     AppliedState snapshot;
-    switch (ports.snapshots().open(ports.state(), earlierEntries(ports.codec()), listener)) {
+    switch (ports
+        .snapshots()
+        .open(ports.state(), earlierEntries(stored, ports.codec()), listener)) {
       case SnapshotStore.Opened.Refused(String reason) -> {
         return new LogStart.Refused(reason);
       }
@@ -134,8 +140,7 @@ public final class GroupStartup {
     };
   }
 
-  private LogPrefix earlierEntries(BatchCodec codec) throws IOException, NewerFormatException {
-    Member known = identity.read();
+  private LogPrefix earlierEntries(@Nullable Member known, BatchCodec codec) {
     return known == null
         ? LogPrefix.NONE
         : new RatisLogPrefix(options.logFolder(known.clusterId()), codec, options.cipher());

@@ -68,6 +68,7 @@ public final class MemberSnapshots implements SnapshotStore {
   private volatile @Nullable AppliedState newest;
   private volatile long oldest = NONE;
   private volatile boolean isConfirmed;
+  private volatile boolean allowsMissingValues;
 
   /** Only the thread that starts the group uses this map. */
   private final Map<SnapshotFolder.Stored, Skipped> skipped = new LinkedHashMap<>();
@@ -190,6 +191,13 @@ public final class MemberSnapshots implements SnapshotStore {
       return;
     }
     long last = stored.getFirst().index();
+    if (allowsMissingValues && values.keepsHistory()) {
+      long complete = folder.newestWithAllValueFiles();
+      // The node's own log is the safer source, since the other members may lack the same file.
+      if (complete < last && !entries.reachBackTo(complete + 1, last, Long.MAX_VALUE)) {
+        values.acceptIncompleteFiles();
+      }
+    }
     // Only a snapshot that holds its values needs room for them before the start is confirmed.
     if (folder.lacksRoomForValues()
         && !values.hasFullFiles()
@@ -223,6 +231,11 @@ public final class MemberSnapshots implements SnapshotStore {
       }
     }
     return null;
+  }
+
+  @Override
+  public void allowMissingValues() {
+    allowsMissingValues = true;
   }
 
   @Override

@@ -53,7 +53,8 @@ public final class StartPreview {
     long covered = -1;
     for (SnapshotFolder.Stored stored : all) {
       try {
-        var _ = CHECK.load(snapshots, stored);
+        // Other members replace missing value files.
+        var _ = hasPeers ? snapshots.verify(stored) : CHECK.load(snapshots, stored);
         covered = stored.index();
         break;
       } catch (MalformedSnapshotException e) {

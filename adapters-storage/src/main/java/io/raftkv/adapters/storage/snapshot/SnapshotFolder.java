@@ -364,6 +364,22 @@ public final class SnapshotFolder {
     }
   }
 
+  /**
+   * Returns the index of the newest snapshot whose value files are all complete; -1 if there is
+   * none.
+   */
+  public long newestWithAllValueFiles() throws IOException {
+    for (Stored stored : newestFirst()) {
+      try {
+        var _ = valuesIn(valueFiles(stored));
+        return stored.index();
+      } catch (MalformedBytesException reportedByItsLoad) {
+        // An older snapshot may need other files.
+      }
+    }
+    return -1;
+  }
+
   /** Returns the value log of the running group. */
   GroupValues values() {
     return values;

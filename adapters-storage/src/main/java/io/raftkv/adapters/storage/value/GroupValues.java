@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
@@ -39,6 +40,7 @@ public final class GroupValues implements ValueLog {
   private volatile @Nullable GroupRepair repair;
 
   private volatile long adoptedIndex = -1; // of the last snapshot from another node
+  private volatile Set<Long> incomplete = Set.of(); // the numbers of accepted files
   private long addedAtCollection; // only used by the thread of the snapshots
 
   private record Parts(ValueFiles files, ValueQueue queue, ValueCollector collector) {}
@@ -65,6 +67,19 @@ public final class GroupValues implements ValueLog {
             files, new ValueQueue(files, environment), new ValueCollector(files, environment));
   }
 
+  /**
+   * Lets snapshots load although some of their files are missing or too short. Their values count
+   * as damaged.
+   */
+  public void acceptIncompleteFiles() {
+    incomplete = parts().files().acceptIncomplete();
+    incomplete.forEach(
+        number ->
+            LOG.error(
+                "{} is missing or too short; its values are fetched from other members",
+                ValueFormat.name(number)));
+  }
+
   @Override
   public void repairFrom(
       ValueReplicas replicas, StateMachine state, BooleanSupplier replaceSnapshots) {
@@ -81,6 +96,16 @@ public final class GroupValues implements ValueLog {
       GroupRepair created = creates.apply(parts().files());
       repair = created;
       environment.repairer().add(created);
+    }
+    if (!incomplete.isEmpty()) { // the scrub may take hours to reach these files
+      var _ =
+          state.forEachStored(
+              value -> {
+                if (value.location() instanceof ValuePlace place
+                    && incomplete.contains(place.file())) {
+                  place.reportDamage();
+                }
+              });
     }
   }
 
@@ -180,7 +205,7 @@ public final class GroupValues implements ValueLog {
    */
   public ListedValues listed(Folder folder, List<FileExtent> extents)
       throws IOException, MalformedBytesException {
-    return new ListedValues(folder, extents, environment);
+    return new ListedValues(folder, extents, incomplete, environment);
   }
 
   /** Returns new files for the values in another node's snapshot. */

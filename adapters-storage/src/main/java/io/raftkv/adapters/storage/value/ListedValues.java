@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The values in the files that one snapshot lists. For one thread; the values are thread-safe. */
 public final class ListedValues {
@@ -20,12 +21,19 @@ public final class ListedValues {
   /**
    * Finds the files.
    *
-   * @throws MalformedBytesException if a file is missing or too short
+   * @param incomplete the numbers of the files that may be missing or too short
+   * @throws MalformedBytesException if another file is missing or too short
    */
-  public ListedValues(Folder folder, List<FileExtent> extents, ValueEnvironment environment)
+  ListedValues(
+      Folder folder, List<FileExtent> extents, Set<Long> incomplete, ValueEnvironment environment)
       throws IOException, MalformedBytesException {
     this.environment = environment;
     for (FileExtent extent : extents) {
+      files.put(
+          extent.number(), new Listed(extent, new ValueFile(folder, extent.number(), environment)));
+      if (incomplete.contains(extent.number())) {
+        continue;
+      }
       try (DiskFile file = folder.openToRead(extent.name())) {
         if (file.size() < extent.bytes()) {
           throw new MalformedBytesException(
@@ -39,8 +47,6 @@ public final class ListedValues {
       } catch (NoSuchFileException e) {
         throw new MalformedBytesException("its value file " + extent.name() + " is missing");
       }
-      files.put(
-          extent.number(), new Listed(extent, new ValueFile(folder, extent.number(), environment)));
     }
   }
 

@@ -53,6 +53,7 @@ final class ValueFiles {
   private final Set<Long> damaged = new HashSet<>();
   private final Set<Long> marked = new HashSet<>(); // to be emptied if they have any garbage
   private final Set<Long> unerased = new HashSet<>(); // may have garbage from before the marking
+  private final Map<Long, Integer> incomplete = new TreeMap<>(); // with their listed lengths
   private long nextNumber; // drawn for a file that could not be created yet; else 0
   private @Nullable ValueFile newest;
   private @Nullable DiskFile open; // the newest file
@@ -87,12 +88,26 @@ final class ValueFiles {
         }
       }
     }
+    incomplete.putAll(needed);
+    incomplete.entrySet().removeAll(inUse.entrySet());
   }
 
   private ValueFiles(Folder folder, ValueEnvironment environment, AtomicLong lastNumber) {
     this.folder = folder;
     this.environment = environment;
     this.lastNumber = lastNumber;
+  }
+
+  /**
+   * Treats the listed files that were missing or too short at the start as damaged files, and
+   * returns their numbers.
+   */
+  synchronized Set<Long> acceptIncomplete() {
+    incomplete.forEach(
+        (number, bytes) -> environment.fileBytes.addAndGet(bytes - inUse.getOrDefault(number, 0)));
+    inUse.putAll(incomplete);
+    damaged.addAll(incomplete.keySet());
+    return Set.copyOf(incomplete.keySet());
   }
 
   /** Returns an empty set of files in the same folder, for {@link #takeOver}. */
@@ -374,7 +389,7 @@ final class ValueFiles {
   /** Cuts off what earlier processes have written after their last snapshots. */
   synchronized void cutUnlisted() throws IOException {
     for (FileExtent extent : sealed()) {
-      if (!created.contains(extent.number())) {
+      if (!created.contains(extent.number()) && !incomplete.containsKey(extent.number())) {
         try (DiskFile file = folder.open(extent.name())) {
           if (file.size() > extent.bytes()) {
             file.truncate(extent.bytes());

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.value.GroupValues;
+import io.raftkv.adapters.storage.value.ValueEnvironment;
+import io.raftkv.adapters.storage.value.ValueOptions;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.port.MalformedBytesException;
@@ -18,6 +21,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
@@ -39,6 +43,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class MemberSnapshotsTest {
   private static final SnapshotObserver NO_OBSERVER =
@@ -233,5 +239,45 @@ final class MemberSnapshotsTest {
     put(1, 1);
     snapshots.close();
     assertEquals(new SnapshotReply.Refused(Refusal.SHUTTING_DOWN), request());
+  }
+
+  private SnapshotStore.Opened reopenWithValues(ValueEnvironment environment, boolean hasPeers)
+      throws IOException {
+    snapshots.close();
+    GroupValues values = new GroupValues(environment);
+    machine =
+        new StateMachine(
+            new Retention(10, 1 << 20), RequestLimits.STANDARD, values, ChangeListener.NONE);
+    values.repairFrom((_, _, _) -> Value.of("v"), machine, () -> true);
+    snapshots = new MemberSnapshots(folder, DataKeys.none(), values, 1_000, NO_OBSERVER);
+    if (hasPeers) {
+      snapshots.allowMissingValues();
+    }
+    return open();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMissingOrShortValueFileIsReplacedFromOtherMembers(boolean isMissing) throws IOException {
+    var environment =
+        new ValueEnvironment(new ValueOptions(1, 1_000, 1, 1 << 20, 0), Runnable::run);
+    reopenWithValues(environment, false);
+    putAndTakeSnapshot(1, 1);
+    AppliedState second = putAndTakeSnapshot(1, 2);
+    Files.writeString(MemberSnapshots.memberFile(folder), "of a member");
+    Path file =
+        Files.write(folder.resolve("snapshots/values-00000000000000000001.val"), new byte[9]);
+    if (isMissing) {
+      Files.delete(file);
+    }
+
+    assertEquals(new SnapshotStore.Opened.Loaded(null), reopenWithValues(environment, false));
+    assertEquals(new SnapshotStore.Opened.Loaded(second), reopenWithValues(environment, true));
+    snapshots.confirmStart();
+    putAndTakeSnapshot(1, 3); // still lists the file
+    environment.repairer().tick(0);
+    AppliedState repaired = putAndTakeSnapshot(1, 4);
+    assertEquals(new SnapshotStore.Opened.Loaded(repaired), reopenWithValues(environment, false));
+    assertEquals(Value.of("v"), machine.valueOf(Key.of("k1"), 1));
   }
 }

@@ -55,6 +55,9 @@ public interface SnapshotStore {
    */
   Opened open(ReplicatedState state, LogPrefix log, Listener listener) throws IOException;
 
+  /** Lets {@link #open} accept missing value files, since other members have their values. */
+  default void allowMissingValues() {}
+
   /**
    * A snapshot that {@link #open} could not load.
    *

@@ -5,6 +5,7 @@ import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
+import io.raftkv.adapters.storage.recovery.StartPreview;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.OfflineMember;
@@ -98,7 +99,11 @@ public final class MemberVerifier {
     String wrong = damageIn(log);
     if (wrong != null) {
       damage.add(wrong);
-      refusal = refusal == null ? wrong : refusal;
+      if (member.hasPeers() && StartPreview.ofMember(member, stored) == null) {
+        covered = stored.newestFirst().getFirst().index(); // other members replace its value files
+      } else if (refusal == null) {
+        refusal = wrong;
+      }
     }
     if (log instanceof OfflineMember.Log.Sound sound && sound.hasLostItsEnd(covered)) {
       damage.add(
