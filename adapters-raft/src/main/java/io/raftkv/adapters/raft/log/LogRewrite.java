@@ -96,6 +96,14 @@ public final class LogRewrite {
     }
     try {
       write(entries, damaged instanceof LogScan.Result.Torn torn ? torn : null);
+      List<LogEntryProto> written = new ArrayList<>();
+      var _ =
+          LogScan.read(
+              new LogSegment(temporary, segment.first(), segment.last(), segment.open()),
+              written::add);
+      if (!written.equals(entries)) {
+        throw new IOException(temporary + " holds other entries than were written");
+      }
       Files.move(temporary, segment.file(), StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(temporary);

@@ -124,6 +124,21 @@ public final class SegmentRewrite {
       throw new IOException("a segment in " + folder.describe("") + " would grow beyond 2 GiB");
     }
     file.write(RecordFormat.segmentHeader(size, RecordFormat.firstIndex(old), salt), 0);
+    file.sync();
+    readBack();
+  }
+
+  private void readBack() throws IOException {
+    SegmentFile written = new SegmentFile(TEMPORARY, RecordFormat.firstIndex(old));
+    boolean isOpen = !(end instanceof SegmentReader.End.Sealed);
+    try {
+      if (new SegmentReader(folder, written, isOpen, end.nextIndex() - 1).read((_, _, _) -> {})
+          instanceof SegmentReader.End.Corrupt corrupt) {
+        throw new IOException(corrupt.reason());
+      }
+    } catch (UnreadableBytesException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   private byte[] record(int at, int salt) throws IOException {

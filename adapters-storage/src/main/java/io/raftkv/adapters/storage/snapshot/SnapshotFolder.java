@@ -40,6 +40,8 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** The folder of a node's snapshots. For one thread at a time. */
@@ -447,7 +449,17 @@ public final class SnapshotFolder {
         new SnapshotHeader(image.view(), nowMillis).asRestored(),
         List.of(),
         List.of(),
-        beforeNamed);
+        () -> {
+          // The seed may replace the only snapshot of the same entry.
+          long index = image.view().appliedIndex();
+          Stored unnamed = new Stored(name(index) + TEMPORARY, index);
+          try {
+            var _ = verify(unnamed);
+          } catch (MalformedBytesException e) {
+            throw notReadBack(unnamed.name(), e);
+          }
+          beforeNamed.run();
+        });
   }
 
   private Written write(
@@ -563,7 +575,7 @@ public final class SnapshotFolder {
     List<String> damaged = new ArrayList<>();
     for (String name : folder.list()) {
       if ((isSnapshot(name) || isSetAside(name)) && !isCurrent(name)) {
-        try (InputStream in = read(name)) {
+        try (var in = new CheckedInputStream(read(name), new CRC32C())) {
           AtomicReplace.write(
               folder,
               name,
@@ -572,6 +584,8 @@ public final class SnapshotFolder {
                 try (OutputStream out = writing(file)) {
                   in.transferTo(out);
                 }
+                file.sync();
+                checkRewritten(in.getChecksum().getValue());
               });
         } catch (DamagedFileException e) {
           if (isSnapshot(name)) {
@@ -586,6 +600,23 @@ public final class SnapshotFolder {
     }
     rewriteValues(damaged);
     return damaged;
+  }
+
+  private void checkRewritten(long checksum) throws IOException {
+    try (var in = new CheckedInputStream(read(REWRITTEN), new CRC32C())) {
+      in.transferTo(OutputStream.nullOutputStream());
+      if (in.getChecksum().getValue() != checksum) {
+        throw new IOException(folder.describe(REWRITTEN) + " holds other bytes than were written");
+      }
+    } catch (MissingKeyException | DamagedFileException e) {
+      throw notReadBack(REWRITTEN, e);
+    }
+  }
+
+  private IOException notReadBack(String name, Exception cause) {
+    return new IOException(
+        folder.describe(name) + " was written and cannot be read again: " + cause.getMessage(),
+        cause);
   }
 
   /** Rewrites the value files that the snapshots list, and removes the others. */

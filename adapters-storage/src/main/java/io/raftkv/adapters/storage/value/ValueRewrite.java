@@ -32,7 +32,20 @@ public final class ValueRewrite {
     ValueRewrite rewrite = new ValueRewrite(folder, extent);
     try (DiskFile from = folder.openToRead(extent.name())) {
       if (!rewrite.isCurrent(from)) {
-        AtomicReplace.write(folder, extent.name(), temporary, to -> rewrite.copy(from, to));
+        AtomicReplace.write(
+            folder,
+            extent.name(),
+            temporary,
+            to -> {
+              rewrite.copy(from, to);
+              to.sync();
+              try (DiskFile written = folder.openToRead(temporary)) {
+                if (!rewrite.isCurrent(written)) {
+                  throw new IOException(
+                      folder.describe(temporary) + " holds other bytes than were written");
+                }
+              }
+            });
       }
       return null;
     } catch (NoSuchFileException e) {
