@@ -13,6 +13,7 @@ import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.OfflineMember;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.standby.StandbyState;
 import java.io.Closeable;
 import java.io.IOException;
@@ -136,6 +137,8 @@ public final class QuorumRecovery {
           ? new Result.Refused(
               dataFolder + " is in use by a running server; stop that first: kill -TERM, and wait")
           : node.run(identity, dryRun, progress);
+    } catch (UnreadableValueException e) {
+      return refused(e.getMessage() + ": recover another node of the cluster, or restore a backup");
     }
   }
 
@@ -177,6 +180,7 @@ public final class QuorumRecovery {
           notes.add(
               "this was a standby or demoted; the recovered store takes writes, so demote the other site");
         }
+        state.readValues();
         Report report =
             new Report(
                 identity,
@@ -248,14 +252,17 @@ public final class QuorumRecovery {
   private Kept writeSeed() throws IOException {
     SnapshotFolder snapshots =
         new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys));
-    for (SnapshotFolder.Stored damaged : bad) {
-      snapshots.setAside(damaged);
-    }
     snapshots.removeUnfinished();
+    SnapshotFolder.Step setAside =
+        () -> {
+          for (SnapshotFolder.Stored damaged : bad) {
+            snapshots.setAside(damaged);
+          }
+          var _ = member.setLogAside();
+        };
     SnapshotFolder.Stored stored =
         state.write(
-            snapshots,
-            (image, nowMillis) -> snapshots.writeSeed(image, nowMillis, member::setLogAside));
+            snapshots, (image, nowMillis) -> snapshots.writeSeed(image, nowMillis, setAside));
     return new Kept(snapshots.describe(stored), member.setLogAside(), member.setIdentityAside());
   }
 }

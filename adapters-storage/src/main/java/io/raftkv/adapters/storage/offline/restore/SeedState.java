@@ -63,6 +63,19 @@ final class SeedState implements Closeable {
     return machine.authState();
   }
 
+  /**
+   * Reads all current values, and fails with an {@code UnreadableValueException} if one is damaged.
+   */
+  void readValues() {
+    try (StateImage image = machine.image()) {
+      image.scan(
+          entry -> {
+            var _ = entry.versioned().value().unsafeArray();
+            return true;
+          });
+    }
+  }
+
   /** A way to write the state as a snapshot. */
   interface ImageWriter {
     SnapshotFolder.Written write(StateImage image, long nowMillis) throws IOException;

@@ -30,7 +30,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -277,5 +279,22 @@ final class QuorumRecoveryTest {
   void aDemotedStoreGetsAWarning() throws IOException {
     snapshotAfter(new StandbyCommand.Demote(5));
     assertTrue(recovered(true).report().notes().getFirst().contains("demote the other site"));
+  }
+
+  @Test
+  void aDamagedValueRefusesTheRecovery() throws Exception {
+    Path kept = Path.of(Objects.requireNonNull(getClass().getResource("/snapshot-11")).toURI());
+    try (Stream<Path> files = Files.list(kept)) {
+      for (Path file : files.toList()) {
+        byte[] bytes = Files.readAllBytes(file);
+        String name = file.getFileName().toString();
+        Files.write(
+            data.resolve("snapshots").resolve(name),
+            name.endsWith(".val") ? new byte[bytes.length] : bytes);
+      }
+    }
+    node.last = 0;
+    String reason = refused();
+    assertTrue(reason.contains(".val cannot be read"), reason);
   }
 }
