@@ -11,6 +11,7 @@ import io.raftkv.adapters.raft.log.VoteLimit;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.membership.MembershipChanger;
 import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.network.PeerShardTransport;
 import io.raftkv.adapters.raft.peer.SnapshotTransfers;
 import io.raftkv.adapters.raft.read.LeaderConfirmation;
@@ -18,6 +19,7 @@ import io.raftkv.adapters.raft.read.LeaseRenewalForwarder;
 import io.raftkv.adapters.raft.read.ValueExchange;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
+import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.port.log.SnapshotStore;
@@ -91,6 +93,23 @@ final class PeerRequestHandler implements PeerHandler {
 
   @Override
   public CompletableFuture<PeerMessage> handle(PeerMessage request) {
+    return handle(request, Caller.UNKNOWN);
+  }
+
+  @Override
+  public CompletableFuture<PeerMessage> handle(PeerMessage request, Caller caller) {
+    return switch (request) {
+      case PeerMessage.Report(PeerStatus report) -> completed(gossip.handleReport(report, caller));
+      case PeerMessage.Prepare join ->
+          inBackground(() -> new PeerMessage.Prepared(joinHandler.prepare(join, caller)));
+      case PeerMessage.ShardCall _ when caller.isForeign() ->
+          completed(PeerShardTransport.noReplica());
+      default ->
+          caller.isForeign() ? completed(new PeerMessage.NotLeader()) : handleOfMember(request);
+    };
+  }
+
+  private CompletableFuture<PeerMessage> handleOfMember(PeerMessage request) {
     return switch (request) {
       case PeerMessage.TermRequest(UUID clusterId) ->
           completed(new PeerMessage.Term(term(clusterId)));
@@ -104,9 +123,6 @@ final class PeerRequestHandler implements PeerHandler {
           isOurCluster(clusterId)
               ? router.appendForwarded(batch.buffer(), traces)
               : completed(new PeerMessage.NotLeader());
-      case PeerMessage.Report(var report) -> completed(gossip.handleReport(report));
-      case PeerMessage.Prepare prepare ->
-          inBackground(() -> new PeerMessage.Prepared(joinHandler.prepare(prepare)));
       case PeerMessage.Change(UUID clusterId, var kind, String nodeId, String address) ->
           isOurCluster(clusterId)
               ? inBackground(

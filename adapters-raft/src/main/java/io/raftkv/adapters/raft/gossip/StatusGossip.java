@@ -12,8 +12,10 @@ import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.network.RemovalCheck;
 import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import io.raftkv.application.api.Refusal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,6 +65,9 @@ public final class StatusGossip {
    * The last rejection reason that was logged for each node, so that it is not logged every second.
    */
   private final Map<String, String> rejectionReasons = new ConcurrentHashMap<>();
+
+  /** The members at whose addresses a node of another cluster answers under the same name. */
+  private final Set<String> foreign = ConcurrentHashMap.newKeySet();
 
   /** The nodes that did not respond when they were last asked. */
   private final UnreachablePeers unreachable = new UnreachablePeers(System::nanoTime);
@@ -122,7 +127,8 @@ public final class StatusGossip {
   /**
    * Asks the node for its report.
    *
-   * @return completes with the report, or with null if the node does not answer
+   * @return completes with the report, or with null if the node does not answer, or belongs to
+   *     another cluster
    */
   public CompletableFuture<@Nullable PeerStatus> poll(String nodeId, String address) {
     return handleReply(
@@ -194,6 +200,12 @@ public final class StatusGossip {
             if (unreachable.end(nodeId)) {
               LOG.info("the node {} answers again", nodeId);
             }
+            if (isOfOtherCluster(rejectionReason)) {
+              handleRejection(nodeId, rejectionReason);
+              noteForeign(nodeId, report);
+              return null;
+            }
+            foreign.remove(nodeId);
             if (hasLostData(report)) {
               logLostData(report);
             } else {
@@ -218,8 +230,22 @@ public final class StatusGossip {
         });
   }
 
+  /** Stops serving, and changes no file, once most of the members belong to another cluster. */
+  private void noteForeign(String nodeId, PeerStatus report) {
+    if (identity.isInFirstGroup() && report.nodeId().equals(nodeId) && report.joined()) {
+      foreign.add(nodeId);
+      Members members = current.members();
+      if (members.index() >= 0 && members.isQuorum(foreign::contains)) {
+        serving.stop(
+            Refusal.REMOVED,
+            "most of its members belong to another cluster now; to let it join that cluster,"
+                + " move its folders away and start it with raft.join_addr");
+      }
+    }
+  }
+
   /** Processes the report of another node, and returns this node's report. */
-  public PeerMessage handleReport(PeerStatus report) {
+  public PeerMessage handleReport(PeerStatus report, Caller caller) {
     reports.reachability().called(report.nodeId());
     if (isExpectedBy(report)) {
       threads.work(this::abandonOwnCluster);
@@ -227,11 +253,24 @@ public final class StatusGossip {
     if (identity.member() == null && isExpectedByUnlisted(report)) {
       joinState.setExpectedBy(report.nodeId());
     }
-    String rejectionReason = rejectionReasonFor(report);
+    String rejectionReason = rejectionReasonFor(report, caller);
     if (rejectionReason.isEmpty()) {
+      if (!caller.mayGetVote() && identity.isInFirstGroup()) {
+        introduceTo(others().getOrDefault(report.nodeId(), report.address()));
+      }
       process(report);
     }
     return new PeerMessage.ReportReply(ownReport(), rejectionReason);
+  }
+
+  /**
+   * Calls a node that has just started, so that its first election need not wait for the next poll.
+   */
+  private void introduceTo(String address) {
+    UUID clusterId = identity.clusterId();
+    if (clusterId != null) {
+      var _ = peers.call(address, new PeerMessage.TermRequest(clusterId), PeerCalls.SHORT_TIMEOUT);
+    }
   }
 
   private void process(PeerStatus report) {
@@ -296,7 +335,7 @@ public final class StatusGossip {
   }
 
   /** Returns why the node that sent the report is not accepted; empty if it is. */
-  private String rejectionReasonFor(PeerStatus report) {
+  private String rejectionReasonFor(PeerStatus report, Caller caller) {
     Member member = identity.member();
     if (member == null || report.clusterId() == null) {
       return "";
@@ -309,6 +348,16 @@ public final class StatusGossip {
           + identity.address()
           + " belongs to another cluster (raft.initial_cluster must be the same on all nodes,"
           + " and their data must belong to the same cluster)";
+    }
+    if (caller.isForeign()) {
+      return OTHER_CLUSTER
+          + ": the node "
+          + identity.nodeId()
+          + " at "
+          + identity.address()
+          + " belongs to another cluster with the same members: one of the two nodes was restored,"
+          + " recovered or emptied without the other; decide whose data count, and let the other"
+          + " node join with empty folders (raft.join_addr)";
     }
     if (hasLostData(report)) {
       return LOST_DATA

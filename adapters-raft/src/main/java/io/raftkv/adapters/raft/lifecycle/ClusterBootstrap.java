@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -209,7 +211,11 @@ public final class ClusterBootstrap {
       if (others.silent().isEmpty()) {
         LOG.info(
             "creating a cluster with the data of {}", String.join(", ", withSameData.keySet()));
-        var _ = supervisor.create(self, withSameData);
+        Set<String> empty = new HashSet<>(members.keySet());
+        empty.removeAll(withSameData.keySet());
+        var _ =
+            supervisor.create(
+                self.withTimeline(self.timeline().createdWithout(empty)), withSameData);
         return null;
       }
       LOG.warn(

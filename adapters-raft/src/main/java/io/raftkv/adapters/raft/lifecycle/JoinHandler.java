@@ -4,8 +4,11 @@ import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.member.Timeline;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import java.io.IOException;
 import java.util.Map;
 import java.util.UUID;
@@ -36,7 +39,7 @@ public final class JoinHandler {
    * Creates the log of the asking leader's cluster, which is empty until the leader adds this node.
    * Returns why this node cannot join, or an empty text if it is ready. Blocks.
    */
-  public synchronized String prepare(PeerMessage.Prepare request) {
+  public synchronized String prepare(PeerMessage.Prepare request, Caller leader) {
     UUID clusterId = request.clusterId();
     if (!request.nodeId().equals(identity.nodeId())) {
       return "this node is " + identity.nodeId() + ", not " + request.nodeId();
@@ -48,19 +51,20 @@ public final class JoinHandler {
           + " members";
     }
     Member member = identity.member();
-    if (member != null) {
-      return rejectionReasonFor(member, clusterId);
-    }
-    if (current.get() == null || !(joinState.mode() instanceof StartMode.Join)) {
+    if (member == null
+        && (current.get() == null || !(joinState.mode() instanceof StartMode.Join))) {
       return "it was not started to join a cluster (raft.join_addr)";
     }
     try {
+      if (member != null) {
+        return prepareMember(member, clusterId, leader);
+      }
       Member admitted =
           Member.create(
               identity.nodeId(),
               clusterId,
               identity.incarnation().admittedAt(request.configurationIndex()));
-      if (!supervisor.create(admitted, Map.of())) {
+      if (!supervisor.create(inTimelineOf(leader, admitted), Map.of())) {
         return "it has just created a cluster of its own; ask again";
       }
       LOG.info("ready to join the cluster {}; waiting until its leader adds this node", clusterId);
@@ -74,12 +78,24 @@ public final class JoinHandler {
     }
   }
 
-  private static String rejectionReasonFor(Member member, UUID clusterId) {
-    if (!member.clusterId().equals(clusterId)) {
+  private Member inTimelineOf(Caller leader, Member member) {
+    Timeline timeline = leader.timeline();
+    return timeline != null && identity.isInFirstGroup() ? member.withTimeline(timeline) : member;
+  }
+
+  private String prepareMember(Member member, UUID clusterId, Caller leader) throws IOException {
+    // A node that was started as an initial member has no history until it gets an entry.
+    ReplicaInfo info = current.info();
+    boolean mayHaveHistory = info == null || info.members().index() >= 0;
+    if (!member.clusterId().equals(clusterId) || (leader.isForeign() && mayHaveHistory)) {
       return "its data belong to another cluster; move its folders away to let it join this one";
     }
-    return member.removed()
-        ? "it was removed from this cluster; move its folders away to let it join again"
-        : "";
+    if (member.removed()) {
+      return "it was removed from this cluster; move its folders away to let it join again";
+    }
+    if (leader.isForeign()) {
+      identity.change(known -> inTimelineOf(leader, known));
+    }
+    return "";
   }
 }

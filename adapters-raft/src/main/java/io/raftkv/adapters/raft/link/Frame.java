@@ -22,7 +22,10 @@ public final class Frame {
   /** The kind of a frame that says as text why there is no response. */
   static final byte ERROR = 2;
 
-  /** The kind of a request that tests the connection. */
+  /**
+   * The kind of a request that tests the connection. Its payload, if any, is the caller's
+   * introduction, which holds for all later requests. Earlier versions ignore the payload.
+   */
   static final byte PING = 3;
 
   /** The kind of a part of a long response. An empty part ends the response. */

@@ -34,6 +34,9 @@ final class FrameLoop {
     /** Handles a frame, in the order of the connection unless the one before takes long. */
     void receive(Frame frame) throws IOException;
 
+    /** Notes the other node's introduction, before any later frame is read. */
+    default void introduced(byte[] introduction) {}
+
     /** Notes that no more frames come. Called once. */
     void ended(IOException why);
   }
@@ -57,6 +60,9 @@ final class FrameLoop {
         }
         quietSince = System.nanoTime();
         if (frame.kind() == Frame.PING) {
+          if (frame.payload().length > 0) {
+            receiver.introduced(frame.payload());
+          }
           socket.send(Frame.RESPONSE, frame.id(), Payload.NONE);
           continue;
         }

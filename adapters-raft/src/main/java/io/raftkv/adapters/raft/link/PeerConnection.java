@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -55,6 +56,7 @@ public final class PeerConnection implements AutoCloseable {
   private final Runnable tickTask = this::tick;
   private volatile @Nullable Connection connection;
   private volatile @Nullable Runnable onLoss;
+  private volatile Supplier<Payload> introduction = () -> Payload.NONE;
   private volatile PeerObserver observer = PeerObserver.NONE;
   private volatile boolean closed; // written under the lock of this
 
@@ -109,6 +111,11 @@ public final class PeerConnection implements AutoCloseable {
    */
   public void onLoss(Runnable action) {
     onLoss = action;
+  }
+
+  /** Sets what supplies this node's introduction. Each new one is sent before the next request. */
+  public void introduce(Supplier<Payload> latest) {
+    introduction = latest;
   }
 
   /** Sets the observer of all further messages. */
@@ -294,6 +301,7 @@ public final class PeerConnection implements AutoCloseable {
     private volatile @Nullable FrameLoop loop;
     private volatile @Nullable NonBlockingSocket socket;
     private volatile @Nullable IOException end;
+    private volatile Payload introduced = Payload.NONE; // written under the lock of this
 
     boolean isEnded() {
       return end != null;
@@ -314,7 +322,7 @@ public final class PeerConnection implements AutoCloseable {
         }
         synchronized (this) {
           for (PendingRequest request : early) {
-            greeted.send(request.kind(), request.id(), request.payload());
+            write(greeted, request);
           }
           early.clear();
           socket = greeted;
@@ -347,13 +355,24 @@ public final class PeerConnection implements AutoCloseable {
         return;
       }
       try {
-        connected.send(request.kind(), request.id(), request.payload());
+        write(connected, request);
       } catch (IOException e) {
         close(); // the reading thread fails the request
       }
       if (end != null) {
         fail(request, end);
       }
+    }
+
+    private void write(NonBlockingSocket to, PendingRequest request) throws IOException {
+      if (!introduction.get().equals(introduced)) {
+        synchronized (this) {
+          Payload latest = introduction.get();
+          to.send(Frame.PING, 0, latest);
+          introduced = latest;
+        }
+      }
+      to.send(request.kind(), request.id(), request.payload());
     }
 
     private void fail(PendingRequest request, @Nullable IOException why) {

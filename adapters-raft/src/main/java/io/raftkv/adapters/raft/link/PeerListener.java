@@ -218,6 +218,7 @@ public final class PeerListener implements AutoCloseable {
     private final ConnectionLimit.Slot slot;
     private final FrameLoop loop;
     private final Runnable tickTask = this::tick;
+    private volatile byte[] introduction = {};
 
     Session(NonBlockingSocket socket, ConnectionLimit.Slot slot) {
       this.socket = socket;
@@ -251,7 +252,12 @@ public final class PeerListener implements AutoCloseable {
 
     @Override
     public void receive(Frame request) throws IOException {
-      service.handle(request, new ResponseSink(socket, request.id()));
+      service.handle(request, new ResponseSink(socket, request.id(), introduction));
+    }
+
+    @Override
+    public void introduced(byte[] latest) {
+      introduction = latest;
     }
 
     @Override

@@ -18,10 +18,19 @@ public final class ResponseSink {
 
   private final NonBlockingSocket socket;
   private final long id;
+  private final byte[] introduction;
 
-  ResponseSink(NonBlockingSocket socket, long id) {
+  ResponseSink(NonBlockingSocket socket, long id, byte[] introduction) {
     this.socket = socket;
     this.id = id;
+    this.introduction = introduction;
+  }
+
+  /**
+   * Returns the caller's latest introduction, which must not be changed; empty if there is none.
+   */
+  public byte[] introduction() {
+    return introduction;
   }
 
   /** Sets the observer of all further messages on the request's connection. */

@@ -68,6 +68,12 @@ public final class LocalIdentity {
     return known == null ? null : known.clusterId();
   }
 
+  /** Returns the timeline of the node; null before it belongs to a cluster. */
+  public @Nullable Timeline timeline() {
+    Member known = member;
+    return known == null ? null : known.timeline();
+  }
+
   /** Returns the incarnation of the data folder, even if the folder does not exist yet. */
   public Incarnation incarnation() {
     Member known = member;

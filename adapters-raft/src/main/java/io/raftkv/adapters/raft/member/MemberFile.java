@@ -37,6 +37,7 @@ public final class MemberFile {
   private static final String REMOVED = "removed";
   private static final String PEER = "peer.";
   private static final String PEER_FORMAT = "peer_format.";
+  private static final String INITIAL = "initial.";
 
   private final Path file;
 
@@ -87,12 +88,27 @@ public final class MemberFile {
     }
     return new Member(
         nodeId,
-        uuid(properties, CLUSTER_ID),
+        timeline(properties, nodeId, peers),
         incarnation(properties, INCARNATION),
         Boolean.parseBoolean(properties.getProperty(PENDING)),
         Boolean.parseBoolean(properties.getProperty(JOINED)),
         Boolean.parseBoolean(properties.getProperty(REMOVED)),
         peers);
+  }
+
+  private Timeline timeline(Properties properties, String nodeId, Map<String, Member.Peer> peers)
+      throws IOException {
+    Map<String, Incarnation> nodes = new HashMap<>();
+    for (String name : properties.stringPropertyNames()) {
+      if (name.startsWith(INITIAL)) {
+        nodes.put(name.substring(INITIAL.length()), incarnation(properties, name));
+      }
+    }
+    if (nodes.isEmpty()) { // an earlier version wrote the file, and kept only the present members
+      peers.forEach((name, peer) -> nodes.put(name, peer.incarnation()));
+      nodes.put(nodeId, incarnation(properties, INCARNATION));
+    }
+    return Timeline.of(uuid(properties, CLUSTER_ID), nodes);
   }
 
   /** Returns the value as a positive number; 0 if it is missing or anything else. */
@@ -131,6 +147,7 @@ public final class MemberFile {
     lines.put(PENDING, Boolean.toString(member.pending()));
     lines.put(JOINED, Boolean.toString(member.joined()));
     lines.put(REMOVED, Boolean.toString(member.removed()));
+    member.timeline().folders().forEach((name, id) -> lines.put(INITIAL + name, id.toString()));
     member
         .peers()
         .forEach(

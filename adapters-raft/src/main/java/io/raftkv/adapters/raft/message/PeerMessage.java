@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.message;
 
+import io.raftkv.adapters.raft.member.Timeline;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.port.MalformedBytesException;
@@ -86,6 +87,9 @@ public sealed interface PeerMessage {
    * renewed.
    */
   record AccessChanged() implements LogMessage {}
+
+  /** Names the sender's timeline. It is no request, but the introduction of a connection. */
+  record Introduction(Timeline timeline) implements PeerMessage {}
 
   /** Reports on the sender, and asks for the receiver's report. */
   record Report(PeerStatus report) implements NodeMessage {}

@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.message;
 
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
+import io.raftkv.adapters.raft.member.Timeline;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
@@ -103,8 +104,18 @@ final class PeerMessageReader {
               uuid(), new LeaseRenewer.Request(in.getLong(), numbers(), numbers()));
       case PeerMessageWriter.LEASES_REMAIN -> new PeerMessage.LeasesRemain(numbers());
       case PeerMessageWriter.ACCESS_CHANGED -> new PeerMessage.AccessChanged();
+      case PeerMessageWriter.INTRODUCTION -> new PeerMessage.Introduction(timeline());
       default -> throw new MalformedBytesException("unknown message " + tag);
     };
+  }
+
+  private Timeline timeline() throws MalformedBytesException {
+    UUID clusterId = uuid();
+    Map<String, UUID> folders = new HashMap<>();
+    for (int left = count(Integer.BYTES + 2 * Long.BYTES); left > 0; left--) {
+      folders.put(text(), uuid());
+    }
+    return new Timeline(clusterId, folders);
   }
 
   private ChangeReply change(int tag) throws MalformedBytesException {

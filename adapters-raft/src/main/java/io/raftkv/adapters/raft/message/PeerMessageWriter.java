@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.message;
 
+import io.raftkv.adapters.raft.member.Timeline;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.NodeCondition;
@@ -14,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /** Encodes a {@link PeerMessage}. */
@@ -47,6 +49,7 @@ final class PeerMessageWriter {
   static final int FETCH_VALUE = 26;
   static final int FETCHED_VALUE = 27;
   static final int TRANSFER_SNAPSHOT = 28;
+  static final int INTRODUCTION = 29;
   static final int CHANGE_DONE = 1;
   static final int CHANGE_NOT_MEMBER = 2;
   static final int CHANGE_REFUSED = 3;
@@ -94,6 +97,15 @@ final class PeerMessageWriter {
       case PeerMessage.LogMessage log -> write(log);
       case PeerMessage.NodeMessage nodes -> write(nodes);
       case PeerMessage.FetchMessage fetch -> write(fetch);
+      case PeerMessage.Introduction(Timeline timeline) -> {
+        out.writeByte(INTRODUCTION);
+        uuid(timeline.clusterId());
+        out.writeInt(timeline.folders().size());
+        for (var folder : new TreeMap<>(timeline.folders()).entrySet()) {
+          text(folder.getKey());
+          uuid(folder.getValue());
+        }
+      }
     }
   }
 

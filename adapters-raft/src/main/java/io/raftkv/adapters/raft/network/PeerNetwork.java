@@ -15,6 +15,7 @@ import io.raftkv.adapters.raft.peer.PeerEndpoint;
 import io.raftkv.adapters.raft.peer.SnapshotTransfers;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
+import io.raftkv.adapters.raft.rpc.TimelineCheck;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.net.BindException;
@@ -41,6 +42,7 @@ public final class PeerNetwork implements AutoCloseable {
   private final PeerThreads threads = new PeerThreads();
   private final RaftThreads shardThreads = new RaftThreads();
   private final PeerGroups groups = new PeerGroups();
+  private final TimelineCheck timelines = new TimelineCheck();
   private final PeerChannels connections;
   private final PeerEndpoint endpoint;
   private final PeerShardTransport shardTransport;
@@ -61,9 +63,9 @@ public final class PeerNetwork implements AutoCloseable {
     PeerTls tls = options.tls();
     PeerSecurity security =
         tls == null ? null : new PeerSecurity(tls.keys(), tls.trust(), tls.allowsPlain());
-    connections = new PeerChannels(security, threads, groups::peerLost);
+    connections = new PeerChannels(security, threads, timelines, groups::peerLost);
     shardTransport = new PeerShardTransport(connections);
-    endpoint = new PeerEndpoint(groups, security, threads);
+    endpoint = new PeerEndpoint(groups, timelines, security, threads);
   }
 
   /** Sets what returns the observer for each node's name. */
@@ -126,6 +128,7 @@ public final class PeerNetwork implements AutoCloseable {
             group.isFirst() ? null : first);
     if (group.isFirst()) {
       first = identity;
+      timelines.use(identity);
     }
     return identity;
   }

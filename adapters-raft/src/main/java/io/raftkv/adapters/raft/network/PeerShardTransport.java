@@ -59,6 +59,11 @@ public final class PeerShardTransport implements ShardTransport {
         wasSent, error == null ? "another node gave an unexpected answer" : error.toString());
   }
 
+  /** Returns the response that makes the caller ask another node. */
+  public static PeerMessage noReplica() {
+    return new PeerMessage.ShardReply(bytes(RESPONSES.encode(new ShardResponse.NoReplica())));
+  }
+
   /** Handles the request of another node. */
   public CompletableFuture<PeerMessage> handle(PeerMessage.Bytes message) {
     ShardRequest shardRequest;

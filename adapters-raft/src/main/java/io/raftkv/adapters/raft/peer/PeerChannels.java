@@ -7,6 +7,7 @@ import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannels;
 import io.raftkv.adapters.raft.rpc.FramedChannel;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
+import io.raftkv.adapters.raft.rpc.TimelineCheck;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -21,6 +22,7 @@ public final class PeerChannels implements AutoCloseable {
   private final Map<String, Opened> channels = new ConcurrentHashMap<>();
   private final @Nullable PeerSecurity security;
   private final PeerThreads threads;
+  private final TimelineCheck timelines;
   private final LegacyGrpcChannels grpc;
   private final Consumer<String> lost;
   private volatile Function<String, PeerObserver> observers = _ -> PeerObserver.NONE;
@@ -34,7 +36,12 @@ public final class PeerChannels implements AutoCloseable {
    * @param threads the threads of the connections; not closed with them
    * @param lost gets the address of each node that seems to have ended
    */
-  public PeerChannels(@Nullable PeerSecurity security, PeerThreads threads, Consumer<String> lost) {
+  public PeerChannels(
+      @Nullable PeerSecurity security,
+      PeerThreads threads,
+      TimelineCheck timelines,
+      Consumer<String> lost) {
+    this.timelines = timelines;
     this.lost = lost;
     this.security = security;
     this.threads = threads;
@@ -63,6 +70,7 @@ public final class PeerChannels implements AutoCloseable {
 
   private Opened open(String address) {
     PeerConnection connection = new PeerConnection(address, security, threads);
+    connection.introduce(timelines::introduction);
     connection.onLoss(() -> lost.accept(address));
     return new Opened(connection, grpc.withFallback(new FramedChannel(connection), address));
   }

@@ -13,6 +13,8 @@ import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import io.raftkv.adapters.raft.rpc.RaftRpcHandler;
+import io.raftkv.adapters.raft.rpc.TimelineCheck;
+import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.port.MalformedBytesException;
 import java.io.IOException;
@@ -42,6 +44,7 @@ public final class PeerEndpoint implements AutoCloseable {
 
   private final ConnectionLimit limit = new ConnectionLimit(CONNECTIONS_MAX, 0, System::nanoTime);
   private final PeerGroups groups;
+  private final TimelineCheck timelines;
   private final @Nullable PeerSecurity security;
   private final PeerThreads threads;
   private final RaftRpcHandler raft;
@@ -56,8 +59,13 @@ public final class PeerEndpoint implements AutoCloseable {
    * @param security the TLS settings; null for an unencrypted port
    * @param threads the threads of the connections; not closed with them
    */
-  public PeerEndpoint(PeerGroups groups, @Nullable PeerSecurity security, PeerThreads threads) {
+  public PeerEndpoint(
+      PeerGroups groups,
+      TimelineCheck timelines,
+      @Nullable PeerSecurity security,
+      PeerThreads threads) {
     this.groups = groups;
+    this.timelines = timelines;
     this.security = security;
     this.threads = threads;
     raft = new RaftRpcHandler(groups);
@@ -114,12 +122,19 @@ public final class PeerEndpoint implements AutoCloseable {
   }
 
   private void handle(Frame request, ResponseSink sink) throws IOException {
-    if (raft.handle(request, sink)) {
+    Caller caller;
+    try {
+      caller = timelines.identify(sink.introduction());
+    } catch (IOException | MalformedBytesException e) {
+      sink.refuse(String.valueOf(e.getMessage()));
+      return;
+    }
+    if (raft.handle(request, caller, sink)) {
       return;
     }
     String group = MessageKinds.group(request.payload());
     PeerHandler handler = groups.handler(group);
-    if (handler == null) {
+    if (handler == null || (caller.isForeign() && !group.isEmpty())) {
       sink.refuse("this node takes no part in the group " + group);
       return;
     }
@@ -131,7 +146,7 @@ public final class PeerEndpoint implements AutoCloseable {
         sink.observe(observers.apply(PeerObserver.UNNAMED)); // its connection carries no report
       }
       if (request.kind() == MessageKinds.MESSAGE) {
-        handle(handler, message, sink);
+        handle(handler, message, caller, sink);
       } else if (request.kind() == MessageKinds.SNAPSHOT
           && message instanceof PeerMessage.FetchSnapshot fetch) {
         snapshot(() -> handler.snapshot(fetch), sink);
@@ -146,10 +161,11 @@ public final class PeerEndpoint implements AutoCloseable {
     }
   }
 
-  private static void handle(PeerHandler handler, PeerMessage message, ResponseSink sink) {
+  private static void handle(
+      PeerHandler handler, PeerMessage message, Caller caller, ResponseSink sink) {
     var _ =
         handler
-            .handle(message)
+            .handle(message, caller)
             .whenComplete(
                 (response, error) -> {
                   if (response == null) {

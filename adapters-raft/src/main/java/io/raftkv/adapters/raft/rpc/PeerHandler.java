@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.rpc;
 
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,11 @@ import org.jspecify.annotations.Nullable;
 public interface PeerHandler {
   /** Returns the response; must not block. If the future fails, the call ends with an error. */
   CompletableFuture<PeerMessage> handle(PeerMessage request);
+
+  /** Handles the request of a caller that may have named its timeline. */
+  default CompletableFuture<PeerMessage> handle(PeerMessage request, Caller caller) {
+    return handle(request);
+  }
 
   /**
    * Opens the newest snapshot. The caller closes it. May block.

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.rpc;
 import io.raftkv.adapters.raft.link.Frame;
 import io.raftkv.adapters.raft.link.ResponseSink;
 import io.raftkv.adapters.raft.message.MessageKinds;
+import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import java.io.IOException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -30,27 +31,31 @@ public final class RaftRpcHandler {
   }
 
   /** Handles the request, if it is one of Raft's. Returns whether it is. */
-  public boolean handle(Frame frame, ResponseSink sink) throws IOException {
+  public boolean handle(Frame frame, Caller caller, ResponseSink sink) throws IOException {
     switch (frame.kind()) {
       case MessageKinds.APPEND ->
-          append(MessageKinds.parse(AppendEntriesRequestProto.parser(), frame.payload()), sink);
+          append(
+              MessageKinds.parse(AppendEntriesRequestProto.parser(), frame.payload()),
+              caller,
+              sink);
       case MessageKinds.VOTE -> {
         var request = MessageKinds.parse(RequestVoteRequestProto.parser(), frame.payload());
         RaftRpcRequestProto header = request.getServerRequest();
-        if (!isRefused(header, request.getCandidateLastEntry(), sink)) {
-          handle(header, sink, replica -> replica.requestVote(request));
+        if (!isRefused(header, request.getCandidateLastEntry(), caller, sink)) {
+          handle(header, caller, sink, replica -> replica.requestVote(request));
         }
       }
       case MessageKinds.ELECTION -> {
         var request = MessageKinds.parse(StartLeaderElectionRequestProto.parser(), frame.payload());
         RaftRpcRequestProto header = request.getServerRequest();
-        if (!isRefused(header, request.getLeaderLastEntry(), sink)) {
-          handle(header, sink, replica -> replica.startLeaderElection(request));
+        if (!isRefused(header, request.getLeaderLastEntry(), caller, sink)) {
+          handle(header, caller, sink, replica -> replica.startLeaderElection(request));
         }
       }
       case MessageKinds.INSTALL -> {
         var request = MessageKinds.parse(InstallSnapshotRequestProto.parser(), frame.payload());
-        handle(request.getServerRequest(), sink, replica -> replica.installSnapshot(request));
+        handle(
+            request.getServerRequest(), caller, sink, replica -> replica.installSnapshot(request));
       }
       default -> {
         return false;
@@ -64,8 +69,8 @@ public final class RaftRpcHandler {
     MessageLite to(GroupsService.Replica replica) throws IOException;
   }
 
-  private void handle(RaftRpcRequestProto header, ResponseSink sink, Call call) {
-    GroupsService.Replica replica = find(header, sink);
+  private void handle(RaftRpcRequestProto header, Caller caller, ResponseSink sink, Call call) {
+    GroupsService.Replica replica = find(header, caller, sink);
     if (replica != null) {
       try {
         sink.respond(MessageKinds.of(call.to(replica)));
@@ -76,8 +81,8 @@ public final class RaftRpcHandler {
     }
   }
 
-  private void append(AppendEntriesRequestProto request, ResponseSink sink) {
-    GroupsService.Replica replica = find(request.getServerRequest(), sink);
+  private void append(AppendEntriesRequestProto request, Caller caller, ResponseSink sink) {
+    GroupsService.Replica replica = find(request.getServerRequest(), caller, sink);
     if (replica == null) {
       return;
     }
@@ -95,9 +100,10 @@ public final class RaftRpcHandler {
   }
 
   /** Returns the replica of the request's group; null after the request was refused. */
-  private GroupsService.@Nullable Replica find(RaftRpcRequestProto header, ResponseSink sink) {
+  private GroupsService.@Nullable Replica find(
+      RaftRpcRequestProto header, Caller caller, ResponseSink sink) {
     RaftGroupId group = ProtoUtils.toRaftGroupId(header.getRaftGroupId());
-    GroupsService.Replica replica = groups.replica(group);
+    GroupsService.Replica replica = caller.isForeign() ? null : groups.replica(group);
     if (replica == null) {
       sink.refuse("this node takes no part in " + group + " now");
     }
@@ -105,10 +111,13 @@ public final class RaftRpcHandler {
   }
 
   /** Refuses the request if its candidate must not get this node's vote. Returns whether it did. */
-  private boolean isRefused(RaftRpcRequestProto header, TermIndexProto end, ResponseSink sink) {
+  private boolean isRefused(
+      RaftRpcRequestProto header, TermIndexProto end, Caller caller, ResponseSink sink) {
     String rejectionReason =
-        groups.objectionToVote(
-            ProtoUtils.toRaftGroupId(header.getRaftGroupId()), TermIndex.valueOf(end));
+        !caller.mayGetVote()
+            ? "the candidate has not heard from this node yet"
+            : groups.objectionToVote(
+                ProtoUtils.toRaftGroupId(header.getRaftGroupId()), TermIndex.valueOf(end));
     if (rejectionReason != null) {
       sink.refuse(rejectionReason); // the candidate treats this like a node that does not respond
     }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,15 @@ final class MemberFileTest {
       file().write(member);
       assertEquals(member, file().read());
     }
+  }
+
+  @Test
+  void fileOfAnEarlierVersionHasTheTimelineOfItsInitialMembers() throws Exception {
+    file().write(MEMBER);
+    Path path = file().path();
+    Files.writeString(path, Files.readString(path).replaceAll("(?m)^initial\\..*", ""));
+    var folders = Map.of("n1", new UUID(3, 4), "node-3.example", new UUID(7, 8));
+    assertEquals(MEMBER.withTimeline(new Timeline(MEMBER.clusterId(), folders)), file().read());
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
+import io.raftkv.adapters.raft.member.Timeline;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
@@ -107,6 +108,7 @@ final class PeerMessageTest {
           new PeerMessage.Report(CONDITION),
           new PeerMessage.ReportReply(NOBODY, "other_cluster: no"),
           new PeerMessage.Prepare(ID, "n4", 7, 2),
+          new PeerMessage.Introduction(new Timeline(ID, Map.of("n1", ID))),
           new PeerMessage.Prepared(""),
           new PeerMessage.Change(ID, PeerMessage.ChangeKind.TRANSFER, "n3", ""),
           new PeerMessage.Changed(new ChangeReply.Done("n3")),

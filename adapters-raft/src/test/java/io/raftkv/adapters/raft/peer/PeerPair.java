@@ -4,6 +4,7 @@ import io.raftkv.adapters.raft.link.PeerThreads;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
+import io.raftkv.adapters.raft.rpc.TimelineCheck;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class PeerPair implements AutoCloseable {
   }
 
   public void serve(PeerGroups groups, @Nullable PeerSecurity security) throws IOException {
-    PeerEndpoint endpoint = new PeerEndpoint(groups, security, threads);
+    PeerEndpoint endpoint = new PeerEndpoint(groups, new TimelineCheck(), security, threads);
     opened.add(endpoint::close);
     endpoints.add(endpoint);
     port = endpoint.listen(LOOPBACK, 0);
@@ -55,7 +56,7 @@ public final class PeerPair implements AutoCloseable {
   }
 
   public PeerChannels connections(@Nullable PeerSecurity security) {
-    PeerChannels connections = new PeerChannels(security, threads, _ -> {});
+    PeerChannels connections = new PeerChannels(security, threads, new TimelineCheck(), _ -> {});
     opened.add(connections::close);
     return connections;
   }

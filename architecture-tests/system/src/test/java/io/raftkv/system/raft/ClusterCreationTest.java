@@ -137,6 +137,29 @@ final class ClusterCreationTest {
     TestNodes.await("n3 has all writes", () -> nodes.get("n3").state().view().revision() == 2);
   }
 
+  @Test
+  void memberOfAnEarlierClusterWithTheSameIdStaysOutside() throws IOException {
+    startAll();
+    write("n3", "old");
+    TestNodes.await("n3 has the write", () -> nodes.get("n3").state().view().revision() == 1);
+    nodes.close();
+    for (String name : List.of("n1", "n2")) {
+      wipe(name);
+      nodes.start(name, nodes.together());
+    }
+    write("n1", "a");
+    write("n1", "b");
+    String reason = refusal("n3", nodes.together());
+    assertTrue(reason.contains("another cluster with the same members"), reason);
+
+    TestNodes.Running old = nodes.start("n3", new StartMode.ExistingDataOnly()); // asks nobody
+    TestNodes.await("n3 stops serving", () -> old.node().unavailableReason() == Refusal.REMOVED);
+    assertEquals(0, old.state().view().revision(), "no leader has committed its entries");
+    assertTrue(
+        Files.readString(MemberSnapshots.memberFile(nodes.data("n3"))).contains("removed=false"));
+    write("n2", "c");
+  }
+
   /** Kubernetes always starts a node with the same flags, and sometimes with an empty volume. */
   @Test
   void nodeWithLostDataJoinsAgainAsANewMember() throws Exception {
