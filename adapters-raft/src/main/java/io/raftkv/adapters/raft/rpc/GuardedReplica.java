@@ -15,12 +15,14 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Elections;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.function.CheckedSupplier;
@@ -104,8 +106,20 @@ final class GuardedReplica implements GroupsService.Replica {
     return server.getId();
   }
 
+  /** Handles a candidate that names no timeline. An unknown one may be of an earlier cluster. */
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+    if (division.getRaftConf().getPeer(candidate, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+        == null) {
+      throw new IOException(candidate + " is no member that this node knows");
+    }
+    return requestVoteInTimeline(request);
+  }
+
+  /** Handles a candidate that has the history of this node. */
+  RequestVoteReplyProto requestVoteInTimeline(RequestVoteRequestProto request) throws IOException {
+    Elections.allowVotes(division);
     return request.getPreVote() // changes nothing and promises nothing
         ? server.requestVote(request)
         : inOrder(() -> vote(request));

@@ -79,6 +79,10 @@ public final class PeerGroups implements GroupsService.Groups {
 
   @Override
   public GroupsService.@Nullable Replica replica(RaftGroupId cluster) {
+    return guarded(cluster);
+  }
+
+  @Nullable GuardedReplica guarded(RaftGroupId cluster) {
     return replicas.get(cluster);
   }
 

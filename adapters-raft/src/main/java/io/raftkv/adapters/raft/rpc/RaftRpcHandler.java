@@ -7,7 +7,6 @@ import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import java.io.IOException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.apache.ratis.grpc.server.GroupsService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -42,7 +41,14 @@ public final class RaftRpcHandler {
         var request = MessageKinds.parse(RequestVoteRequestProto.parser(), frame.payload());
         RaftRpcRequestProto header = request.getServerRequest();
         if (!isRefused(header, request.getCandidateLastEntry(), caller, sink)) {
-          handle(header, caller, sink, replica -> replica.requestVote(request));
+          handle(
+              header,
+              caller,
+              sink,
+              replica ->
+                  caller.timeline() == null
+                      ? replica.requestVote(request)
+                      : replica.requestVoteInTimeline(request));
         }
       }
       case MessageKinds.ELECTION -> {
@@ -66,11 +72,11 @@ public final class RaftRpcHandler {
 
   /** A request to the replica that blocks until the response. */
   private interface Call {
-    MessageLite to(GroupsService.Replica replica) throws IOException;
+    MessageLite to(GuardedReplica replica) throws IOException;
   }
 
   private void handle(RaftRpcRequestProto header, Caller caller, ResponseSink sink, Call call) {
-    GroupsService.Replica replica = find(header, caller, sink);
+    GuardedReplica replica = find(header, caller, sink);
     if (replica != null) {
       try {
         sink.respond(MessageKinds.of(call.to(replica)));
@@ -82,7 +88,7 @@ public final class RaftRpcHandler {
   }
 
   private void append(AppendEntriesRequestProto request, Caller caller, ResponseSink sink) {
-    GroupsService.Replica replica = find(request.getServerRequest(), caller, sink);
+    GuardedReplica replica = find(request.getServerRequest(), caller, sink);
     if (replica == null) {
       return;
     }
@@ -100,10 +106,10 @@ public final class RaftRpcHandler {
   }
 
   /** Returns the replica of the request's group; null after the request was refused. */
-  private GroupsService.@Nullable Replica find(
+  private @Nullable GuardedReplica find(
       RaftRpcRequestProto header, Caller caller, ResponseSink sink) {
     RaftGroupId group = ProtoUtils.toRaftGroupId(header.getRaftGroupId());
-    GroupsService.Replica replica = caller.isForeign() ? null : groups.replica(group);
+    GuardedReplica replica = caller.isForeign() ? null : groups.guarded(group);
     if (replica == null) {
       sink.refuse("this node takes no part in " + group + " now");
     }

@@ -36,6 +36,9 @@ import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
 import org.apache.ratis.proto.grpc.RaftClientProtocolServiceGrpc;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -62,11 +65,15 @@ final class PeerEndpointTest {
 
   PeerEndpointTest() throws IOException {
     groups.add("", new Echo());
+    RaftPeer member = RaftPeer.newBuilder().setId("n2").build();
+    RaftConfiguration members = mock(RaftConfiguration.class, _ -> member);
+    RaftServer.Division division = mock();
+    when(division.getRaftConf()).thenReturn(members);
     groups.open(
         "",
         RaftGroupId.valueOf(CLUSTER),
         ratis,
-        mock(),
+        division,
         new StoredEntries(InvertingCipher.NONE),
         () -> 0,
         _ -> {});
@@ -248,6 +255,7 @@ final class PeerEndpointTest {
         RequestVoteRequestProto.newBuilder()
             .setServerRequest(
                 RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(RaftPeerId.valueOf("n2").toByteString())
                     .setRaftGroupId(
                         RaftGroupIdProto.newBuilder()
                             .setId(RaftGroupId.valueOf(cluster).toByteString())))

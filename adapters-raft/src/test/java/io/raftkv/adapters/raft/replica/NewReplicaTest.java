@@ -529,17 +529,22 @@ final class NewReplicaTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aCandidateThatIsNoKnownVoterMustBeALearnerWithANewerLog(boolean isLearner) throws Exception {
-    try (Replica _ = create(Duration.ofHours(1))) {
+  void aCandidateThatIsNoKnownVoterNeedsANewerLog(boolean isLearner) throws Exception {
+    try (Replica replica = create(Duration.ofHours(1))) {
       configure(List.of("n1", "n3"), isLearner ? List.of("n2") : List.of(), List.of(), List.of());
       for (boolean isPreVote : List.of(true, false)) {
         for (int lastIndex = 0; lastIndex <= 1; lastIndex++) {
           var request =
               RequestVoteRequestProto.newBuilder().setServerRequest(header()).setPreVote(isPreVote);
           request.setCandidateTerm(2).getCandidateLastEntryBuilder().setTerm(1).setIndex(lastIndex);
-          assertEquals(
-              isLearner && lastIndex == 1,
-              endpoint().requestVote(request.build()).getServerReply().getSuccess());
+          if (!isLearner) { // without a timeline, it may be of an earlier cluster
+            assertThrows(IOException.class, () -> endpoint().requestVote(request.build()));
+          }
+          var response =
+              isLearner
+                  ? endpoint().requestVote(request.build())
+                  : divisionOf(replica).getRaftServer().requestVote(request.build());
+          assertEquals(lastIndex == 1, response.getServerReply().getSuccess());
         }
       }
     }
@@ -584,6 +589,20 @@ final class NewReplicaTest {
       replica.createGroup(group.getUuid(), Map.of());
       assertEquals(AppendResult.SUCCESS, send(append(1).setLeaderCommit(-1).addEntries(first(1))));
       assertFalse(wouldStand(replica));
+    }
+  }
+
+  @Test
+  void aNodeThatHasMissedTheEndOfItsJoinVotes() throws Exception {
+    groups.add("shard-1", mock());
+    try (Replica replica = open(Duration.ofHours(1), null)) {
+      replica.createGroup(group.getUuid(), Map.of());
+      assertEquals(
+          AppendResult.SUCCESS,
+          send(append(1).setInitializing(true).setLeaderCommit(-1).addEntries(first(1))));
+      var vote = RequestVoteRequestProto.newBuilder().setServerRequest(header());
+      vote.setCandidateTerm(2).getCandidateLastEntryBuilder().setTerm(1).setIndex(1);
+      assertTrue(endpoint().requestVote(vote.build()).getServerReply().getSuccess());
     }
   }
 }

@@ -40,7 +40,9 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -92,6 +94,9 @@ final class RaftRpcHandlerTest {
     when(info.getCurrentTerm()).thenAnswer(_ -> term.get());
     when(info.getLastAppliedIndex()).thenAnswer(_ -> appliedIndex.get());
     when(division.getInfo()).thenReturn(info);
+    RaftPeer member = RaftPeer.newBuilder().setId("n1").build();
+    RaftConfiguration members = mock(RaftConfiguration.class, _ -> member);
+    when(division.getRaftConf()).thenReturn(members);
     RaftLog log = mock(RaftLog.class);
     when(log.getLastCommittedIndex()).thenAnswer(_ -> commitIndex.get());
     when(division.getRaftLog()).thenReturn(log);
@@ -150,6 +155,7 @@ final class RaftRpcHandlerTest {
   private RaftRpcRequestProto.Builder header() {
     return RaftRpcRequestProto.newBuilder()
         .setCallId(callIds.incrementAndGet())
+        .setRequestorId(ByteString.copyFromUtf8("n1"))
         .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(GROUP.toByteString()));
   }
 

@@ -1,9 +1,12 @@
 package org.apache.ratis.server.impl;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.LifeCycle;
 
 /**
  * Takes the steps of an election timeout earlier or later. Raft is safe whenever a timeout ends.
@@ -14,7 +17,35 @@ public final class Elections {
   private static final String IN_TURNS = "raftkv.elections.in-turns";
   private static final String ADMITTED = "raftkv.elections.admitted";
 
+  private static final VarHandle LIFE_CYCLE = lifeCycle();
+
   private Elections() {}
+
+  private static VarHandle lifeCycle() {
+    try {
+      return MethodHandles.privateLookupIn(RaftServerImpl.class, MethodHandles.lookup())
+          .findVarHandle(RaftServerImpl.class, "lifeCycle", LifeCycle.class);
+    } catch (ReflectiveOperationException e) {
+      throw new ExceptionInInitializerError(e);
+    }
+  }
+
+  /**
+   * Lets a new replica vote that has missed the end of its own join. Ratis would wait for a leader,
+   * whose election may need this vote.
+   */
+  public static void allowVotes(RaftServer.Division division) {
+    if (division instanceof RaftServerImpl server && !server.isRunning()) {
+      synchronized (server) {
+        if (server.getRaftConf().getLogEntryIndex() >= 0
+            && !abstains(server)
+            && ((LifeCycle) LIFE_CYCLE.get(server))
+                .compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)) {
+          server.getRole().startFollowerState(server, "a candidate counts it as a voter");
+        }
+      }
+    }
+  }
 
   /** Makes a replica wait after its timeout while several others of this process stand. */
   public static void takeTurns(RaftProperties properties) {

@@ -1,6 +1,5 @@
 package org.apache.ratis.server.impl;
 
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -8,10 +7,10 @@ import org.apache.ratis.server.protocol.TermIndex;
 /**
  * A replica's decision on one request for a vote. The caller holds the replica's lock.
  *
- * <p>This class replaces Ratis's class of the same name, and has its rules. In addition, a listener
- * with a newer log gets a vote. This replica may have missed its promotion, and the cluster may
- * have no majority without it. A candidate that is no member at all stays refused: it may be left
- * over from an earlier group with the same id.
+ * <p>This class replaces Ratis's class of the same name, and has its rules. In addition, a
+ * candidate with a newer log gets a vote even if it is no known voter. This replica may have missed
+ * its join or promotion, and the cluster may have no majority without it. Source: D. Ongaro,
+ * "Consensus: Bridging Theory and Practice" (2014), section 4.1.
  */
 final class VoteContext {
   private final RaftServerImpl server;
@@ -25,17 +24,13 @@ final class VoteContext {
   }
 
   /**
-   * Returns the candidate, or null if the members, the term, an earlier vote or a working leader
-   * rule it out.
+   * Returns the candidate, or null if the term, an earlier vote or a working leader rule it out.
    */
   @SuppressWarnings("NullAway") // Ratis expects null, and this module has no annotation for it
   RaftPeer recognizeCandidate(long term) {
-    RaftPeer member =
-        server
-            .getRaftConf()
-            .getConf()
-            .getPeer(candidateId, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
-    return member != null && !Elections.abstains(server) && isOpen(term) ? member : null;
+    return !Elections.abstains(server) && isOpen(term)
+        ? RaftPeer.newBuilder().setId(candidateId).build()
+        : null;
   }
 
   private boolean isOpen(long term) {
