@@ -16,6 +16,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
@@ -25,6 +27,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Elections;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
@@ -210,6 +213,14 @@ final class GuardedReplica implements GroupsService.Replica {
 
   private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
+    if (!request.hasPreviousLog() && request.getEntriesCount() > 0) {
+      SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
+      long next = snapshot == null ? 0 : snapshot.getIndex() + 1;
+      long first = request.getEntries(0).getIndex();
+      if (first > 0 && first != next) { // Ratis would throw, and get the same entries for ever
+        return CompletableFuture.completedFuture(inconsistent(request, next));
+      }
+    }
     // Ask the division itself: the server's own method would block another thread meanwhile.
     var flushed = ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(request);
     long term = request.getLeaderTerm();
@@ -272,6 +283,23 @@ final class GuardedReplica implements GroupsService.Replica {
     long applied = division.getInfo().getLastAppliedIndex();
     return backlog.bytesAfter(applied) > bytesMax
         && applied < division.getRaftLog().getLastCommittedIndex();
+  }
+
+  /** Returns the response that makes the leader go on with another entry. */
+  private AppendEntriesReplyProto inconsistent(AppendEntriesRequestProto request, long next) {
+    RaftRpcRequestProto header = request.getServerRequest();
+    return AppendEntriesReplyProto.newBuilder()
+        .setServerReply(
+            RaftRpcReplyProto.newBuilder()
+                .setRequestorId(header.getRequestorId())
+                .setReplyId(header.getReplyId())
+                .setRaftGroupId(header.getRaftGroupId())
+                .setCallId(header.getCallId()))
+        .setResult(AppendResult.INCONSISTENCY)
+        .setTerm(division.getInfo().getCurrentTerm())
+        .setNextIndex(next)
+        .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
+        .build();
   }
 
   private static AppendEntriesReplyProto notLeader(AppendEntriesReplyProto response, long term) {

@@ -503,6 +503,15 @@ final class NewReplicaTest {
     }
   }
 
+  /** Ratis would close the replica, which refuses all entries until its restart. */
+  @Test
+  void aReplicaThatItsLogDoesNotNameYetNeverStands() throws Exception {
+    try (Replica replica = create(Duration.ofHours(1))) {
+      configure(List.of("n2"), List.of(), List.of(), List.of());
+      assertFalse(wouldStand(replica));
+    }
+  }
+
   private static boolean wouldStand(Replica replica) throws Exception {
     String name = divisionOf(replica).getMemberId() + "-FollowerState";
     Thread timer =

@@ -236,6 +236,18 @@ final class ReplicaTest {
     await(() -> !replica.leads() || applied.get() > FIRST);
   }
 
+  @Test
+  void entriesAfterAnotherSnapshotThanTheFollowersAreAnsweredWithItsNextIndex() throws Exception {
+    for (long index : List.of(FIRST - 10, FIRST + 10)) {
+      var request =
+          AppendEntriesRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(1);
+      request.addEntriesBuilder().setTerm(1).setIndex(index);
+      var response = endpoint().appendEntriesAsync(request.build()).get(SECONDS, TimeUnit.SECONDS);
+      assertEquals(AppendResult.INCONSISTENCY, response.getResult());
+      assertEquals(FIRST, response.getNextIndex());
+    }
+  }
+
   private AppendResult heartbeat(long term) throws Exception {
     var request =
         AppendEntriesRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(term);

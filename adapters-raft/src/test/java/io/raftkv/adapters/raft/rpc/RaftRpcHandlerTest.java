@@ -45,6 +45,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
@@ -171,6 +172,7 @@ final class RaftRpcHandlerTest {
             .setServerRequest(header().setRequestorId(ByteString.copyFromUtf8(leader)))
             .setLeaderTerm(TERM);
     if (withEntry) {
+      request.getPreviousLogBuilder().setTerm(TERM).setIndex(ENTRY - 1);
       request.addEntries(LogEntryProto.newBuilder().setTerm(TERM).setIndex(ENTRY));
     }
     CompletableFuture<AppendEntriesReplyProto> response = new CompletableFuture<>();
@@ -292,6 +294,7 @@ final class RaftRpcHandlerTest {
             AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header().setRequestorId(ByteString.copyFromUtf8("n1")))
                 .setLeaderTerm(TERM)
+                .setPreviousLog(TermIndex.valueOf(TERM, index - 1).toProto())
                 .addEntries(
                     LogEntryProto.newBuilder().setIndex(index).setStateMachineLogEntry(data))
                 .build());

@@ -43,7 +43,7 @@ public final class Configurations {
     }
   }
 
-  static boolean isListener(RaftServerImpl server, RaftPeerId member) {
+  private static boolean isListener(RaftServerImpl server, RaftPeerId member) {
     return server.getRaftConf().containsInConf(member, RaftPeerRole.LISTENER);
   }
 

@@ -114,7 +114,7 @@ final class FollowerState extends Daemon {
     return !mustStop
         && server.isRunning()
         && server.getInfo().isFollower()
-        && !Configurations.isListener(server, server.getId())
+        && server.getRaftConf().containsInConf(server.getId()) // else Ratis would close it
         && messagesUnderWay.get() == 0
         && hasPassed(timeout, lastMessage)
         && !Elections.abstains(server)

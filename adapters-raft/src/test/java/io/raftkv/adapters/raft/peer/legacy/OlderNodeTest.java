@@ -42,6 +42,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
@@ -173,6 +174,7 @@ final class OlderNodeTest {
     channel.append(
         AppendEntriesRequestProto.newBuilder()
             .setServerRequest(header(7))
+            .setPreviousLog(TermIndexProto.getDefaultInstance())
             .addEntries(entry(ByteBuffer.allocate(3)))
             .build(),
         (response, error) -> {
