@@ -47,12 +47,20 @@ final class ConvertedStart {
 
   /**
    * Returns how the node gets into its cluster. The members of a conversion replace those in the
-   * settings, which etcd ignores after its first start, so that they are often outdated.
+   * settings, which etcd ignores after its first start, so that they are often outdated. For the
+   * same reason, etcd's data stand for its token.
    */
   static StartMode mode(Path data, StartMode configured) {
     try {
-      Map<String, String> members = new Conversion(data).initialMembers();
-      return members.isEmpty() ? configured : new StartMode.CreateTogether(members);
+      Conversion conversion = new Conversion(data);
+      Map<String, String> members = conversion.initialMembers();
+      if (!members.isEmpty()) {
+        return new StartMode.CreateTogether(members, false, conversion.origin());
+      }
+      return configured instanceof StartMode.CreateTogether all
+          ? new StartMode.CreateTogether(
+              all.members(), all.rejoins(), all.name() + conversion.origin())
+          : configured;
     } catch (IOException reportedByTheStart) {
       return new StartMode.ExistingDataOnly();
     }

@@ -57,9 +57,11 @@ final class ConvertedStartTest {
     Path snapshots = Files.createDirectory(data.resolve("snapshots"));
     Files.createFile(snapshots.resolve("snapshot-00000000000000000007.rkv"));
     Map<String, String> members = Map.of("a", "127.0.0.1:23201", "b", "127.0.0.1:23202");
-    new Conversion(data).complete("", members);
+    new Conversion(data).complete("", members, "1f,2e");
     StartMode configured = new StartMode.CreateAlone();
-    assertEquals(new StartMode.CreateTogether(members), ConvertedStart.mode(data, configured));
+    assertEquals(
+        new StartMode.CreateTogether(members, false, "1f,2e"),
+        ConvertedStart.mode(data, configured));
     assertNull(ConvertedStart.rejectionReason(node("a")));
     assertTrue(
         String.valueOf(ConvertedStart.rejectionReason(node("b")))

@@ -71,12 +71,24 @@ public final class Conversion {
    * Returns none if the folder was not converted, or has a later snapshot, or was recovered.
    */
   public Map<String, String> initialMembers() throws IOException {
+    return seedMark().members();
+  }
+
+  /**
+   * Returns what tells etcd's cluster from others with the same data; empty in the cases of {@link
+   * #initialMembers}.
+   */
+  public String origin() throws IOException {
+    return seedMark().origin();
+  }
+
+  private ConversionMark seedMark() throws IOException {
     ConversionMark mark = ConversionMark.of(folder);
     return mark != null
             && mark.index() == newestSnapshot()
             && ownData().stream().noneMatch(name -> name.startsWith(RECOVERED))
-        ? mark.members()
-        : Map.of();
+        ? mark
+        : ConversionMark.BEGUN;
   }
 
   /** Returns the index of the newest snapshot; 0 if there is none. */
@@ -152,9 +164,10 @@ public final class Conversion {
    * @param fingerprint the folder's {@link EtcdFiles#fingerprint} from before etcd's data were read
    * @param members the addresses of the initial members, by name; empty if the settings name them
    */
-  public void complete(String fingerprint, Map<String, String> members) throws IOException {
+  public void complete(String fingerprint, Map<String, String> members, String origin)
+      throws IOException {
     try (Closeable _ = lock()) {
-      new ConversionMark(newestSnapshot(), fingerprint, members).write(folder);
+      new ConversionMark(newestSnapshot(), fingerprint, members, origin).write(folder);
     }
   }
 

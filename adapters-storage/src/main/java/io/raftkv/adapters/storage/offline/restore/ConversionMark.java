@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param index the index of the snapshot that the conversion wrote; 0 until it is complete
  * @param fingerprint the {@link EtcdFiles#fingerprint} of the same folder at the conversion
  * @param members the addresses of the initial members, by name; empty if the settings name them
+ * @param origin tells etcd's cluster from others with the same data; empty in earlier versions
  */
-record ConversionMark(long index, String fingerprint, Map<String, String> members) {
-  static final ConversionMark BEGUN = new ConversionMark(0, "", Map.of());
+record ConversionMark(long index, String fingerprint, Map<String, String> members, String origin) {
+  static final ConversionMark BEGUN = new ConversionMark(0, "", Map.of(), "");
 
   private static final String MEMBER = "member.";
 
@@ -45,7 +46,8 @@ record ConversionMark(long index, String fingerprint, Map<String, String> member
       return new ConversionMark(
           Long.parseLong(lines.getProperty("index", "")),
           lines.getProperty("fingerprint", ""),
-          members);
+          members,
+          lines.getProperty("origin", ""));
     } catch (IllegalArgumentException e) {
       throw new IOException(file + " is damaged", e);
     }
@@ -60,6 +62,7 @@ record ConversionMark(long index, String fingerprint, Map<String, String> member
     Properties lines = new Properties();
     lines.setProperty("index", Long.toString(index));
     lines.setProperty("fingerprint", fingerprint);
+    lines.setProperty("origin", origin);
     members.forEach((name, address) -> lines.setProperty(MEMBER + name, address));
     StringWriter text = new StringWriter();
     lines.store(text, "Written by raftkv convert");

@@ -146,7 +146,7 @@ public final class ConvertCommand implements Callable<Integer> {
           || !target.fingerprint().equals(targetBefore)) {
         throw failed("etcd was started during the conversion; stop it, and convert again");
       }
-      conversion.complete(targetBefore, members);
+      conversion.complete(targetBefore, members, EtcdMember.idsOf(database));
       tools.print(converted.summary());
       members.forEach((name, address) -> tools.print(List.of("member " + name + " at " + address)));
       tools.print(

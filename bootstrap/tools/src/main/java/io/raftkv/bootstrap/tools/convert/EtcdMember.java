@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * A member of etcd's cluster, as the database lists it.
@@ -27,6 +28,14 @@ record EtcdMember(long id, String name, String address, boolean isLearner) {
       }
     }
     return members;
+  }
+
+  /** Returns the ids of all members as one text. etcd derives them from its cluster's token. */
+  static String idsOf(EtcdDatabase database) throws IOException {
+    return allOf(database).stream()
+        .map(one -> Long.toHexString(one.id()))
+        .sorted()
+        .collect(Collectors.joining(","));
   }
 
   private static EtcdMember parse(JsonParser json) throws IOException {
