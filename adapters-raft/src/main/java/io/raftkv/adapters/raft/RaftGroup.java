@@ -380,6 +380,10 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     supervisor.tick();
     voteRecovery.tick();
     transfers.tick();
+    Replica replica = current.get();
+    if (replica != null) {
+      replica.emptyIdleCache();
+    }
   }
 
   private void runTasks() {

@@ -316,6 +316,9 @@ final class FollowerAppender extends LogAppenderBase {
         break;
       }
       entries.add(entry);
+      if (getServer().getStateMachine() instanceof ReplicaStateMachine machine) {
+        machine.used(entry);
+      }
     }
     return entries;
   }

@@ -147,6 +147,11 @@ public final class Replica implements Closeable {
     RaftLog log = open.getRaftLog();
     LongSupplier flushIndex =
         () -> stateMachine.isTruncating() ? RaftLog.INVALID_LOG_INDEX : log.getFlushIndex();
+    if (!network.group().isEmpty()) {
+      stateMachine.limitCache(
+          new CacheTrimmer(
+              log, flushIndex, () -> CacheTrimmer.NODE_BYTES / network.groups().count()));
+    }
     network
         .groups()
         .open(
@@ -377,6 +382,11 @@ public final class Replica implements Closeable {
     if (open != null && open.getInfo().isLeader()) {
       Followers.sendHeartbeat(open, follower);
     }
+  }
+
+  /** Frees the cached entries of a shard that has used none since the last call. */
+  public void emptyIdleCache() {
+    stateMachine.emptyIdleCache();
   }
 
   /** Drops entries that no snapshot of this node needs. Returns how many were dropped. */

@@ -63,6 +63,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private final LogPosition end;
   private volatile @Nullable FlushTracker flushes;
   private volatile RaftServer.@Nullable Division division;
+  private volatile @Nullable CacheTrimmer cache; // null in the first group
   private volatile boolean stuck;
   private volatile boolean hasUnusedSnapshot;
   private @Nullable StoredValue unreadable; // apply thread only
@@ -110,6 +111,26 @@ final class ReplicaStateMachine extends BaseStateMachine {
   public DataApi data() {
     FlushTracker tracker = flushes;
     return tracker == null ? DataApi.DEFAULT : tracker;
+  }
+
+  void limitCache(CacheTrimmer trimmer) {
+    trimmer.emptyIfIdle(); // Ratis has read the last segment
+    cache = trimmer;
+  }
+
+  /** Notes that the entry was taken from the log's cache. */
+  void used(LogEntryProto entry) {
+    CacheTrimmer trimmer = cache;
+    if (trimmer != null) {
+      trimmer.used(entry.getSerializedSize());
+    }
+  }
+
+  void emptyIdleCache() {
+    CacheTrimmer trimmer = cache;
+    if (trimmer != null) {
+      trimmer.emptyIfIdle();
+    }
   }
 
   /** Returns whether Ratis's flush index may count entries that the log no longer has. */
@@ -192,6 +213,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
     long index = entry.getIndex();
+    used(entry);
     if (stuck) { // no entry may be applied after a failed one
       return CompletableFuture.failedFuture(new IllegalStateException("the replica is stuck"));
     }

@@ -31,6 +31,11 @@ public final class PeerGroups implements GroupsService.Groups {
     }
   }
 
+  /** Returns the number of groups, at least 1. */
+  public int count() {
+    return Math.max(1, handlers.size());
+  }
+
   /** Removes the group with its replica. */
   public void remove(String name) {
     PeerHandler handler = handlers.remove(name);

@@ -3,6 +3,8 @@ package io.raftkv.adapters.raft.replica;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
@@ -28,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,6 +61,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ApplyThreads;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.Segments;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.ProtoUtils;
@@ -612,6 +618,45 @@ final class NewReplicaTest {
       var vote = RequestVoteRequestProto.newBuilder().setServerRequest(header());
       vote.setCandidateTerm(2).getCandidateLastEntryBuilder().setTerm(1).setIndex(1);
       assertTrue(endpoint().requestVote(vote.build()).getServerReply().getSuccess());
+    }
+  }
+
+  @Test
+  void aShardKeepsEntriesBeyondItsShareOfTheHeapOnlyOnDisk() throws Exception {
+    try (Replica replica = create(Duration.ofHours(1))) {
+      var request = append(1).setLeaderCommit(-1).addEntries(first(1));
+      for (int index = 1; index <= 20; index++) { // a closed segment and the open one
+        request
+            .addEntriesBuilder()
+            .setTerm(1)
+            .setIndex(index)
+            .getStateMachineLogEntryBuilder()
+            .setClientId(ClientId.randomId().toByteString())
+            .setLogData(ByteString.copyFrom(new byte[5_000]));
+      }
+      assertEquals(AppendResult.SUCCESS, send(request));
+      RaftLog log = divisionOf(replica).getRaftLog();
+      List<LogEntryProto> cached = new ArrayList<>();
+      for (int index = 0; index <= 20; index++) {
+        cached.add(log.get(index));
+      }
+
+      new CacheTrimmer(log, () -> -1, () -> 0).used(1);
+      assertSame(cached.get(1), log.get(1), "an entry that may not be on disk stays");
+      new CacheTrimmer(log, log::getFlushIndex, () -> 12_000).used(6_000);
+      assertSame(cached.getLast(), log.get(20));
+      replica.emptyIdleCache();
+      for (LogEntryProto entry : cached) {
+        if (entry.getIndex() == 20) {
+          Segments.closeOpen(divisionOf(replica));
+          replica.emptyIdleCache();
+        }
+        assertNotSame(entry, log.get(entry.getIndex()));
+        assertEquals(entry, log.get(entry.getIndex()));
+      }
+      var more = append(1).setLeaderCommit(-1).addEntries(first(1).setIndex(21));
+      more.getPreviousLogBuilder().setTerm(1).setIndex(20);
+      assertEquals(AppendResult.SUCCESS, send(more));
     }
   }
 }
