@@ -14,6 +14,7 @@ import io.raftkv.adapters.raft.replica.Submitted;
 import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.adapters.raft.support.Futures;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.BatchCodec;
@@ -57,6 +58,7 @@ final class ProposalRouter {
   private final Duration timeout;
   private final int entryBytesMax;
   private final BatchMerger merger;
+  private final SharedLimit.@Nullable Share share; // null in the first group
   private final Set<Attempt> paused = ConcurrentHashMap.newKeySet();
   private volatile IntSupplier formatInUse = () -> BatchCodec.OLDEST_FORMAT;
 
@@ -69,7 +71,8 @@ final class ProposalRouter {
       RaftThreads threads,
       RaftObserver observer,
       InstantSource clock,
-      RaftOptions options) {
+      RaftOptions options,
+      SharedLimit ofShards) {
     this.identity = identity;
     this.serving = serving;
     this.current = current;
@@ -80,6 +83,7 @@ final class ProposalRouter {
     this.clock = clock;
     timeout = options.requestTimeout();
     entryBytesMax = options.entryBytesMax();
+    share = options.isFirst() ? null : ofShards.newShare();
     merger =
         new BatchMerger(
             current::submit,
@@ -272,10 +276,18 @@ final class ProposalRouter {
    * own is ahead, or far behind.
    */
   private CompletableFuture<Submitted> submit(CommandBatch batch, ByteBuffer encoded) {
+    if (share != null && share.isExceeded()) {
+      return CompletableFuture.completedFuture(new Submitted.Overloaded());
+    }
+    int bytes = encoded.remaining();
     CommandBatch admitted = batch.withLeaderTime(clock.millis());
-    return merger.submit(
-        admitted,
-        admitted.proposedAtMillis() == batch.proposedAtMillis() ? encoded : codec.encode(admitted));
+    CompletableFuture<Submitted> result =
+        merger.submit(
+            admitted,
+            admitted.proposedAtMillis() == batch.proposedAtMillis()
+                ? encoded
+                : codec.encode(admitted));
+    return share == null ? result : share.holdDuring(bytes, result);
   }
 
   /** Returns whether some member could not apply the batch, and would have to leave the cluster. */

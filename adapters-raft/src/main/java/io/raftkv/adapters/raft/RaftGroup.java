@@ -109,6 +109,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final ValueExchange values;
   private final ReplicaEventHandler events;
   private final RaftMetricsPoller metricsPoller;
+  private final LogLimiter logLimiter;
   private final MembershipClient changes;
   private final AddressUpdater addressUpdater;
   private final RegisteredNodes registered;
@@ -171,7 +172,16 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             threads);
     router =
         new ProposalRouter(
-            identity, serving, current, peers, codec, threads, observer, clocks, options);
+            identity,
+            serving,
+            current,
+            peers,
+            codec,
+            threads,
+            observer,
+            clocks,
+            options,
+            network.shardLimits().proposals());
     LeaderConfirmation confirmation =
         new LeaderConfirmation(
             node.nodeId(),
@@ -208,6 +218,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             supervisor,
             threads,
             observer);
+    logLimiter = new LogLimiter(network.shardLimits(), this::snapshotEarly);
     metricsPoller = new RaftMetricsPoller(identity, current, options, reports, observer);
     changes =
         new MembershipClient(
@@ -346,7 +357,12 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     router.neverHoldBack(state::formatInUse);
     ReplicaPorts ports =
         new ReplicaPorts(state, snapshots, codec, options.cipher(), applied, limit, events);
-    LogStart start = startup.open(ports, oldest -> events.snapshotTaken(purgeLimit(oldest)));
+    LogStart start =
+        startup.open(
+            ports,
+            oldest ->
+                events.snapshotTaken(
+                    purgeLimit(oldest), logLimiter.isExceeded() ? 1 : RaftOptions.KEPT_ENTRIES));
     if (start instanceof LogStart.Ready) {
       scheduleTasks();
     }
@@ -381,9 +397,20 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     voteRecovery.tick();
     transfers.tick();
     Replica replica = current.get();
-    if (replica != null) {
+    ReplicaInfo info = options.isFirst() ? null : current.info();
+    if (replica != null && info != null) {
       replica.emptyIdleCache();
+      long entries = info.firstIndex() < 0 ? 0 : info.lastIndex() - info.firstIndex() + 1;
+      logLimiter.check(Math.max(0, entries), metricsPoller.logBytes());
     }
+  }
+
+  private CompletableFuture<SnapshotReply> snapshotEarly() {
+    Replica replica = current.get();
+    if (replica != null) {
+      replica.closeSegment();
+    }
+    return snapshot();
   }
 
   private void runTasks() {
@@ -469,6 +496,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     serving.close();
     router.refuseWaiting();
     threads.close();
+    logLimiter.close();
     try {
       supervisor.closeReplica();
     } finally {

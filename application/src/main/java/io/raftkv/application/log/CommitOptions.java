@@ -1,6 +1,8 @@
 package io.raftkv.application.log;
 
+import io.raftkv.application.budget.SharedLimit;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The limits of group commit.
@@ -16,6 +18,7 @@ import java.time.Duration;
  *     once
  * @param queueBytes the approximate greatest size of all waiting commands
  * @param deadline the longest time that a caller waits for an outcome
+ * @param shared the limit for the unanswered commands of all shards; null for the first group
  */
 public record CommitOptions(
     boolean batchEnabled,
@@ -24,4 +27,25 @@ public record CommitOptions(
     Duration batchWait,
     int queueCommands,
     long queueBytes,
-    Duration deadline) {}
+    Duration deadline,
+    @Nullable SharedLimit shared) {
+  /** Creates the limits of a group that shares none. */
+  public CommitOptions(
+      boolean batchEnabled,
+      int batchCommands,
+      long batchBytes,
+      Duration batchWait,
+      int queueCommands,
+      long queueBytes,
+      Duration deadline) {
+    this(
+        batchEnabled,
+        batchCommands,
+        batchBytes,
+        batchWait,
+        queueCommands,
+        queueBytes,
+        deadline,
+        null);
+  }
+}

@@ -2,6 +2,7 @@ package io.raftkv.application.log;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.ReplicatedLog;
 import io.raftkv.application.trace.RequestTrace;
@@ -31,11 +32,15 @@ import org.jspecify.annotations.Nullable;
  * commands, and on those that complete the log's futures.
  */
 public final class GroupCommit {
+  /** The approximate memory of a waiting command besides its keys and values. */
+  private static final int PENDING_BYTES = 512;
+
   private final ReplicatedLog log;
   private final CommitOptions options;
   private final InstantSource clock;
   private final LongSupplier nanoTime;
   private final int depth;
+  private final SharedLimit.@Nullable Share share;
 
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock.
@@ -60,6 +65,8 @@ public final class GroupCommit {
     this.clock = clock;
     this.nanoTime = nanoTime;
     this.depth = options.batchEnabled() ? log.pipelineDepth() : 1;
+    SharedLimit shared = options.shared();
+    this.share = shared == null ? null : shared.newShare();
   }
 
   private record Pending(
@@ -107,7 +114,9 @@ public final class GroupCommit {
       return CompletableFuture.completedFuture(new WriteReply.Refused(refusal));
     }
     pump();
-    return pending.reply();
+    return share == null
+        ? pending.reply()
+        : share.holdDuring((long) PENDING_BYTES + pending.bytes(), pending.reply());
   }
 
   private @Nullable Refusal enqueue(Pending pending) {
@@ -117,6 +126,7 @@ public final class GroupCommit {
         return Refusal.SHUTTING_DOWN;
       }
       if (queue.size() >= options.queueCommands()
+          || (share != null && share.isExceeded())
           || (!queue.isEmpty() && queuedBytes + pending.bytes() > options.queueBytes())) {
         return Refusal.OVERLOADED;
       }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.trace.RequestTrace;
@@ -253,5 +254,22 @@ final class GroupCommitTest {
     log.release();
     log.release();
     assertTrue(replies.stream().allMatch(CompletableFuture::isDone));
+  }
+
+  @Test
+  void shardsShareALimitAndAStuckOneStopsNoOther() {
+    Duration wait = Duration.ofSeconds(5);
+    var options =
+        new CommitOptions(true, 10, 10_000, wait, 50, 100_000, wait, new SharedLimit(5_000));
+    List<GroupCommit> shards = new ArrayList<>();
+    List<Long> taken = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      shards.add(commit(new HeldLog(1, false), options));
+      taken.add(submit(shards.getLast(), 20).stream().filter(reply -> !reply.isDone()).count());
+    }
+    assertTrue(taken.getFirst() <= 10 && taken.get(1) >= 4 && taken.getLast() == 1, "" + taken);
+    nanos.set(wait.toNanos());
+    shards.forEach(GroupCommit::abandonOverdue);
+    assertTrue(submit(shards.getLast(), 5).stream().noneMatch(CompletableFuture::isDone));
   }
 }

@@ -21,6 +21,7 @@ import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
 import io.raftkv.application.api.admin.NodeStatus;
+import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.log.CommitOptions;
@@ -108,6 +109,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final Lazy<NodeState> status;
   private final LatestCondition condition;
   private final HeapGuard guard;
+  private final SharedLimit shardQueues;
   private final NodeValues nodeValues;
   private @Nullable PeerNetwork network;
 
@@ -129,6 +131,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.inCluster = configuration.value(Settings.RAFT_ENABLED);
     this.keys = keys;
     this.heap = heap;
+    this.shardQueues = new SharedLimit(heap.queueBytes());
     this.registry = registry;
     this.log = log;
     this.etcdMeters = etcdMeters;
@@ -159,7 +162,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     GroupValues values = nodeValues.ofGroup();
     Group group =
         new Group(
-            options(retention(), configuration.value(Settings.WAL_BATCH_BYTES), values),
+            options(retention(), configuration.value(Settings.WAL_BATCH_BYTES), values, null),
             state -> inCluster ? raft(values) : standalone(state, values),
             cache,
             environment,
@@ -222,7 +225,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             options(
                 new Retention(whole.revisions(), whole.bytes() / parts, whole.imageBytes() / parts),
                 Math.min(configuration.value(Settings.WAL_BATCH_BYTES), SHARD_BATCH_BYTES),
-                values),
+                values,
+                shardQueues),
             _ -> raft(shard, initialMembers, values),
             new NoPointReadCache(),
             environment,
@@ -297,7 +301,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
         heap.imageBytes());
   }
 
-  private GroupOptions options(Retention retention, long batchBytes, GroupValues values) {
+  private GroupOptions options(
+      Retention retention, long batchBytes, GroupValues values, @Nullable SharedLimit queues) {
     return new GroupOptions(
         retention,
         new CommitOptions(
@@ -307,7 +312,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             configuration.value(Settings.WAL_BATCH_WAIT_TIME),
             QUEUE_COMMANDS_MAX,
             heap.queueBytes(),
-            configuration.value(Settings.WRITE_TIMEOUT)),
+            configuration.value(Settings.WRITE_TIMEOUT),
+            queues),
         nodeValues.budget().quotaBytes(),
         values,
         nodeValues.heapQuotaBytes());

@@ -200,14 +200,16 @@ public final class ReplicaEventHandler implements ReplicaEvents {
     serving.stop(Refusal.OUTDATED, String.valueOf(error.getMessage()));
   }
 
-  /** Drops the entries up to this one, which no snapshot needs. */
-  public void snapshotTaken(long oldest) {
+  /**
+   * Drops the entries up to this one, which no snapshot needs, but keeps that many of the newest.
+   */
+  public void snapshotTaken(long oldest, int kept) {
     Replica replica = current.get();
     if (replica != null && oldest >= 0) {
       long began = System.nanoTime();
       var _ =
           replica
-              .purge(oldest)
+              .purge(oldest, kept)
               .thenAccept(
                   entries -> {
                     if (entries > 0) {

@@ -38,6 +38,7 @@ public final class PeerNetwork implements AutoCloseable {
   private final Semaphore transferMemory =
       SnapshotTransfers.memoryFor(Runtime.getRuntime().maxMemory());
   private final Semaphore handovers = new Semaphore(4);
+  private final ShardLimits shardLimits = ShardLimits.forHeap(Runtime.getRuntime().maxMemory());
   private final NetworkOptions options;
   private final PeerThreads threads = new PeerThreads();
   private final RaftThreads shardThreads = new RaftThreads();
@@ -175,5 +176,9 @@ public final class PeerNetwork implements AutoCloseable {
   /** Returns the permits for handovers to preferred nodes. Hundreds at once would all time out. */
   public Semaphore handovers() {
     return handovers;
+  }
+
+  public ShardLimits shardLimits() {
+    return shardLimits;
   }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.adapters.raft.replica;
 
-import io.raftkv.adapters.raft.options.RaftOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -86,8 +85,8 @@ final class RatisSettings {
     // snapshot needs.
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
-    // A follower that lacks a few entries gets these entries, not a snapshot.
-    RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, RaftOptions.KEPT_ENTRIES);
+    // purge() itself spares the entries that followers may lack, if there is room for them.
+    RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, 1);
     // A single write would have to wait for a pause between appends.
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
   }

@@ -37,6 +37,7 @@ import org.apache.ratis.server.impl.Followers;
 import org.apache.ratis.server.impl.ServerPools;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.Segments;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
@@ -389,15 +390,27 @@ public final class Replica implements Closeable {
     stateMachine.emptyIdleCache();
   }
 
-  /** Drops entries that no snapshot of this node needs. Returns how many were dropped. */
-  public CompletableFuture<Long> purge(long upTo) {
+  /** Ends the log's open segment, which no purge can remove. May wait for the disk. */
+  public void closeSegment() {
+    RaftServer.Division open = division;
+    if (open != null) {
+      Segments.closeOpen(open);
+    }
+  }
+
+  /**
+   * Drops entries that no snapshot of this node needs. Returns how many were dropped.
+   *
+   * @param kept the number of the newest entries that stay, so that a follower needs no snapshot
+   */
+  public CompletableFuture<Long> purge(long upTo, int kept) {
     RaftServer.Division open = division;
     if (open == null || upTo < 0) {
       return CompletableFuture.completedFuture(0L);
     }
     var log = open.getRaftLog();
     long first = log.getStartIndex();
-    return log.purge(upTo)
+    return log.purge(Math.min(upTo, log.getNextIndex() - 1 - kept))
         .handle(
             (purged, error) -> {
               if (error != null) {

@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.rpc;
 
 import io.raftkv.adapters.raft.log.StoredEntries;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,6 +55,7 @@ final class GuardedReplica implements GroupsService.Replica {
   private final LongSupplier flushIndex;
   private final PeerHandler handler;
   private final SafetyCheck safety;
+  private final Collection<GuardedReplica> ofNode;
   private final ApplyBacklog backlog = new ApplyBacklog();
 
   /** Ends the appends that have no response yet. */
@@ -75,6 +77,7 @@ final class GuardedReplica implements GroupsService.Replica {
    *
    * @param division the replica itself, within the server
    * @param flushIndex returns the index up to which the disk has the log's present entries
+   * @param ofNode a view of all replicas of this node, which share the limit for unapplied entries
    */
   GuardedReplica(
       RaftServer server,
@@ -82,13 +85,15 @@ final class GuardedReplica implements GroupsService.Replica {
       StoredEntries stored,
       LongSupplier flushIndex,
       PeerHandler handler,
-      SafetyCheck safety) {
+      SafetyCheck safety,
+      Collection<GuardedReplica> ofNode) {
     this.server = server;
     this.division = division;
     this.stored = stored;
     this.flushIndex = flushIndex;
     this.handler = handler;
     this.safety = safety;
+    this.ofNode = ofNode;
   }
 
   RaftServer server() {
@@ -276,13 +281,18 @@ final class GuardedReplica implements GroupsService.Replica {
   }
 
   /**
-   * Returns whether the unapplied entries exceed the limit. Uncommitted entries alone hold up
-   * nothing, since their commit may need a response.
+   * Returns whether the unapplied entries of all groups exceed the limit, and this group has more
+   * than an equal part. Uncommitted entries alone hold up nothing, since their commit may need a
+   * response.
    */
   private boolean mustApplyFirst(int bytesMax) {
-    long applied = division.getInfo().getLastAppliedIndex();
-    return backlog.bytesAfter(applied) > bytesMax
-        && applied < division.getRaftLog().getLastCommittedIndex();
+    return unappliedBytes() * ofNode.size() > bytesMax
+        && division.getInfo().getLastAppliedIndex() < division.getRaftLog().getLastCommittedIndex()
+        && ofNode.stream().mapToLong(GuardedReplica::unappliedBytes).sum() > bytesMax;
+  }
+
+  private long unappliedBytes() {
+    return backlog.bytesAfter(division.getInfo().getLastAppliedIndex());
   }
 
   /** Returns the response that makes the leader go on with another entry. */

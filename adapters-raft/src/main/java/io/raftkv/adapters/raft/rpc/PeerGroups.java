@@ -73,7 +73,14 @@ public final class PeerGroups implements GroupsService.Groups {
     if (handler != null) {
       replicas.put(
           cluster,
-          new GuardedReplica(server, division, stored, flushIndex, handler, new SafetyCheck(stop)));
+          new GuardedReplica(
+              server,
+              division,
+              stored,
+              flushIndex,
+              handler,
+              new SafetyCheck(stop),
+              replicas.values()));
     }
   }
 

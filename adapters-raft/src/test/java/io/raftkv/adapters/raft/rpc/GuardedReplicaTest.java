@@ -8,6 +8,7 @@ import static org.mockito.Mockito.verifyNoInteractions;
 import static org.mockito.Mockito.when;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
@@ -23,7 +24,8 @@ final class GuardedReplicaTest {
 
   private final RaftServer server = mock();
   private final GuardedReplica replica =
-      new GuardedReplica(server, mock(), mock(), () -> 0, mock(), new SafetyCheck(_ -> {}));
+      new GuardedReplica(
+          server, mock(), mock(), () -> 0, mock(), new SafetyCheck(_ -> {}), List.of());
 
   @Test
   void aClosedReplicaGetsNoNotice() {

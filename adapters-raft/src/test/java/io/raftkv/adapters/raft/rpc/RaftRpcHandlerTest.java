@@ -87,6 +87,11 @@ final class RaftRpcHandlerTest {
 
   @BeforeEach
   void open() throws IOException {
+    open("", GROUP);
+    nodes.serve(groups, null);
+  }
+
+  private void open(String name, RaftGroupId group) throws IOException {
     RaftServer.Division division =
         mock(
             RaftServer.Division.class,
@@ -105,10 +110,10 @@ final class RaftRpcHandlerTest {
         .thenAnswer(call -> take(CompletableFuture.completedFuture(success(call.getArgument(0)))));
     when(server.requestVote(any()))
         .thenAnswer(_ -> take(RequestVoteReplyProto.getDefaultInstance()));
-    groups.add("", mock(PeerHandler.class));
+    groups.add(name, mock(PeerHandler.class));
     groups.open(
-        "",
-        GROUP,
+        name,
+        group,
         server,
         division,
         new StoredEntries(InvertingCipher.NONE),
@@ -117,7 +122,6 @@ final class RaftRpcHandlerTest {
           return flushIndex.get();
         },
         violations::add);
-    nodes.serve(groups, null);
   }
 
   @AfterEach
@@ -286,10 +290,14 @@ final class RaftRpcHandlerTest {
   }
 
   private CompletableFuture<?> appendLarge(long index) {
+    return appendLarge(GROUP, index);
+  }
+
+  private CompletableFuture<?> appendLarge(RaftGroupId group, long index) {
     var data =
         StateMachineLogEntryProto.newBuilder()
             .setLogData(ByteString.copyFrom(new byte[ApplyBacklog.SOFT_BYTES_MAX / 2]));
-    return ((GuardedReplica) Objects.requireNonNull(groups.replica(GROUP)))
+    return ((GuardedReplica) Objects.requireNonNull(groups.replica(group)))
         .appendEntriesAsync(
             AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header().setRequestorId(ByteString.copyFromUtf8("n1")))
@@ -328,5 +336,17 @@ final class RaftRpcHandlerTest {
     assertThrows(
         ExecutionException.class, () -> responses.getLast().get(SECONDS, TimeUnit.SECONDS));
     appendLarge(4).get(SECONDS, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void groupsShareTheLimitForUnappliedEntries() throws Exception {
+    RaftGroupId shard = RaftGroupId.randomId();
+    open("shard-1", shard);
+    commitIndex.set(1);
+    assertTrue(appendLarge(1).isDone());
+    var second = appendLarge(shard, 1);
+    assertFalse(second.isDone());
+    appliedIndex.set(1);
+    second.get(SECONDS, TimeUnit.SECONDS);
   }
 }
