@@ -128,6 +128,8 @@ spec:
             {{- if .Values.auth.allowAnonymous }}
             - {name: RAFTKV_AUTH__ALLOW_ANONYMOUS, value: "true"}
             {{- end }}
+            {{- else if .Values.auth.existingSecret }}
+            - {name: RAFTKV_AUTH__ENABLED, value: "false"}
             {{- end }}
             {{- if .Values.tls.enabled }}
             - {name: RAFTKV_TLS__ENABLED, value: "true"}
@@ -139,6 +141,8 @@ spec:
             {{- end }}
             {{- if .Values.tls.clientCertificates }}
             - {name: RAFTKV_TLS__ENABLE_MTLS, value: "true"}
+            {{- else if not (hasKey .Values.config "tls.enable_mtls") }}
+            - {name: RAFTKV_TLS__ENABLE_MTLS, value: "false"}
             {{- end }}
             {{- end }}
             {{- if $encryption.existingSecret }}

@@ -35,6 +35,7 @@ public final class Node implements LocalServer {
   private final AuditTrail audit;
   private final Endpoints endpoints;
   private final AuthMaintenance authMaintenance;
+  private final SecurityGuard security;
   private final NodeEncryption encryption;
   private final NodeValues values;
   private final Group group;
@@ -62,6 +63,7 @@ public final class Node implements LocalServer {
       AuditTrail audit,
       Endpoints endpoints,
       AuthMaintenance authMaintenance,
+      SecurityGuard security,
       NodeEncryption encryption,
       NodeValues values,
       Group group,
@@ -77,6 +79,7 @@ public final class Node implements LocalServer {
     this.audit = audit;
     this.endpoints = endpoints;
     this.authMaintenance = authMaintenance;
+    this.security = security;
     this.encryption = encryption;
     this.values = values;
     this.group = group;
@@ -108,6 +111,10 @@ public final class Node implements LocalServer {
     if (unconverted != null) {
       return unconverted;
     }
+    String unprotected = security.rejectionReason();
+    if (unprotected != null) {
+      return unprotected;
+    }
     try {
       audit.open();
     } catch (IOException e) {
@@ -132,6 +139,7 @@ public final class Node implements LocalServer {
         case LogStart.Ready ready -> {
           encryption.started();
           values.started();
+          security.save();
           if (group.readGate().hasCaughtUp()) {
             authMaintenance.createFirstAdmin();
             tasks.checkSite();

@@ -87,6 +87,7 @@ final class PeriodicTasks {
   private final Lazy<ShardMaintenance> shardMaintenance;
   private final NodeState status;
   private final AuthMaintenance authMaintenance;
+  private final SecurityGuard security;
   private final StandbyFollower follower;
   private final StandbyAuth standbyAuth;
   private final Optional<SiteCheck> siteCheck;
@@ -131,6 +132,7 @@ final class PeriodicTasks {
       Lazy<ShardMaintenance> shardMaintenance,
       NodeState status,
       AuthMaintenance authMaintenance,
+      SecurityGuard security,
       StandbyFollower follower,
       StandbyAuth standbyAuth,
       Optional<SiteCheck> siteCheck,
@@ -152,6 +154,7 @@ final class PeriodicTasks {
     this.shardMaintenance = shardMaintenance;
     this.status = status;
     this.authMaintenance = authMaintenance;
+    this.security = security;
     this.follower = follower;
     this.standbyAuth = standbyAuth;
     this.siteCheck = siteCheck;
@@ -222,6 +225,7 @@ final class PeriodicTasks {
       startShardTasks();
     }
     every(MAINTENANCE, authMaintenance::tick);
+    every(MAINTENANCE, this::checkSecurity);
     every(KEY_USE, authMaintenance::noteUse);
     encryption.period().ifPresent(period -> every(period, keys, encryption::tick));
     schedule.ifPresent(due -> every(BACKUPS, backups, () -> due.tick(status.status().notReady())));
@@ -295,6 +299,12 @@ final class PeriodicTasks {
   private Instant lastErasure() {
     ErasureFile file = erasureFile;
     return file == null ? Instant.EPOCH : file.lastComplete();
+  }
+
+  private void checkSecurity() {
+    if (group.readGate().hasCaughtUp()) {
+      security.tick(standbyAuth::requiresCredentials);
+    }
   }
 
   private List<Group> allGroups() {

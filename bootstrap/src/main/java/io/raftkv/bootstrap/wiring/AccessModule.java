@@ -39,6 +39,7 @@ import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.metrics.AuthMeters;
 import io.raftkv.bootstrap.metrics.MeteredStore;
 import io.raftkv.bootstrap.node.LazyPasswordHasher;
+import io.raftkv.bootstrap.node.SecurityGuard;
 import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Singleton;
 import java.time.Duration;
@@ -88,6 +89,7 @@ final class AccessModule {
       Configuration configuration,
       Tokens tokens,
       StandbyAuth standby,
+      SecurityGuard guard,
       StateMachine stateMachine,
       StoreProvider groups,
       ReplicaHost shards,
@@ -123,7 +125,7 @@ final class AccessModule {
             userAuth.apply(() -> false),
             stateMachine::authState,
             observer)
-        : userAuth.apply(standby::requiresCredentials);
+        : userAuth.apply(() -> standby.requiresCredentials() || guard.requiresCredentials());
   }
 
   @Provides

@@ -104,7 +104,7 @@ final class EnvironmentSource {
     return key.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace("__", ".");
   }
 
-  private static String variable(String name) {
+  static String variable(String name) {
     return PREFIX + name.replace(".", "__").toUpperCase(Locale.ROOT);
   }
 }

@@ -160,6 +160,8 @@ final class EtcdTranslation {
     urls.addAll(flags.list("listen-metrics-urls", ""));
     if (urls.stream().anyMatch(url -> url.startsWith(HTTPS))) {
       clientTls();
+    } else if (flags.has("listen-client-urls")) {
+      imply(Settings.TLS_ENABLED, false);
     }
   }
 
@@ -177,6 +179,8 @@ final class EtcdTranslation {
         || flags.has("trusted-ca-file")) { // either makes etcd ask for a certificate
       require("trusted-ca-file", Settings.TLS_CA_FILE);
       set("trusted-ca-file", Settings.TLS_CLIENTS, true);
+    } else if (flags.has("client-cert-auth")) {
+      imply(Settings.TLS_CLIENTS, false);
     }
     copy("client-crl-file", TlsSettings.CRL_FILE);
     copy("client-cert-allowed-hostname", TlsSettings.CLIENT_HOSTS);

@@ -139,6 +139,13 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
     variables.add(Environment.setting("raft.node_id", node));
     variables.add(Environment.setting("raft.raft_addr", raftAddress(node)));
     variables.add(Environment.setting("raft.join_addr", String.join(",", others)));
+    // A member refuses to lose these by omission. In the template they would restart all pods.
+    if (!spec.auth().enabled()) {
+      variables.add(Environment.setting("auth.enabled", "false"));
+    }
+    if (!spec.tls().enabled()) {
+      variables.add(Environment.setting("tls.enabled", "false"));
+    }
     return pod;
   }
 

@@ -304,4 +304,10 @@ final class PodsTest {
           stored.request(), Specs.cluster(fields.formatted(moment)).restore().request());
     }
   }
+
+  @Test
+  void securityIsSwitchedOffExplicitly() {
+    assertEquals("false", variables(member("")).get("RAFTKV_AUTH__ENABLED"));
+    assertEquals("false", variables(member("")).get("RAFTKV_TLS__ENABLED"));
+  }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.storage.offline.restore;
 
 import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.adapters.storage.offline.SecurityFile;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import java.io.IOException;
@@ -37,7 +38,8 @@ final class ExistingData {
     for (String name : names(dataFolder)) {
       Path entry = dataFolder.resolve(name);
       if (!Files.isDirectory(entry)) {
-        if (!name.equals(DataFolderNames.VALUES_ON_DISK)) { // a refused start may leave the mark
+        // A refused start may leave the mark. Neither file holds data.
+        if (!name.equals(DataFolderNames.VALUES_ON_DISK) && !name.startsWith(SecurityFile.NAME)) {
           found.add(name);
         }
         continue;

@@ -1,0 +1,64 @@
+package io.raftkv.bootstrap.config;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The settings whose absence lets more callers in. */
+public final class SecuritySettings {
+  private static final List<Setting<?>> OF_CLIENTS =
+      List.of(TlsSettings.CRL_FILE, TlsSettings.CLIENT_HOSTS);
+  private static final List<Setting<?>> OF_PEERS =
+      List.of(
+          TlsSettings.PEER_CA_FILE,
+          TlsSettings.PEER_CRL_FILE,
+          TlsSettings.PEER_NAMES,
+          TlsSettings.PEER_HOSTS);
+
+  private SecuritySettings() {}
+
+  /** Returns the names of the settings that protect the node. Optional TLS does not. */
+  public static List<String> inForce(Configuration configuration) {
+    boolean allowsPlain = TransitionSettings.allowsPlain(configuration);
+    return applicable(configuration)
+        .filter(setting -> !configuration.text(setting).matches("(?i)|false|auto"))
+        .map(Setting::name)
+        .filter(name -> !(allowsPlain && name.startsWith("tls.")))
+        .toList();
+  }
+
+  /** Returns advice for each of these settings that is left out, instead of being switched off. */
+  public static List<String> missing(Configuration configuration, Collection<String> names) {
+    return applicable(configuration)
+        .filter(setting -> names.contains(setting.name()) && !configuration.isSet(setting))
+        .map(
+            setting ->
+                "%s (%s=%s switches it off)"
+                    .formatted(
+                        setting.name(),
+                        EnvironmentSource.variable(setting.name()),
+                        setting.defaultText()))
+        .toList();
+  }
+
+  /** Leaves out the settings that only narrow another one that is off. */
+  private static Stream<Setting<?>> applicable(Configuration configuration) {
+    Stream.Builder<Setting<?>> settings = Stream.builder();
+    settings.add(Settings.AUTH_ENABLED).add(Settings.TLS_ENABLED);
+    if (configuration.value(Settings.TLS_ENABLED)
+        && !TransitionSettings.allowsPlain(configuration)) {
+      settings.add(Settings.TLS_CLIENTS);
+    }
+    if (!configuration.value(Settings.TLS_ENABLED)) {
+      settings.add(TlsSettings.PEER_ENABLED);
+    }
+    if (configuration.value(Settings.TLS_CLIENTS)) {
+      OF_CLIENTS.forEach(settings);
+    }
+    if (TlsSettings.securesPeers(configuration)
+        && !configuration.value(TlsSettings.PEER_SELF_SIGNED)) {
+      OF_PEERS.forEach(settings);
+    }
+    return settings.build();
+  }
+}

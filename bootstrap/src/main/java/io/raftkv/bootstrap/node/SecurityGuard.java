@@ -1,0 +1,135 @@
+package io.raftkv.bootstrap.node;
+
+import io.raftkv.adapters.storage.offline.SecurityFile;
+import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.SecuritySettings;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.problem.IoReason;
+import io.raftkv.bootstrap.startup.StartupErrors;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.standby.StandbyState;
+import io.raftkv.domain.state.StateMachine;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The check that a missing setting does not open the store. A file in the data folder names the
+ * security settings of the last run. A new or restored folder has had no run, so its users show
+ * whether the store has access control. Thread-safe.
+ */
+@Singleton
+public final class SecurityGuard {
+  private static final Logger LOG = LogManager.getLogger(SecurityGuard.class);
+
+  /** The line of a folder that has neither had {@code auth.enabled}, nor held an open store. */
+  private static final String UNDECIDED = "auth-undecided";
+
+  private final Configuration configuration;
+  private final StateMachine state;
+  private final Path folder;
+  private volatile List<String> stored = List.of();
+  private volatile boolean isUndecided;
+  private volatile boolean isClosed;
+
+  @Inject
+  SecurityGuard(Configuration configuration, StateMachine state) {
+    this.configuration = configuration;
+    this.state = state;
+    this.folder = configuration.value(Settings.DATA_DIR);
+  }
+
+  /** Returns why the node must not start, or null. Call this method first. It changes no file. */
+  @Nullable String rejectionReason() {
+    try {
+      stored = SecurityFile.read(folder);
+    } catch (IOException e) {
+      return StartupErrors.storing(e, folder, configuration.logFolder());
+    }
+    isUndecided =
+        !configuration.isSet(Settings.AUTH_ENABLED)
+            && (stored.contains(UNDECIDED)
+                || FolderUsage.of(folder, configuration.raftFolder()).isNew());
+    List<String> missing = SecuritySettings.missing(configuration, stored);
+    if (missing.isEmpty()) {
+      return null;
+    }
+    if (configuration.value(Settings.RAFT_ENABLED)) {
+      return "this node lacks security settings of its last run; set them again, or switch them off: "
+          + String.join(", ", missing);
+    }
+    // The settings of a standalone server are those of the whole store.
+    LOG.warn("this server now runs without security settings of its last run: {}", missing);
+    return null;
+  }
+
+  /** Returns whether callers need credentials, although {@code auth.enabled} is not set. */
+  public boolean requiresCredentials() {
+    if (isUndecided && !isClosed && !isStandby() && hasConfiguredAdmin(state.authState())) {
+      isClosed = true;
+      LOG.warn(
+          "auth.enabled is not set, but this store has had access control, so this node requires credentials;"
+              + " set auth.enabled and auth.jwt_secret, or auth.enabled=false");
+    }
+    return isClosed;
+  }
+
+  private boolean isStandby() {
+    StandbyState role = state.role().state();
+    return role != null && role.isStandby();
+  }
+
+  /** The admins of etcd's API have a named role instead, and a switch in the state. */
+  private static boolean hasConfiguredAdmin(AuthState auth) {
+    return auth.hasAdmin()
+        && !auth.isAuthEnabled()
+        && auth.users().stream().anyMatch(user -> user.role() == Role.ADMIN);
+  }
+
+  /**
+   * Notes a store that is in use without an admin. This node then stays open while the others
+   * switch access control on. Call this method regularly, once the node has caught up.
+   *
+   * @param isPrimaryClosed whether the primary of a standby may require credentials
+   */
+  void tick(BooleanSupplier isPrimaryClosed) {
+    if (!isUndecided) {
+      return;
+    }
+    boolean isUsed = state.view().revision() > 0 || !state.ownership().map().live().isEmpty();
+    boolean isOpen =
+        isStandby()
+            ? hasConfiguredAdmin(state.authState()) && !isPrimaryClosed.getAsBoolean()
+            : isUsed && !requiresCredentials();
+    if (isOpen) {
+      isUndecided = false;
+      save();
+    }
+  }
+
+  /** Stores the settings of this run. Call this method once the start can no longer be refused. */
+  synchronized void save() {
+    List<String> lines = new ArrayList<>(SecuritySettings.inForce(configuration));
+    if (isUndecided) {
+      lines.add(UNDECIDED);
+    }
+    if (lines.equals(stored)) {
+      return;
+    }
+    try {
+      SecurityFile.write(folder, lines);
+      stored = lines;
+    } catch (IOException e) { // a node with a full disk must still start
+      LOG.warn("the next start cannot notice missing security settings: {}", IoReason.of(e));
+    }
+  }
+}
