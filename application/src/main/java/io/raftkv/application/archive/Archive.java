@@ -1,6 +1,7 @@
 package io.raftkv.application.archive;
 
 import io.raftkv.application.backup.BackupName;
+import io.raftkv.application.backup.ForkNote;
 import io.raftkv.application.backup.StoreIdentity;
 import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.port.changelog.ChangeCodec;
@@ -30,6 +31,10 @@ public record Archive(BackupStore backupStore, ChangeCodec codec, String store) 
         .filter(name -> name.matches(PREFIX + "[0-9a-f]{8}"))
         .map(name -> new Archive(backupStore, codec, name.substring(PREFIX.length())))
         .toList();
+  }
+
+  ForkNote forkNote() {
+    return new ForkNote(backupStore, store);
   }
 
   BackupStore folder() {

@@ -36,10 +36,13 @@ public record ArchiveCatalog(
   @Override
   public void add(long storeId, BackupName name, long bytes, ChangePosition position)
       throws IOException {
-    archive(storeId)
-        .chains()
-        .getLast()
-        .add(new BaseBackup(name, storeId, position, clock.millis()), bytes);
+    Archive archive = archive(storeId);
+    Chain chain = archive.chains().getLast();
+    if (archive.forkNote().exists()) { // any existing chain may be that of the other store
+      chain = archive.chain(chain.number() + 1);
+      chain.create("the store has two histories");
+    }
+    chain.add(new BaseBackup(name, storeId, position, clock.millis()), bytes);
   }
 
   @Override
@@ -47,8 +50,11 @@ public record ArchiveCatalog(
     Archive archive = new Archive(backupStore, codec, store);
     List<Chain> chains = archive.chains();
     List<BackupName> needed = new ArrayList<>();
+    boolean isForked = archive.forkNote().exists();
     for (Chain chain : chains) {
-      if (!hasExpired(archive, chain, chains)) {
+      if (isForked) {
+        needed.addAll(chain.last() == null ? List.of() : chain.own(archive.backups()));
+      } else if (!hasExpired(archive, chain, chains)) {
         Set<Long> parts = new HashSet<>();
         for (BaseBackup backup : inWindow(archive, chain)) {
           if (parts.add(backup.storedMillis() / Math.max(1, window.toMillis() / WINDOW_PARTS))) {
@@ -109,6 +115,9 @@ public record ArchiveCatalog(
    * Returns some of the files that no moment of the window needs, in the order of their removal.
    */
   List<Chain.Removal> obsolete(Archive archive) throws IOException {
+    if (archive.forkNote().exists()) {
+      return List.of();
+    }
     List<Chain> chains = archive.chains();
     List<Chain.Removal> removals = new ArrayList<>();
     for (Chain chain : chains) {

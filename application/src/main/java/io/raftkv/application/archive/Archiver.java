@@ -2,13 +2,18 @@ package io.raftkv.application.archive;
 
 import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.backup.BackupName;
+import io.raftkv.application.backup.ForkCheck;
+import io.raftkv.application.backup.ForkNote;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.port.backup.Encryptor;
 import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.command.Command;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
@@ -45,6 +50,8 @@ public final class Archiver implements Backups {
   private @Nullable ChainWriter writer;
   private ChainCheck check = new ChainCheck();
   private boolean isBroken;
+  private volatile @Nullable String fork;
+  private @Nullable Stored requested; // the result of the last request, until a chain uses it
   private @Nullable CompletableFuture<State> backup;
   private Duration backupPause = BACKUP_PAUSE_MIN;
   private long backupNanos;
@@ -98,13 +105,14 @@ public final class Archiver implements Backups {
   public Continuous progress() {
     long stored = storedMillis;
     long since = behindSinceMillis;
+    String own = failure;
     return since == 0
         ? new Continuous(false, 0, 0, null)
         : new Continuous(
             true,
             stored,
             Math.max(0, catalog.clock().millis() - (stored == 0 ? since : stored)),
-            failure);
+            own == null ? fork : own);
   }
 
   /** Returns a cleaner that works while this node writes the changes. */
@@ -138,6 +146,11 @@ public final class Archiver implements Backups {
       behindSinceMillis = term.isPresent() ? catalog.clock().millis() : 0;
     }
     if (backup != null && backup.isDone()) { // first, so that the listings below have that backup
+      requested =
+          backup
+              .handle(
+                  (state, _) -> state == null || state.failure() != null ? null : state.newest())
+              .join();
       backup = null;
     }
     boolean isDue = isPast(retryNanos);
@@ -167,7 +180,11 @@ public final class Archiver implements Backups {
       return null;
     }
     Archive archive = catalog.archive(storeId);
-    Chain chain = archive.chains().getLast();
+    Chain chain = isForked(archive, List.of()) ? ownChain(archive) : archive.chains().getLast();
+    if (chain == null) {
+      requestBackup();
+      return null;
+    }
     ChangeFile last = chain.last();
     if (last != null) {
       try {
@@ -194,6 +211,39 @@ public final class Archiver implements Backups {
     return new ChainWriter(chain, null, start, encryptor, environment);
   }
 
+  /** Returns whether the archive has two histories, by its note or by one of these positions. */
+  private boolean isForked(Archive archive, List<ChangePosition> stored) throws IOException {
+    ForkNote note = archive.forkNote();
+    boolean isForked = note.exists();
+    for (int i = 0; !isForked && i < stored.size(); i++) {
+      String evidence = ForkCheck.evidence(changes, storeId, stored.get(i));
+      if (evidence != null) {
+        note.write(evidence);
+        isForked = true;
+      }
+    }
+    if (isForked && fork == null) {
+      log.warn(Archiver.class, note.failure());
+    }
+    fork = isForked ? note.failure() : null;
+    return isForked;
+  }
+
+  /** Returns the unused chain that has only this node's backup; null if there is none. */
+  private @Nullable Chain ownChain(Archive archive) throws IOException {
+    if (requested != null) {
+      List<BackupName> own = BackupName.parse(requested.name()).stream().toList();
+      List<BackupName> all = archive.backups();
+      for (Chain chain : archive.chains().reversed()) {
+        if (chain.own(all).equals(own) && chain.last() == null) {
+          return chain;
+        }
+      }
+      requested = null;
+    }
+    return null;
+  }
+
   /** Reads one batch, and stores a file if one is due. Returns whether more records are waiting. */
   private boolean copy(ChainWriter to, boolean force) throws IOException {
     ChangeLog.Reply reply = to.isFull() ? null : changes.read(storeId, to.position());
@@ -208,7 +258,7 @@ public final class Archiver implements Backups {
     to.store(force || isBroken || reply instanceof ChangeLog.Reply.Gap);
     if (reply instanceof ChangeLog.Reply.Gap(String why)) {
       writer = null;
-      if (to.hasFiles()) {
+      if (!isForked(catalog.archive(storeId), List.of(to.position())) && to.hasFiles()) {
         beginChainAfter(to.chain(), why);
       } else {
         requestBackup();
@@ -242,7 +292,7 @@ public final class Archiver implements Backups {
       backupNanos = after(Duration.ZERO);
     }
     // The schedule takes a store's first backup by itself, unless a copy has delayed it.
-    if ((backups.state().newest() != null || copyIndex >= 0)
+    if ((backups.state().newest() != null || copyIndex >= 0 || fork != null)
         && backup == null
         && isPast(backupNanos)) {
       if (isPast(backupNanos + BACKUP_PAUSE_MAX.toNanos())) {
@@ -277,7 +327,10 @@ public final class Archiver implements Backups {
 
   private void check(Chain chain, ChangeFile last) throws IOException {
     Archive archive = catalog.archive(storeId);
-    if (archive.chains().getLast().number() > chain.number() || !chain.filesAfter(last).isEmpty()) {
+    List<ChangeFile> ends = Branch.ends(chain.lastBlock());
+    if (!isForked(archive, positionsOfOthers(chain, ends, last))
+        && (archive.chains().getLast().number() > chain.number()
+            || ends.stream().anyMatch(end -> end.number() > last.number()))) {
       writer = null; // readers take the newer files, of a deposed leader or a mount that was away
       return;
     }
@@ -291,11 +344,27 @@ public final class Archiver implements Backups {
                 + e.getMessage());
         behindSinceMillis = catalog.clock().millis();
       }
+      writer = fork == null ? writer : null; // after a fork, each backup begins a chain
       isBroken = true;
       storedMillis = 0;
       check = new ChainCheck();
       requestBackup(WAITING + ", because " + e.getMessage());
     }
+  }
+
+  private static List<ChangePosition> positionsOfOthers(
+      Chain chain, List<ChangeFile> ends, ChangeFile own) throws IOException {
+    List<ChangePosition> positions = new ArrayList<>();
+    for (ChangeFile end : ends) {
+      try {
+        if (!end.equals(own)) {
+          positions.add(chain.header(end).to());
+        }
+      } catch (BrokenChainException e) {
+        // A damaged file shows no fork.
+      }
+    }
+    return positions;
   }
 
   private void failed(String why) {

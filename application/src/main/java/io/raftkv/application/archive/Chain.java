@@ -176,13 +176,28 @@ record Chain(long number, BackupStore folder, ArchiveFormat format) {
   }
 
   @Nullable ChangeFile last() throws IOException {
+    List<ChangeFile> files = lastBlock();
+    return files.isEmpty() ? null : files.getLast();
+  }
+
+  /** Returns the files of the last block that has any. */
+  List<ChangeFile> lastBlock() throws IOException {
     for (long block : blocks().reversed()) {
       List<ChangeFile> files = filesFrom(block);
       if (!files.isEmpty()) {
-        return files.getLast();
+        return files;
       }
     }
-    return null;
+    return List.of();
+  }
+
+  /** Returns the files of all writers, in order. */
+  List<ChangeFile> allFiles() throws IOException {
+    List<ChangeFile> files = new ArrayList<>();
+    for (long block : blocks()) {
+      files.addAll(filesFrom(block));
+    }
+    return files;
   }
 
   /** Returns all files in order, except those of deposed leaders that nobody has continued. */

@@ -55,24 +55,42 @@ public final class RestorePoints {
     }
   }
 
-  /** Lists the archive, which needs no key. */
+  /** Lists the archive, which needs no key. Fails if the archive has two histories. */
   public RestorePoints(Archive archive, Decryptor decryptor) throws IOException {
+    if (archive.forkNote().exists()) {
+      throw new IOException(
+          archive.forkNote().describe() + "; choose one:" + Branch.describeAll(archive));
+    }
     this.decryptor = decryptor;
     this.backups = archive.backups();
     List<Chain> chains = archive.chains();
     for (int i = 0; i < chains.size(); i++) {
-      add(chains.get(i), i + 1 < chains.size() ? chains.get(i + 1).reason() : null);
+      Chain chain = chains.get(i);
+      add(
+          chain,
+          chain.files(),
+          chain.backups(backups, damage::add),
+          i + 1 < chains.size() ? chains.get(i + 1).reason() : null);
     }
   }
 
-  private void add(Chain chain, @Nullable String gap) throws IOException {
-    List<ChangeFile> files = chain.files();
+  /** Lists only the branch that has the file with this id. */
+  public RestorePoints(Archive archive, Decryptor decryptor, String branchId) throws IOException {
+    Branch branch = Branch.find(archive, branchId);
+    this.decryptor = decryptor;
+    this.backups = List.of(branch.base().name());
+    add(branch.chain(), branch.files(), List.of(branch.base()), null);
+  }
+
+  private void add(
+      Chain chain, List<ChangeFile> files, List<BaseBackup> bases, @Nullable String gap)
+      throws IOException {
     if (!files.isEmpty()) {
       newestChainWithFiles = chain.number();
       brokenEnd = "no full backup leads to the files in " + chain.folder().describe();
     }
     int end = -1; // the last file of the last span
-    for (BaseBackup backup : chain.backups(backups, damage::add)) {
+    for (BaseBackup backup : bases) {
       ChangeFile found = chain.seek(files, backup.position());
       int first = found == null ? 0 : files.indexOf(found);
       // An idle store has many files with one position, and the earlier ones prove the earlier

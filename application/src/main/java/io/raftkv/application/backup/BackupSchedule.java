@@ -49,6 +49,7 @@ public final class BackupSchedule implements Backups {
   private final Queue<CompletableFuture<State>> requests = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Stored newest;
   private volatile @Nullable String failure;
+  private volatile @Nullable String fork;
   private final Duration pause;
   private final Duration followerDelay;
   private @Nullable Instant began;
@@ -89,7 +90,8 @@ public final class BackupSchedule implements Backups {
 
   @Override
   public State state() {
-    return new State(backups.target(), newest, failure);
+    String own = failure;
+    return new State(backups.target(), newest, own == null ? fork : own);
   }
 
   @Override
@@ -121,7 +123,7 @@ public final class BackupSchedule implements Backups {
       waiting.forEach(request -> request.completeExceptionally(error));
       throw error;
     }
-    waiting.forEach(request -> request.complete(state()));
+    waiting.forEach(request -> request.complete(new State(backups.target(), newest, failure)));
   }
 
   private void failed(IOException error) {
@@ -173,7 +175,7 @@ public final class BackupSchedule implements Backups {
     }
     next = now.plus(pause);
     try {
-      Instant due = due(backups.list(), now, began, hasQuorum);
+      Instant due = due(list(), now, began, hasQuorum);
       if (!now.isBefore(due)) {
         take(hasQuorum);
       } else {
@@ -189,6 +191,16 @@ public final class BackupSchedule implements Backups {
       next = now.plus(shorter(retry, pause));
       retry = shorter(retry.multipliedBy(2), pause);
     }
+  }
+
+  private List<BackupName> list() throws IOException {
+    List<BackupName> names = backups.list();
+    String message = backups.fork();
+    fork = message;
+    if (message != null) {
+      observer.forked(message);
+    }
+    return names;
   }
 
   private Instant due(List<BackupName> names, Instant now, Instant since, boolean hasQuorum) {
@@ -232,7 +244,7 @@ public final class BackupSchedule implements Backups {
         if (cleared.spared() > 0) {
           observer.spared(cleared.spared());
         }
-        observer.found(Optional.of(name.takenAt()), backups.list().size());
+        observer.found(Optional.of(name.takenAt()), list().size());
       }
     }
   }

@@ -41,6 +41,11 @@ public final class StoreBackups {
   private final StoreIdentity identity;
   private final RandomGenerator random;
   private final @Nullable BackupCatalog catalog;
+  private final ForkCheck forks;
+  private @Nullable ForkNote fork; // as of the last listing
+
+  /** The backups that this node has taken since a fork. Any other may be another store's last. */
+  private final Set<BackupName> takenSinceFork = new HashSet<>();
 
   /**
    * The names of failed backups that may exist all the same, because a backup store can carry out a
@@ -75,18 +80,8 @@ public final class StoreBackups {
    */
   public record Cleared(int removed, int spared) {}
 
-  public StoreBackups(
-      BackupStore target,
-      BackupFormat format,
-      Snapshots snapshots,
-      RetentionPolicy policy,
-      Environment environment,
-      StoreIdentity identity) {
-    this(target, format, snapshots, policy, environment, identity, null);
-  }
-
   /**
-   * Works as the other constructor.
+   * Creates the backups of a node.
    *
    * @param catalog null if there is no continuous backup
    */
@@ -97,7 +92,9 @@ public final class StoreBackups {
       RetentionPolicy policy,
       Environment environment,
       StoreIdentity identity,
+      ForkCheck forks,
       @Nullable BackupCatalog catalog) {
+    this.forks = forks;
     this.catalog = catalog;
     this.target = target;
     this.format = format;
@@ -108,12 +105,37 @@ public final class StoreBackups {
     this.identity = identity;
   }
 
-  /** Returns the store's backups, without those that failed or were cut short since. Blocks. */
+  /**
+   * Returns the store's backups, and notes a fork if they show one. After a fork, only those count
+   * that this node has taken since. Blocks.
+   */
   public List<BackupName> list() throws IOException {
+    List<BackupName> all = listAll();
+    String evidence = fork == null ? forks.evidence(all) : null;
+    if (evidence != null) {
+      fork = new ForkNote(target, all.getFirst().store());
+      fork.write(evidence);
+    }
+    return fork == null ? all : all.stream().filter(takenSinceFork::contains).toList();
+  }
+
+  /** Returns the message about the fork that the last listing has shown; null if there was none. */
+  @Nullable String fork() {
+    return fork == null ? null : fork.failure();
+  }
+
+  /**
+   * Returns the backups with the store's identity, except failed ones and those cut short since.
+   */
+  private List<BackupName> listAll() throws IOException {
     Optional<String> own = identity.name();
     Set<String> names = new HashSet<>();
     List<BackupStore.Stored> files = target.list();
     files.forEach(file -> names.add(file.name()));
+    fork =
+        own.map(store -> new ForkNote(target, store))
+            .filter(note -> names.contains(note.name()))
+            .orElse(null);
     doubtful.retainAll(names);
     sizes.keySet().retainAll(names);
     for (BackupStore.Stored file : files) {
@@ -181,9 +203,13 @@ public final class StoreBackups {
           if (doubt != null && list().stream().anyMatch(old -> old.revision() >= name.revision())) {
             yield new Result.Unneeded();
           }
+          forks.accept(name);
           long bytes = keep(name.text(), contents, progress);
           if (catalog != null && position != null) {
             catalog.add(identity.id(), name, bytes, position);
+          }
+          if (fork != null) {
+            takenSinceFork.add(name);
           }
           yield new Result.Kept(name, bytes);
         } catch (Damaged damage) {
@@ -280,6 +306,7 @@ public final class StoreBackups {
     }
     for (BackupName backup : obsolete) {
       target.remove(backup.text());
+      takenSinceFork.remove(backup);
     }
     return new Cleared(obsolete.size(), (int) backups.stream().filter(taken::contradicts).count());
   }

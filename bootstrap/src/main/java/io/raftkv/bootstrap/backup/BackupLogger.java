@@ -77,4 +77,10 @@ public record BackupLogger(String location, BackupObserver next) implements Back
         IoReason.of(error));
     next.failed(error);
   }
+
+  @Override
+  public void forked(String message) {
+    LOG.error("{}; backups go on, but the older ones are no longer removed", message);
+    next.forked(message);
+  }
 }

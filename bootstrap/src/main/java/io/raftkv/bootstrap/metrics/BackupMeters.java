@@ -143,4 +143,9 @@ public final class BackupMeters implements BackupObserver {
   public void failed(IOException error) {
     failed.increment();
   }
+
+  @Override
+  public void forked(String message) {
+    failed.increment();
+  }
 }

@@ -12,6 +12,7 @@ import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.archive.ArchiveCatalog;
 import io.raftkv.application.archive.Archiver;
 import io.raftkv.application.backup.BackupSchedule;
+import io.raftkv.application.backup.ForkCheck;
 import io.raftkv.application.backup.RetentionPolicy;
 import io.raftkv.application.backup.StoreBackups;
 import io.raftkv.application.backup.StoreIdentity;
@@ -25,6 +26,7 @@ import io.raftkv.bootstrap.backup.BackupLogger;
 import io.raftkv.bootstrap.backup.VerifiedFormat;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.BackupMeters;
 import io.raftkv.bootstrap.problem.IoReason;
@@ -56,6 +58,7 @@ final class BackupModule {
       Configuration configuration,
       DataKeys keys,
       Snapshots snapshots,
+      ReplicaHost groups,
       StateMachine stateMachine,
       GroupCommit groupCommit,
       Cluster cluster,
@@ -83,6 +86,10 @@ final class BackupModule {
                 () -> stateMachine.view().storeId(),
                 groupCommit::submit,
                 environment.secureRandom()),
+            new ForkCheck(
+                new MergedChangeLog(groups),
+                !configuration.value(Settings.RAFT_ENABLED),
+                environment.clock().instant()),
             catalog.orElse(null));
     Duration every = configuration.value(BackupSettings.EVERY);
     return Optional.of(

@@ -31,4 +31,20 @@ public record ChangeBatch(
   public ChangeBatch {
     records = List.copyOf(records);
   }
+
+  /** Returns whether this batch has used a revision of the position for another write. */
+  public boolean contradicts(ChangePosition position) {
+    return from.cursors().entrySet().stream()
+            .anyMatch(own -> contradicts(position, own.getKey(), own.getValue()))
+        || records.stream().anyMatch(record -> contradicts(position, record.group(), record.end()));
+  }
+
+  private static boolean contradicts(ChangePosition position, long group, ChangeCursor own) {
+    ChangeCursor other = position.cursors().get(group);
+    return other != null
+        && other.revision() == own.revision()
+        && other.revisionMillis() != 0
+        && own.revisionMillis() != 0
+        && other.revisionMillis() != own.revisionMillis();
+  }
 }

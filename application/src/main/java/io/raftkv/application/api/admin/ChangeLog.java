@@ -2,6 +2,7 @@ package io.raftkv.application.api.admin;
 
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
+import java.util.Map;
 
 /**
  * The change log of this store, for continuous backups and standby clusters. Any node serves it.
@@ -41,5 +42,13 @@ public interface ChangeLog {
    */
   default long completedCopyIndex() {
     return -1;
+  }
+
+  /**
+   * Returns the revision of each group, after all writes that were acknowledged before the call. A
+   * group that cannot confirm its revision has {@link Long#MAX_VALUE}.
+   */
+  default Map<Long, Long> revisions() {
+    return Map.of(0L, Long.MAX_VALUE);
   }
 }

@@ -36,6 +36,13 @@ public interface BackupObserver {
   void spared(int count);
 
   /**
+   * Notes that a listing has shown backups of two histories.
+   *
+   * @param message the cause, and what to do
+   */
+  default void forked(String message) {}
+
+  /**
    * Notes that no backup was taken. No backup was removed, and the next attempt follows.
    *
    * @param why the reason in a few words

@@ -2,14 +2,19 @@ package io.raftkv.application.shard.backup;
 
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.backup.StoreIdentity;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangeMerge;
@@ -20,6 +25,7 @@ import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.domain.state.StandbyRole;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -60,6 +66,32 @@ public final class MergedChangeLog implements ChangeLog {
   public long completedCopyIndex() {
     StandbyRole role = groups.first().stateMachine().role();
     return role.is(StandbyState.Role.COPYING) ? -1 : role.lastCopyIndex();
+  }
+
+  @Override
+  public Map<Long, Long> revisions() {
+    if (revision(0).join() == Long.MAX_VALUE) { // the map of shards may be outdated
+      return ChangeLog.super.revisions();
+    }
+    Map<Long, CompletableFuture<Long>> asked = new TreeMap<>();
+    groups.map().live().forEach(shard -> asked.put(shard.id(), revision(shard.id())));
+    asked.put(0L, revision(0)); // again, since it may just have taken the keys of a shard
+    Map<Long, Long> revisions = new TreeMap<>();
+    asked.forEach((group, revision) -> revisions.put(group, revision.join()));
+    return revisions;
+  }
+
+  private CompletableFuture<Long> revision(long group) {
+    return ShardLocator.byId(group, groups)
+        .read(
+            new RequestContext(null, 0, new RequestTrace("backup", null, false)),
+            new KvRequest.Scan(
+                new PageQuery(List.of(), 0, false, 1, 0, ReadConsistency.LINEARIZABLE)))
+        .thenApply(
+            result ->
+                result.reply() instanceof PageReply.Page page
+                    ? page.currentRevision()
+                    : Long.MAX_VALUE);
   }
 
   @Override

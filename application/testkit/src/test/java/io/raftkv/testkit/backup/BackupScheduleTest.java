@@ -7,16 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.BackupReply;
+import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.backup.BackupSchedule;
+import io.raftkv.application.backup.ForkCheck;
 import io.raftkv.application.backup.RetentionPolicy;
 import io.raftkv.application.backup.StoreBackups;
 import io.raftkv.application.backup.StoreIdentity;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.backup.BackupFormat;
 import io.raftkv.application.port.backup.BackupObserver;
+import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.testkit.time.RealTime;
@@ -30,6 +33,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -47,11 +51,13 @@ final class BackupScheduleTest {
   private Instant now = START;
   private long revision;
   private boolean damaged;
+  private boolean knowsRevision;
+  private boolean isStandalone;
   private @Nullable Refusal behind;
   private long storeId = 0x0a1b_2c3d_4e5f_6071L;
   private WriteReply nameReply = new WriteReply.Refused(Refusal.NO_LEADER);
 
-  private final class Node implements Snapshots, BackupFormat, BackupObserver {
+  private final class Node implements Snapshots, BackupFormat, BackupObserver, ChangeLog {
     private final BackupSchedule schedule;
     private boolean leads;
 
@@ -64,7 +70,9 @@ final class BackupScheduleTest {
               this,
               new RetentionPolicy(3, 0),
               RealTime.environment(() -> now),
-              new StoreIdentity(() -> storeId, BackupScheduleTest.this::name, new SecureRandom()));
+              new StoreIdentity(() -> storeId, BackupScheduleTest.this::name, new SecureRandom()),
+              new ForkCheck(this, isStandalone, now),
+              null);
       schedule =
           new BackupSchedule(
               backups,
@@ -87,6 +95,21 @@ final class BackupScheduleTest {
       return CompletableFuture.completedFuture(
           new BackupReply.Opened(
               new Snapshot("s", revision, revision, 1, 100, () -> contents), contents, behind));
+    }
+
+    @Override
+    public long storeId() {
+      return storeId;
+    }
+
+    @Override
+    public Reply read(long id, ChangePosition after) {
+      throw new AssertionError("a full backup needs no changes");
+    }
+
+    @Override
+    public Map<Long, Long> revisions() {
+      return Map.of(0L, knowsRevision ? revision : Long.MAX_VALUE);
     }
 
     @Override
@@ -423,5 +446,42 @@ final class BackupScheduleTest {
     backupStore.names().forEach(backupStore::plant);
     pass(Duration.ofMinutes(10), node);
     assertEquals(2, backupStore.names().size());
+  }
+
+  private static boolean reportsFork(Node node) {
+    return String.valueOf(node.schedule.state().failure()).contains("two histories");
+  }
+
+  @Test
+  void aRolledBackStoreSparesTheOldBackupsAfterItHasCaughtUp() {
+    knowsRevision = true;
+    pass(HOUR.multipliedBy(2).plusMinutes(5), new Node(backupStore, true));
+    Set<String> old = backupStore.names();
+    revision = 0;
+    pass(Duration.ofMinutes(1), new Node(backupStore, true));
+    revision = 1_000;
+    Node restarted = new Node(backupStore, true);
+    var requested = restarted.schedule.takeNow();
+    pass(HOUR.multipliedBy(9), restarted);
+    assertTrue(reportsFork(restarted));
+    assertEquals(null, requested.join().failure());
+    assertTrue(backupStore.names().containsAll(old));
+    assertEquals(9, backupStore.names().size(), "3 old, the note, 2 around the restart, 3 new");
+  }
+
+  @Test
+  void aStandaloneServerNoticesTheBackupOfItsCopy() {
+    isStandalone = true;
+    pass(HOUR, new Node(backupStore, true));
+    Node original = new Node(backupStore, true);
+    pass(HOUR.multipliedBy(3), original);
+    assertEquals(null, original.schedule.state().failure());
+    Node copy = new Node(backupStore, true);
+    pass(Duration.ofMinutes(1), copy);
+    Set<String> before = backupStore.names();
+    pass(HOUR.multipliedBy(5), original, copy);
+    assertTrue(reportsFork(original) && reportsFork(copy));
+    assertTrue(backupStore.names().containsAll(before));
+    assertEquals(3 + 1 + 2 * 3, backupStore.names().size());
   }
 }

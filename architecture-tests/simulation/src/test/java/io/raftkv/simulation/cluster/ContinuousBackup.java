@@ -11,6 +11,7 @@ import io.raftkv.application.archive.Archiver;
 import io.raftkv.application.archive.Replay;
 import io.raftkv.application.archive.RestorePoints;
 import io.raftkv.application.backup.BackupSchedule;
+import io.raftkv.application.backup.ForkCheck;
 import io.raftkv.application.backup.RetentionPolicy;
 import io.raftkv.application.backup.StoreBackups;
 import io.raftkv.application.backup.StoreIdentity;
@@ -127,6 +128,7 @@ public final class ContinuousBackup {
                 new RetentionPolicy(1, 0),
                 environment,
                 identity,
+                new ForkCheck(server.changeLog(), false, environment.clock().instant()),
                 catalog),
             Duration.ofSeconds(25),
             environment,

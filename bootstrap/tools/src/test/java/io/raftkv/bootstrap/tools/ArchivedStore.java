@@ -12,6 +12,8 @@ import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.archive.ArchiveCatalog;
 import io.raftkv.application.archive.ArchiveCleaner;
 import io.raftkv.application.archive.Archiver;
+import io.raftkv.application.backup.BackupName;
+import io.raftkv.application.backup.ForkCheck;
 import io.raftkv.application.backup.RetentionPolicy;
 import io.raftkv.application.backup.StoreBackups;
 import io.raftkv.application.backup.StoreIdentity;
@@ -41,9 +43,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -68,13 +70,29 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
   Archiver archiver;
   private ArchiveCleaner cleaner;
   private long nanos;
-  private final Environment environment =
-      new Environment(() -> Instant.ofEpochMilli(now), this, new Random(1), new Random(2));
+  private final Environment environment;
+  private final List<LogEntry> entries = new ArrayList<>();
   private final ArchiveCatalog catalog;
   private final StoreBackups backups;
   private final StateExport export;
 
   ArchivedStore(BackupStore place, Path folder) {
+    this(place, folder, 2);
+    apply(new Command.SetStoreId(ID));
+    pass(3);
+  }
+
+  /** Returns a store on a copy of this one's data folder. It has not run yet. */
+  ArchivedStore copy(Path folder) {
+    ArchivedStore copy = new ArchivedStore(catalog.backupStore(), folder, 4);
+    copy.now = now;
+    entries.forEach(copy.machine::apply);
+    return copy;
+  }
+
+  private ArchivedStore(BackupStore place, Path folder, long seed) {
+    environment =
+        new Environment(() -> Instant.ofEpochMilli(now), this, new Random(1), new Random(seed));
     export = new TemporarySnapshots(folder, DataKeys.none());
     catalog = new ArchiveCatalog(place, CODEC, WINDOW, environment.clock());
     backups =
@@ -85,11 +103,10 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
             new RetentionPolicy(2, 0),
             environment,
             new StoreIdentity(() -> ID, _ -> new CompletableFuture<>(), new Random(3)),
+            new ForkCheck(this, false, Instant.EPOCH),
             catalog);
-    apply(new Command.SetStoreId(ID));
     archiver = newArchiver();
     cleaner = archiver.newCleaner();
-    pass(3);
   }
 
   /** Replaces the archiver. The old one still believes that it leads. */
@@ -112,10 +129,9 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
 
   /** Applies a command a millisecond later, and returns that time. */
   long apply(Command command) {
-    var _ =
-        machine.apply(
-            new LogEntry(
-                machine.view().appliedIndex() + 1, new CommandBatch(++now, List.of(command))));
+    entries.add(
+        new LogEntry(machine.view().appliedIndex() + 1, new CommandBatch(++now, List.of(command))));
+    var _ = machine.apply(entries.getLast());
     return now;
   }
 
@@ -145,11 +161,17 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
   }
 
   @Override
+  public Map<Long, Long> revisions() {
+    return Map.of(0L, machine.view().revision());
+  }
+
+  @Override
   public Reply read(long storeId, ChangePosition after) {
-    if (after.revision() < lostBelow) {
+    GroupChanges changes =
+        after.revision() < lostBelow ? null : machine.changesAfter(0, after.first(), 1 << 20);
+    if (changes == null) {
       return new Reply.Gap("the history is gone");
     }
-    GroupChanges changes = Objects.requireNonNull(machine.changesAfter(0, after.first(), 1 << 20));
     readRevision = changes.to().revision();
     return new Reply.Read(
         new ChangeBatch(
@@ -172,13 +194,14 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
       return Backups.NONE.takeNow();
     }
     try {
-      var _ =
-          backups.removeObsolete(((StoreBackups.Result.Kept) backups.take(false, _ -> {})).name());
+      BackupName name = ((StoreBackups.Result.Kept) backups.take(false, _ -> {})).name();
+      var _ = backups.removeObsolete(name);
+      backupsTaken++;
+      return CompletableFuture.completedFuture(
+          new State("memory", new Backups.Stored(name.text(), now), null));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    backupsTaken++;
-    return Backups.NONE.takeNow();
   }
 
   @Override

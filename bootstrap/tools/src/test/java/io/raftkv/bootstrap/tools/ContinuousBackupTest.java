@@ -43,17 +43,20 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the writer and the readers of the continuous backup together, with the real formats. */
 final class ContinuousBackupTest {
@@ -524,5 +527,64 @@ final class ContinuousBackupTest {
     store.pass(30);
     assertHealthyAndRestorable();
     assertEquals(1, store.backupsTaken);
+  }
+
+  /** Returns the last state of each branch that the refusal of a restore offers. */
+  private Set<StateDigest> branches() throws Exception {
+    String refusal = String.valueOf(assertThrows(IOException.class, this::points).getMessage());
+    Archive archive = Archive.of(place, ArchivedStore.CODEC, ArchivedStore.ID);
+    Set<StateDigest> states = new HashSet<>();
+    for (String line : refusal.lines().skip(1).toList()) {
+      states.add(hash(new RestorePoints(archive, PLAIN, line.strip().split(" ", 3)[1]).toLatest()));
+    }
+    return states;
+  }
+
+  private static void assertReportsFork(ArchivedStore one) {
+    assertTrue(String.valueOf(one.archiver.progress().failure()).contains("two histories"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aRolledBackStoreKeepsBothHistories(int writesAtStart) throws Exception {
+    putAndStore();
+    ArchivedStore rolledBack = store.copy(folder);
+    putAndStore();
+    putAndStore();
+    rolledBack.now = store.now;
+    for (int i = 0; i < writesAtStart; i++) {
+      rolledBack.put("other", "v");
+    }
+    var _ = rolledBack.takeNow(); // its position lands in the other history's chain
+    for (int i = 0; i < 5; i++) {
+      rolledBack.put("other", "v");
+      rolledBack.pass(60);
+      rolledBack.now += ArchivedStore.WINDOW.toMillis();
+      var _ = rolledBack.takeNow();
+    }
+    assertReportsFork(rolledBack);
+    assertEquals(Set.of(store.machine.view().hash(), rolledBack.machine.view().hash()), branches());
+  }
+
+  @Test
+  void twoCopiesThatWriteToOneChainAreNotMixed() throws Exception {
+    putAndStore();
+    ArchivedStore copy = store.copy(folder);
+    copy.pass(1);
+    for (int i = 0; i < 30; i++) {
+      putAndStore();
+      copy.put("other", "v");
+      copy.pass(2);
+      if (i % 9 == 0) {
+        var _ = copy.takeNow();
+      }
+    }
+    assertReportsFork(store);
+    assertReportsFork(copy);
+    assertEquals(Set.of(store.machine.view().hash(), copy.machine.view().hash()), branches());
+    store.elect();
+    store.pass(3);
+    putAndStore();
+    assertTrue(branches().contains(store.machine.view().hash()));
   }
 }

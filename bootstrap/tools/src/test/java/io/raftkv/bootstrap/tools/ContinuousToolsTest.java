@@ -116,4 +116,13 @@ final class ContinuousToolsTest {
     assertEnds(1, "is missing", "restore", data, "--to=2026-12-29T18:26:05Z");
     assertEnds(0, "Restored 1 key", "restore", data, "--to=latest");
   }
+
+  @Test
+  void twoHistoriesNeedAChoice() throws IOException {
+    Files.createFile(place.resolve("fork-40f71531.txt"));
+    assertEnds(1, "Name the backup that you want", "export");
+    assertEnds(1, "there is no branch 0", "export", "--to=latest", "--branch=0");
+    String branch = run("export", "--to=latest").err().replaceAll("(?s).*--branch (\\w+).*", "$1");
+    assertEnds(0, "s/b", "export", "--to=latest", "--branch=" + branch);
+  }
 }

@@ -10,7 +10,9 @@ import io.raftkv.adapters.storage.cipher.FileHeader;
 import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.adapters.storage.offline.IndexFile;
 import io.raftkv.application.archive.Archive;
+import io.raftkv.application.archive.RestorePoints;
 import io.raftkv.application.backup.BackupName;
+import io.raftkv.application.backup.ForkNote;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.MissingKeyException;
 import io.raftkv.application.port.backup.BackupFormat.Encryption;
@@ -70,6 +72,13 @@ final class BackupOptions {
       paramLabel = "ID",
       description = "the store whose backups to use, such as 0a1b2c3d, if there are several stores")
   private String store = "";
+
+  @Option(
+      names = "--branch",
+      paramLabel = "ID",
+      description =
+          "the history that --to uses, if the store's data folder was copied or rolled back")
+  private @Nullable String branch;
 
   @Mixin private KeyOptions key = new KeyOptions();
 
@@ -186,6 +195,13 @@ final class BackupOptions {
         .findAny();
   }
 
+  /** Lists the states that the archive, or its chosen branch, can restore. */
+  RestorePoints points(Archive archive) throws IOException {
+    return branch == null
+        ? new RestorePoints(archive, this::decrypt)
+        : new RestorePoints(archive, this::decrypt, branch);
+  }
+
   /** Returns the plain bytes of a file, whether it is encrypted or not. */
   InputStream decrypt(InputStream stored, String name) throws IOException {
     return readable(name, stored, UNKNOWN, Optional.empty()).contents();
@@ -221,6 +237,15 @@ final class BackupOptions {
     List<BackupName> names = ofOneStore(backupStore);
     BackupName newest =
         names.stream().max(BackupName.BY_AGE).orElseThrow(() -> none(backupStore.describe()));
+    ForkNote fork = new ForkNote(backupStore, newest.store());
+    if (fork.exists()) {
+      throw new ToolException(
+          ToolException.FAILED,
+          fork.describe()
+              + ". Name the backup that you want: --from "
+              + backupStore.describe()
+              + "/NAME; raftkv backups lists them");
+    }
     Instant end = Instant.now().plus(BackupName.CLOCKS_APART);
     names.stream()
         .filter(name -> name.takenAt().isBefore(end) && name.contradicts(newest))

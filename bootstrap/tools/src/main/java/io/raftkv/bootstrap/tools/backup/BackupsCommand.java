@@ -52,11 +52,11 @@ public final class BackupsCommand implements Callable<Integer> {
     this.tools = tools;
   }
 
-  /** Returns the command. Its help leaves out the keys, which it accepts but does not need. */
+  /** Returns the command. Its help leaves out options that it accepts but does not need. */
   public static CommandLine line(ToolContext tools) {
     CommandLine line = new CommandLine(new BackupsCommand(tools));
     CommandSpec spec = line.getCommandSpec();
-    for (String name : List.of("--identity", KeyOptions.NAME)) {
+    for (String name : List.of("--identity", "--branch", KeyOptions.NAME)) {
       OptionSpec key = spec.findOption(name);
       spec.remove(key).addOption(OptionSpec.builder(key).hidden(true).build());
     }

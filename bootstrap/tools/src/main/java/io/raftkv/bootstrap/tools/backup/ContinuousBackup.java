@@ -32,7 +32,7 @@ final class ContinuousBackup {
     this.tools = tools;
     this.options = options;
     this.archive = archive;
-    this.points = new RestorePoints(archive, options::decrypt);
+    this.points = options.points(archive);
   }
 
   /** Lists the archive in a folder or bucket. Fails if there is none. */
