@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 /**
  * A stream that uploads an object to a bucket part by part, so an object of any size needs little
@@ -91,19 +92,16 @@ final class MultipartUpload extends OutputStream {
     if (id == null) {
       id = s3.createMultipartUpload(begin -> begin.bucket(bucket).key(key)).uploadId();
     }
-    String upload = id;
     int number = parts.size() + 1;
-    String tag =
-        send(body ->
-                s3.uploadPart(
-                    next ->
-                        next.bucket(bucket)
-                            .key(key)
-                            .uploadId(upload)
-                            .partNumber(number)
-                            .contentMD5(checksum()),
-                    body))
-            .eTag();
+    UploadPartRequest request =
+        UploadPartRequest.builder()
+            .bucket(bucket)
+            .key(key)
+            .uploadId(id)
+            .partNumber(number)
+            .contentMD5(checksum())
+            .build();
+    String tag = Retries.DEFAULT.run(() -> send(body -> s3.uploadPart(request, body))).eTag();
     parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     filled = 0;
   }

@@ -2,20 +2,19 @@ package io.raftkv.adapters.backup;
 
 import io.raftkv.application.port.backup.BackupStore;
 import java.io.FileNotFoundException;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
-import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -117,38 +116,21 @@ final class S3BackupStore implements BackupStore {
 
   @Override
   public InputStream read(String name) throws IOException {
-    ResponseInputStream<GetObjectResponse> object =
-        call(() -> client().getObject(get -> get.bucket(bucket.name()).key(prefix + name)));
-    return new FilterInputStream(object) {
-      private boolean atEnd;
-
-      @Override
-      public int read(byte[] into, int offset, int length) throws IOException {
-        try {
-          int count = super.read(into, offset, length);
-          atEnd = count < 0;
-          return count;
-        } catch (SdkException e) {
-          throw explained(e);
-        }
-      }
-
-      @Override
-      public void close() throws IOException {
-        if (atEnd) {
-          super.close();
-        } else {
-          object.abort(); // close() would download the rest of the object first
-        }
-      }
-    };
+    GetObjectRequest request =
+        GetObjectRequest.builder().bucket(bucket.name()).key(prefix + name).build();
+    return call(() -> new ResumingDownload(client(), request, Retries.DEFAULT, this::explained));
   }
 
   @Override
   public void remove(String name) throws IOException {
-    var _ =
-        call(
-            () -> client().deleteObject(delete -> delete.bucket(bucket.name()).key(prefix + name)));
+    try {
+      var _ =
+          call(
+              () ->
+                  client().deleteObject(delete -> delete.bucket(bucket.name()).key(prefix + name)));
+    } catch (FileNotFoundException e) {
+      // S3 reports success for a missing object, and Google Cloud Storage reports NoSuchKey.
+    }
   }
 
   private <T> T call(Supplier<T> request) throws IOException {
@@ -166,8 +148,14 @@ final class S3BackupStore implements BackupStore {
       return new FileNotFoundException(bucket + ": there is no such object");
     }
     if (e instanceof S3Exception response && response.awsErrorDetails() != null) {
-      message = response.awsErrorDetails().errorMessage() + " (" + response.statusCode() + ")";
-      if (response.statusCode() == DENIED) {
+      String code = Objects.requireNonNullElse(response.awsErrorDetails().errorCode(), "an error");
+      String text = response.awsErrorDetails().errorMessage(); // a server may send only the code
+      message = (text == null || text.isBlank() ? code : text) + " (" + response.statusCode() + ")";
+      if (code.equals("RequestTimeTooSkewed")) {
+        message += "; correct this machine's clock";
+      } else if (code.equals("InvalidObjectState")) {
+        message += "; first bring the object back from its archival storage class";
+      } else if (response.statusCode() == DENIED) {
         message += "; let these credentials list, read, write and delete there";
       }
     } else if (message.startsWith("Unable to load credentials")) {
