@@ -204,7 +204,7 @@ public final class StoreBackups {
             yield new Result.Unneeded();
           }
           forks.accept(name);
-          long bytes = keep(name.text(), contents, progress);
+          long bytes = keep(name.text(), snapshot.bytes(), contents, progress);
           if (catalog != null && position != null) {
             catalog.add(identity.id(), name, bytes, position);
           }
@@ -244,10 +244,11 @@ public final class StoreBackups {
    * Writes and verifies a backup. After a failure the backup is removed, because an unverified file
    * must not count as the newest backup.
    */
-  private long keep(String name, InputStream snapshot, LongConsumer progress) throws IOException {
+  private long keep(String name, long size, InputStream snapshot, LongConsumer progress)
+      throws IOException {
     doubtful.add(name);
     try {
-      long bytes = write(name, snapshot, progress);
+      long bytes = write(name, size, snapshot, progress);
       doubtful.remove(name);
       return bytes;
     } catch (IOException | RuntimeException error) {
@@ -260,11 +261,13 @@ public final class StoreBackups {
     }
   }
 
-  private long write(String name, InputStream snapshot, LongConsumer progress) throws IOException {
+  private long write(String name, long size, InputStream snapshot, LongConsumer progress)
+      throws IOException {
     MessageDigest written = sha256();
     Counted counted = new Counted(progress);
     target.write(
         name,
+        size,
         out -> {
           try {
             counted.out = new DigestOutputStream(out, written);

@@ -1,11 +1,12 @@
 package io.raftkv.adapters.backup;
 
+import java.io.IOException;
 import java.io.OutputStream;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Function;
@@ -21,8 +22,8 @@ import software.amazon.awssdk.services.s3.model.UploadPartRequest;
  * upload.
  */
 final class MultipartUpload extends OutputStream {
-  /** The size of each part. An object can have 10,000 parts, so at most 80 GB. */
-  private static final int PART_BYTES = 8 << 20;
+  /** An object can have 10,000 parts. The others are left for the overhead of encryption. */
+  private static final int PLANNED_PARTS = 9_800;
 
   /** The end of the name of each S3 Express bucket. Such buckets have neither MD5 nor locks. */
   static final String EXPRESS = "--x-s3";
@@ -32,12 +33,14 @@ final class MultipartUpload extends OutputStream {
   private final String key;
   private final Duration stallTimeout;
   private final List<CompletedPart> parts = new ArrayList<>();
-  private byte[] part = new byte[0]; // grows, because most objects are small
-  private int filled;
+  private final long partBytes;
+  private final PartBuffer part = new PartBuffer();
   private @Nullable String id;
   private boolean complete;
 
-  MultipartUpload(S3Client s3, String bucket, String key, Duration stallTimeout) {
+  MultipartUpload(
+      S3Client s3, String bucket, String key, long expectedBytes, Duration stallTimeout) {
+    this.partBytes = Math.max(PartBuffer.MEMORY_BYTES, expectedBytes / PLANNED_PARTS);
     this.s3 = s3;
     this.bucket = bucket;
     this.key = key;
@@ -45,29 +48,25 @@ final class MultipartUpload extends OutputStream {
   }
 
   @Override
-  public void write(int b) {
+  public void write(int b) throws IOException {
     write(new byte[] {(byte) b}, 0, 1);
   }
 
   @Override
-  public void write(byte[] from, int offset, int length) {
+  public void write(byte[] from, int offset, int length) throws IOException {
     int done = 0;
     while (done < length) {
-      if (filled == PART_BYTES) {
+      if (part.size() == partBytes) {
         sendPart();
       }
-      int count = Math.min(length - done, PART_BYTES - filled);
-      if (filled + count > part.length) {
-        part = Arrays.copyOf(part, Math.clamp(2L * part.length, filled + count, PART_BYTES));
-      }
-      System.arraycopy(from, offset + done, part, filled, count);
-      filled += count;
+      int count = (int) Math.min(length - done, partBytes - part.size());
+      part.add(from, offset + done, count);
       done += count;
     }
   }
 
   private <T> T send(Function<RequestBody, T> request) {
-    return new PartSender(part, filled, stallTimeout).send(request);
+    return new PartSender(part, stallTimeout).send(request);
   }
 
   /**
@@ -75,20 +74,20 @@ final class MultipartUpload extends OutputStream {
    * takes none. A bucket with Object Lock refuses an upload without a checksum. Servers of all ages
    * know this one, and compare it with the bytes that arrived.
    */
-  private @Nullable String checksum() {
+  private @Nullable String checksum() throws IOException {
     if (bucket.endsWith(EXPRESS)) {
       return null;
     }
     try {
       MessageDigest md5 = MessageDigest.getInstance("MD5");
-      md5.update(part, 0, filled);
+      part.open(() -> {}).transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), md5));
       return Base64.getEncoder().encodeToString(md5.digest());
     } catch (NoSuchAlgorithmException restricted) { // a JDK that follows FIPS 140
       return null;
     }
   }
 
-  private void sendPart() {
+  private void sendPart() throws IOException {
     if (id == null) {
       id = s3.createMultipartUpload(begin -> begin.bucket(bucket).key(key)).uploadId();
     }
@@ -103,16 +102,14 @@ final class MultipartUpload extends OutputStream {
             .build();
     String tag = Retries.DEFAULT.run(() -> send(body -> s3.uploadPart(request, body))).eTag();
     parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
-    filled = 0;
+    part.clear();
   }
 
   /** Completes the upload, which makes the object visible. */
-  void complete() {
+  void complete() throws IOException {
     if (id == null) {
-      var _ =
-          send(
-              body ->
-                  s3.putObject(put -> put.bucket(bucket).key(key).contentMD5(checksum()), body));
+      String md5 = checksum();
+      var _ = send(body -> s3.putObject(put -> put.bucket(bucket).key(key).contentMD5(md5), body));
     } else {
       sendPart();
       String upload = id;
@@ -128,7 +125,8 @@ final class MultipartUpload extends OutputStream {
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
+    part.close();
     if (!complete && id != null) {
       String upload = id;
       var _ = s3.abortMultipartUpload(end -> end.bucket(bucket).key(key).uploadId(upload));

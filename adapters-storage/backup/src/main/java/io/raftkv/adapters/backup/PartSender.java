@@ -1,6 +1,5 @@
 package io.raftkv.adapters.backup;
 
-import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -20,15 +19,13 @@ import software.amazon.awssdk.core.sync.RequestBody;
 final class PartSender {
   private static final int ATTEMPTS = 3;
 
-  private final byte[] bytes;
-  private final int length;
+  private final PartBuffer part;
   private final Duration stallTimeout;
   private final AtomicBoolean hasProgress = new AtomicBoolean();
 
   /** Creates a sender that ends an attempt after one to two timeouts without progress. */
-  PartSender(byte[] bytes, int length, Duration stallTimeout) {
-    this.bytes = bytes;
-    this.length = length;
+  PartSender(PartBuffer part, Duration stallTimeout) {
+    this.part = part;
     this.stallTimeout = stallTimeout;
   }
 
@@ -54,15 +51,8 @@ final class PartSender {
   }
 
   private RequestBody body() {
-    return RequestBody.fromInputStream(
-        new ByteArrayInputStream(bytes, 0, length) {
-          @Override
-          public synchronized int read(byte[] into, int offset, int most) {
-            hasProgress.set(true);
-            return super.read(into, offset, most);
-          }
-        },
-        length);
+    return RequestBody.fromContentProvider(
+        () -> part.open(() -> hasProgress.set(true)), part.size(), "application/octet-stream");
   }
 
   /** Returns null after the timeout. */

@@ -104,9 +104,14 @@ final class S3BackupStore implements BackupStore {
 
   @Override
   public void write(String name, Content content) throws IOException {
+    write(name, 0, content);
+  }
+
+  @Override
+  public void write(String name, long expectedBytes, Content content) throws IOException {
     S3Client s3 = call(this::client);
     try (MultipartUpload upload =
-        new MultipartUpload(s3, bucket.name(), prefix + name, STALL_TIMEOUT)) {
+        new MultipartUpload(s3, bucket.name(), prefix + name, expectedBytes, STALL_TIMEOUT)) {
       content.writeTo(upload);
       upload.complete();
     } catch (SdkException e) {

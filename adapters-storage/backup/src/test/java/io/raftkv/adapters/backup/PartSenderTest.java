@@ -17,6 +17,11 @@ final class PartSenderTest {
   private static final int BYTES = 150;
 
   private final AtomicInteger attempts = new AtomicInteger();
+  private final PartBuffer part = new PartBuffer();
+
+  PartSenderTest() throws IOException {
+    part.add(new byte[BYTES], 0, BYTES);
+  }
 
   /** Reads like a link that takes this time for each byte. */
   private int readSlowly(RequestBody body, Duration each) {
@@ -36,7 +41,7 @@ final class PartSenderTest {
   @Test
   void aSlowUploadMayTakeSeveralTimeouts() {
     int sent =
-        new PartSender(new byte[BYTES], BYTES, Duration.ofSeconds(1))
+        new PartSender(part, Duration.ofSeconds(1))
             .send(body -> readSlowly(body, Duration.ofMillis(15)));
 
     assertEquals(BYTES, sent);
@@ -45,7 +50,7 @@ final class PartSenderTest {
 
   @Test
   void anUploadThatAlwaysStallsFails() {
-    PartSender sender = new PartSender(new byte[BYTES], BYTES, Duration.ofMillis(10));
+    PartSender sender = new PartSender(part, Duration.ofMillis(10));
 
     var failure =
         assertThrows(

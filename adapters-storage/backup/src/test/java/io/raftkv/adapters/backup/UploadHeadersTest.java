@@ -19,6 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -140,10 +141,21 @@ final class UploadHeadersTest {
     byte[] content = new byte[PART_BYTES];
     try (S3Client s3 =
             S3Access.of("http://127.0.0.1:" + server.getAddress().getPort(), "", key).client();
-        MultipartUpload upload = new MultipartUpload(s3, "locked", "a", Duration.ofSeconds(2))) {
+        MultipartUpload upload = new MultipartUpload(s3, "locked", "a", 0, Duration.ofSeconds(2))) {
       upload.write(content);
       upload.complete();
     }
     assertEquals(md5(content, 0, PART_BYTES), checksums.getLast());
+  }
+
+  @Test
+  void aHugeObjectHasLargerParts() throws Exception {
+    int part = PART_BYTES + 1_000;
+    byte[] content = new byte[2 * part - 1];
+    new Random(1).nextBytes(content);
+    BackupLocation.parse("s3://locked")
+        .open(S3Access.of("http://127.0.0.1:" + server.getAddress().getPort(), "", key))
+        .write("a", 9_800L * part, out -> out.write(content));
+    assertEquals(List.of(md5(content, 0, part), md5(content, part, content.length)), checksums);
   }
 }

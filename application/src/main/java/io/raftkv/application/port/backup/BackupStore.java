@@ -34,6 +34,11 @@ public interface BackupStore {
    */
   void write(String name, Content content) throws IOException;
 
+  /** Works as the other method, for a file that may be huge, and has about this many bytes. */
+  default void write(String name, long expectedBytes, Content content) throws IOException {
+    write(name, content);
+  }
+
   /**
    * Opens a file. The caller closes the stream.
    *
