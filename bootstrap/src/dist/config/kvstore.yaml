@@ -151,6 +151,7 @@
 #  recipients: ""                  # public age keys that encrypt the backups
 #  s3_endpoint: ""                 # the URL of S3-compatible storage that is not Amazon's
 #  s3_region: ""
+#  s3_virtual_hosted: false
 #  s3_access_key_id: ""            # credentials that only backups use; if empty, those of the AWS tools
 #  s3_secret_access_key: ""
 #  s3_session_token: ""
@@ -165,3 +166,4 @@
 #  identity_file: ""               # the age secret key of that backup
 #  s3_endpoint: ""
 #  s3_region: ""
+#  s3_virtual_hosted: false

@@ -25,8 +25,11 @@ public sealed interface BackupLocation {
    * @param prefix the prefix without the slash that follows it; empty for the whole bucket
    */
   record Bucket(String name, String prefix) implements BackupLocation {
+    // Google Cloud Storage allows underscores and longer names. Ceph has "tenant:bucket", which
+    // must not match "host:port".
     private static final Pattern FORM =
-        Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:/+(.*?)/*)?");
+        Pattern.compile(
+            "s3://((?:\\w+:(?![0-9]+(?:/|$)))?[a-z0-9][a-z0-9._-]{1,220}[a-z0-9])(?:/+(.*?)/*)?");
 
     @Override
     public String toString() {

@@ -16,22 +16,33 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 /**
  * The settings for access to S3.
  *
- * @param endpoint the URL of storage that is not Amazon's; its URLs have the bucket in the path
+ * @param endpoint the URL of storage that is not Amazon's
  * @param region the region; if empty, that of the environment or {@code ~/.aws}; with an endpoint,
  *     {@code us-east-1} if these name none
  * @param key the credentials; if empty, the SDK finds them like every AWS program, in the
  *     environment, in {@code ~/.aws}, or by the machine's role
+ * @param isVirtualHosted whether the endpoint's URLs have the bucket in the host, not in the path
  */
-public record S3Access(Optional<URI> endpoint, Optional<String> region, Optional<S3Key> key) {
+public record S3Access(
+    Optional<URI> endpoint, Optional<String> region, Optional<S3Key> key, boolean isVirtualHosted) {
   /** Creates the settings from texts. An empty text means that the setting is not given. */
   public static S3Access of(String endpoint, String region, Optional<S3Key> key) {
     return new S3Access(
         Optional.of(endpoint).filter(url -> !url.isEmpty()).map(URI::create),
         Optional.of(region).filter(name -> !name.isEmpty()),
-        key);
+        key,
+        false);
+  }
+
+  public S3Access virtualHosted(boolean isOn) {
+    return new S3Access(endpoint, region, key, isOn);
   }
 
   S3Client client() {
+    return builder().build();
+  }
+
+  S3ClientBuilder builder() {
     S3ClientBuilder builder =
         S3Client.builder()
             .httpClientBuilder(UrlConnectionHttpClient.builder())
@@ -43,12 +54,12 @@ public record S3Access(Optional<URI> endpoint, Optional<String> region, Optional
     region.map(Region::of).ifPresent(builder::region);
     endpoint.ifPresent(
         url -> {
-          builder.endpointOverride(url).forcePathStyle(true);
+          builder.endpointOverride(url).forcePathStyle(!isVirtualHosted);
           if (region.isEmpty()) {
             builder.region(regionOfEnvironment());
           }
         });
-    return builder.build();
+    return builder;
   }
 
   /**

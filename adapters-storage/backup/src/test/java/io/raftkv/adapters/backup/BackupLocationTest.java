@@ -24,8 +24,24 @@ final class BackupLocationTest {
   @Test
   void refusesOtherAddresses() {
     for (String wrong :
-        List.of("", " ", "s3://", "s3:///x", "s3://A_B/x", "gs://bucket/x", "https://host/x")) {
+        List.of(
+            "",
+            " ",
+            "s3://",
+            "s3:///x",
+            "s3://A_B/x",
+            "s3://minio:9000/x",
+            "gs://bucket/x",
+            "https://host/x")) {
       assertThrows(IllegalArgumentException.class, () -> BackupLocation.parse(wrong), wrong);
+    }
+  }
+
+  @Test
+  void acceptsTheBucketNamesOfOtherStorage() {
+    for (String name : List.of("my_bucket", "tenant:bucket", "long.".repeat(40) + "example")) {
+      assertEquals(
+          new BackupLocation.Bucket(name, "x"), BackupLocation.parse("s3://" + name + "/x"));
     }
   }
 }

@@ -17,10 +17,13 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 
-/** Tests the failures of object stores, with a server on loopback. */
+/** Tests the failures and the differences of object stores, with a server on loopback. */
 final class S3FailuresTest {
   private static final byte[] OBJECT = "0123456789abcdef".getBytes(StandardCharsets.UTF_8);
 
@@ -104,5 +107,37 @@ final class S3FailuresTest {
     assertEquals(
         "s3://backups: NoSuchBucket (404)",
         assertThrows(IOException.class, () -> store.remove("b")).getMessage());
+  }
+
+  /** Returns the URL of a request, which fails before it is sent. */
+  private static String url(String bucket, boolean isVirtualHosted) {
+    ExecutionInterceptor stop =
+        new ExecutionInterceptor() {
+          @Override
+          public void beforeTransmission(
+              Context.BeforeTransmission context, ExecutionAttributes attributes) {
+            throw new IllegalStateException(context.httpRequest().getUri().toString());
+          }
+        };
+    S3Access named = S3Access.of("http://localhost:1", "us-east-1", S3Key.of("id", "secret", ""));
+    try (S3Client s3 =
+        named
+            .virtualHosted(isVirtualHosted)
+            .builder()
+            .overrideConfiguration(all -> all.addExecutionInterceptor(stop))
+            .build()) {
+      return String.valueOf(
+          assertThrows(
+                  IllegalStateException.class,
+                  () -> s3.headObject(head -> head.bucket(bucket).key("a")))
+              .getMessage());
+    }
+  }
+
+  @Test
+  void theBucketIsInThePathUnlessItIsVirtualHosted() {
+    assertEquals("http://localhost:1/backups/a", url("backups", false));
+    assertEquals("http://localhost:1/tenant%3Amy_bucket/a", url("tenant:my_bucket", false));
+    assertEquals("http://backups.localhost:1/a", url("backups", true));
   }
 }

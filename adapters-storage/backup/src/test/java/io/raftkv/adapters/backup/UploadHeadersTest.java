@@ -84,7 +84,7 @@ final class UploadHeadersTest {
   private void write(Optional<String> region, byte[] content) throws IOException {
     URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     BackupLocation.parse("s3://locked/prod")
-        .open(new S3Access(Optional.of(url), region, key))
+        .open(new S3Access(Optional.of(url), region, key, false))
         .write("a", out -> out.write(content));
   }
 

@@ -74,6 +74,13 @@ public final class BackupSettings {
           "",
           "the region of the S3 bucket; if empty, that of AWS_REGION or ~/.aws");
 
+  static final Setting<Boolean> S3_VIRTUAL_HOSTED =
+      TABLE.plain(
+          "backup.s3_virtual_hosted",
+          SettingType.BOOL,
+          "false",
+          "whether requests to backup.s3_endpoint have the bucket in the host name, not in the path");
+
   static final Setting<String> S3_ACCESS_KEY_ID =
       TABLE.secret(
           "backup.s3_access_key_id",
@@ -96,7 +103,8 @@ public final class BackupSettings {
   /** Returns the access to S3 that these settings describe. */
   public static S3Access access(Configuration configuration) {
     return S3Access.of(
-        configuration.value(S3_ENDPOINT), configuration.value(S3_REGION), key(configuration));
+            configuration.value(S3_ENDPOINT), configuration.value(S3_REGION), key(configuration))
+        .virtualHosted(configuration.value(S3_VIRTUAL_HOSTED));
   }
 
   static Optional<S3Key> key(Configuration configuration) {

@@ -74,14 +74,22 @@ public final class StandbySettings {
           "",
           "the region of that bucket; if empty, that of AWS_REGION or ~/.aws");
 
+  static final Setting<Boolean> S3_VIRTUAL_HOSTED =
+      TABLE.plain(
+          "standby.s3_virtual_hosted",
+          SettingType.BOOL,
+          "false",
+          "whether requests to standby.s3_endpoint have the bucket in the host name, not in the path");
+
   private StandbySettings() {}
 
   /** Returns the access to the other site's bucket, with the credentials of backups. */
   public static S3Access access(Configuration configuration) {
     return S3Access.of(
-        configuration.value(S3_ENDPOINT),
-        configuration.value(S3_REGION),
-        BackupSettings.key(configuration));
+            configuration.value(S3_ENDPOINT),
+            configuration.value(S3_REGION),
+            BackupSettings.key(configuration))
+        .virtualHosted(configuration.value(S3_VIRTUAL_HOSTED));
   }
 
   /**

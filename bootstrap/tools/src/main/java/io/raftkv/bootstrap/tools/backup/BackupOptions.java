@@ -68,6 +68,15 @@ final class BackupOptions {
   private String region = "";
 
   @Option(
+      names = "--s3-virtual-hosted",
+      defaultValue = "${env:RAFTKV_BACKUP__S3_VIRTUAL_HOSTED:-false}",
+      fallbackValue = "true",
+      description =
+          "put the bucket into the endpoint's host name, not into the path. Default: the value of"
+              + " RAFTKV_BACKUP__S3_VIRTUAL_HOSTED")
+  private boolean isVirtualHosted;
+
+  @Option(
       names = "--store",
       paramLabel = "ID",
       description = "the store whose backups to use, such as 0a1b2c3d, if there are several stores")
@@ -119,7 +128,8 @@ final class BackupOptions {
   /** Returns the backup store at an address. */
   BackupStore backupStore(String address) {
     try {
-      return BackupLocation.parse(address).open(S3Access.of(endpoint, region, s3Key()));
+      return BackupLocation.parse(address)
+          .open(S3Access.of(endpoint, region, s3Key()).virtualHosted(isVirtualHosted));
     } catch (IllegalArgumentException e) {
       throw new ToolException(ToolException.USAGE, address + " must be " + e.getMessage());
     }
