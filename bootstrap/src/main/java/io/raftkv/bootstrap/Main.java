@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap;
 
+import io.raftkv.adapters.backup.AwsCaBundle;
 import io.raftkv.adapters.grpc.etcd.EtcdEndpoint;
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
@@ -42,6 +43,7 @@ public final class Main {
 
   /** Runs the server until the process is stopped, or prints the text that was asked for. */
   public static void main(String[] arguments) {
+    AwsCaBundle.applyToRoles();
     if (arguments.length > 0 && arguments[0].equals(ETCD)) {
       EtcdCommandLine line =
           EtcdCommandLine.read(

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap;
 
+import io.raftkv.adapters.backup.AwsCaBundle;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
@@ -14,6 +15,7 @@ public final class ToolsMain {
 
   /** Runs a tool and ends the process. */
   public static void main(String[] arguments) {
+    AwsCaBundle.applyToRoles();
     Tools.main(arguments, ToolsMain::drilled);
   }
 

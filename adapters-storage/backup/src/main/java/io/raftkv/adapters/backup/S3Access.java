@@ -5,7 +5,6 @@ import java.util.Optional;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
@@ -45,7 +44,7 @@ public record S3Access(
   S3ClientBuilder builder() {
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClientBuilder(UrlConnectionHttpClient.builder())
+            .httpClientBuilder(AwsCaBundle.httpClient(AwsCaBundle.FILE))
             // Many other servers store the frames of the newer checksums as part of the data.
             // MultipartUpload sends an older checksum, which all servers know.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)

@@ -168,6 +168,8 @@ final class S3BackupStore implements BackupStore {
           "no credentials were found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the"
               + " machine a role. The SDK of AWS says: "
               + message;
+    } else if (message.contains("PKIX path building failed")) {
+      message += "; set AWS_CA_BUNDLE to the file of the storage's certificate authority";
     } else if (message.startsWith("Unable to load region")) {
       message = "its region is not known: name it, or set AWS_REGION";
     }

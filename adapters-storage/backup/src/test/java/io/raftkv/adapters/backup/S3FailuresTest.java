@@ -7,21 +7,30 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.raftkv.application.port.backup.BackupStore;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 
 /** Tests the failures and the differences of object stores, with a server on loopback. */
 final class S3FailuresTest {
@@ -139,5 +148,30 @@ final class S3FailuresTest {
     assertEquals("http://localhost:1/backups/a", url("backups", false));
     assertEquals("http://localhost:1/tenant%3Amy_bucket/a", url("tenant:my_bucket", false));
     assertEquals("http://backups.localhost:1/a", url("backups", true));
+  }
+
+  @Test
+  void theCaBundleIsTrusted(@TempDir Path folder) throws IOException {
+    TestCa ca = TestCa.named("storage");
+    String bundle = Files.writeString(folder.resolve("ca"), ca.text()).toString();
+    HttpsServer secure =
+        HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    secure.setHttpsConfigurator(
+        new HttpsConfigurator(ca.context(ca.issue(CertificateSpec.server()))));
+    secure.createContext("/", exchange -> refuse(exchange, 404, "NoSuchKey"));
+    secure.start();
+    URI url = URI.create("https://127.0.0.1:" + secure.getAddress().getPort());
+    try (S3Client s3 =
+        access
+            .builder()
+            .endpointOverride(url)
+            .httpClientBuilder(AwsCaBundle.httpClient(bundle))
+            .build()) {
+      assertThrows(
+          NoSuchKeyException.class,
+          () -> s3.deleteObject(delete -> delete.bucket("backups").key("a")));
+    } finally {
+      secure.stop(0);
+    }
   }
 }

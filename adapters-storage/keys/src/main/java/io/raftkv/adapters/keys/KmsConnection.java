@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -62,19 +63,27 @@ final class KmsConnection {
       } else {
         AwsEndpoints.checkSts();
       }
-      client = builder.httpClient(httpClient(endpoint)).build();
+      client = builder.httpClient(httpClient(endpoint, variables)).build();
     } catch (SdkException e) {
       throw failure(e);
     }
   }
 
-  private static SdkHttpClient httpClient(Optional<URI> endpoint) {
-    return endpoint.filter(ServiceCall::isPlain).isPresent()
-        ? UrlConnectionHttpClient.create(KmsConnection::withoutProxy)
-        : UrlConnectionHttpClient.builder()
-            .connectionTimeout(ServiceCall.CONNECT_TIMEOUT)
-            .socketTimeout(READ_TIMEOUT)
-            .build();
+  private static SdkHttpClient httpClient(Optional<URI> endpoint, KeyEnvironment variables)
+      throws IOException {
+    if (endpoint.filter(ServiceCall::isPlain).isPresent()) {
+      return UrlConnectionHttpClient.create(KmsConnection::withoutProxy);
+    }
+    UrlConnectionHttpClient.Builder builder = UrlConnectionHttpClient.builder();
+    Optional<String> bundle = variables.get("AWS_CA_BUNDLE");
+    if (bundle.isPresent()) {
+      TrustManager[] trust = CaFile.read("AWS_CA_BUNDLE", bundle.get(), true);
+      builder.tlsTrustManagersProvider(() -> trust);
+    }
+    return builder
+        .connectionTimeout(ServiceCall.CONNECT_TIMEOUT)
+        .socketTimeout(READ_TIMEOUT)
+        .build();
   }
 
   private static HttpURLConnection withoutProxy(URI url) {

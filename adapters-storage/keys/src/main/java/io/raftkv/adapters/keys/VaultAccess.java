@@ -1,19 +1,12 @@
 package io.raftkv.adapters.keys;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /** The settings for access to Vault. Each call reads their files again. */
 final class VaultAccess {
@@ -76,27 +69,12 @@ final class VaultAccess {
   }
 
   private static SSLContext trusting(String file) throws IOException {
-    byte[] pem = SmallFile.read("VAULT_CACERT file", file).getBytes(UTF_8);
-    String message = "the VAULT_CACERT file " + file + " must contain certificates in PEM";
     try {
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      for (Certificate certificate :
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(pem))) {
-        store.setCertificateEntry("authority-" + store.size(), certificate);
-      }
-      if (store.size() == 0) {
-        throw new IOException(message);
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(store);
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
+      context.init(null, CaFile.read("VAULT_CACERT", file, false), null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IOException(message, e);
+      throw new IOException("TLS is not available: " + e.getMessage(), e);
     }
   }
 }

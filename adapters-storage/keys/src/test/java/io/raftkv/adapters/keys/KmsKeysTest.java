@@ -5,16 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.MasterKeys.Wrapped;
 import io.raftkv.testkit.keys.MasterKeysContract;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -134,5 +141,21 @@ final class KmsKeysTest extends MasterKeysContract {
   void saysThatKmsIsNotReachable() {
     kms.close();
     assertWrapFails(create(), "KMS is not reachable");
+  }
+
+  @Test
+  void trustsTheCaBundle(@TempDir Path folder) throws IOException {
+    TestCa ca = TestCa.named("kms");
+    HttpsServer server = HttpsServer.create();
+    server.setHttpsConfigurator(
+        new HttpsConfigurator(ca.context(ca.issue(CertificateSpec.server()))));
+    try (KmsStandIn secure = new KmsStandIn(server)) {
+      environment.put("AWS_ENDPOINT_URL_KMS", secure.url());
+      assertWrapFails(create(), "KMS is not reachable");
+      environment.put(
+          "AWS_CA_BUNDLE", Files.writeString(folder.resolve("ca"), ca.text()).toString());
+      create().wrap(dataKey(1));
+      assertEquals(1, secure.requests.size());
+    }
   }
 }

@@ -19,7 +19,11 @@ final class KmsStandIn extends StandIn {
   private final Map<String, Secret> secrets = new ConcurrentHashMap<>();
 
   KmsStandIn() throws IOException {
-    super(HttpServer.create());
+    this(HttpServer.create());
+  }
+
+  KmsStandIn(HttpServer server) throws IOException {
+    super(server);
   }
 
   static Answer error(String type, String message) {
