@@ -8,18 +8,14 @@ import io.raftkv.application.port.backup.Decryptor;
 import io.raftkv.application.port.changelog.ChangeCodec;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.domain.changelog.ChangeBatch;
-import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangePosition;
-import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.snapshot.StateSink;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +80,7 @@ public final class ArchiveSource implements ChangeSource {
               + "; give the primary a new backup.to, or move the folders changes-* of former stores away");
     }
     for (Archive archive : archives) {
+      requireOneHistory(archive);
       for (Chain chain : archive.chains().reversed()) {
         List<BaseBackup> backups = archive.backups(chain);
         if (!backups.isEmpty()) {
@@ -137,6 +134,7 @@ public final class ArchiveSource implements ChangeSource {
    * Finds the position in the newest chain that has it. Returns null if the archive has no files.
    */
   private @Nullable Cursor seek(Archive archive, ChangePosition position) throws IOException {
+    requireOneHistory(archive);
     Chain newer = null;
     for (Chain chain : archive.chains().reversed()) {
       ChangeFile file = chain.seek(position);
@@ -154,6 +152,12 @@ public final class ArchiveSource implements ChangeSource {
           "the continuous backup begins after the standby's last change");
     }
     return null;
+  }
+
+  private static void requireOneHistory(Archive archive) throws IOException {
+    if (archive.forkNote().exists()) {
+      throw new IOException(archive.forkNote().failure());
+    }
   }
 
   private Cursor list(Archive archive, Chain chain, ChangeFile file, ChangeBatch batch)
@@ -182,21 +186,8 @@ public final class ArchiveSource implements ChangeSource {
   private ChangeBatch read(Chain chain, ChangeFile file, ChangePosition position)
       throws IOException {
     ChangeBatch batch = chain.read(file, decryptor);
-    for (Map.Entry<Long, ChangeCursor> own : position.cursors().entrySet()) {
-      ChangeCursor cursor = own.getValue();
-      if (cursor.revisionMillis() != 0
-          && Stream.concat(
-                  Stream.ofNullable(batch.from().cursors().get(own.getKey())),
-                  batch.records().stream()
-                      .filter(record -> record.group() == own.getKey())
-                      .map(ChangeRecord::end))
-              .anyMatch(
-                  other ->
-                      other.revision() == cursor.revision()
-                          && other.revisionMillis() != 0
-                          && other.revisionMillis() != cursor.revisionMillis())) {
-        throw new BrokenChainException("the primary has lost writes that the standby has");
-      }
+    if (batch.contradicts(position)) {
+      throw new BrokenChainException("the primary has lost writes that the standby has");
     }
     return batch;
   }

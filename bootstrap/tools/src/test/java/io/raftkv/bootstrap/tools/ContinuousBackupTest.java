@@ -551,6 +551,7 @@ final class ContinuousBackupTest {
     ArchivedStore rolledBack = store.copy(folder);
     putAndStore();
     putAndStore();
+    ChangePosition followed = source.base(0).position();
     rolledBack.now = store.now;
     for (int i = 0; i < writesAtStart; i++) {
       rolledBack.put("other", "v");
@@ -563,6 +564,8 @@ final class ContinuousBackupTest {
       var _ = rolledBack.takeNow();
     }
     assertReportsFork(rolledBack);
+    assertFails("two histories", () -> source.base(0));
+    assertFails("two histories", () -> read(followed));
     assertEquals(Set.of(store.machine.view().hash(), rolledBack.machine.view().hash()), branches());
   }
 
