@@ -22,25 +22,25 @@ record Branch(Chain chain, BaseBackup base, List<ChangeFile> files) {
     return ends;
   }
 
-  /** Returns a line for each branch, each after a line break. Blocks. */
+  /** Returns a list of all branches, for a message. Blocks. */
   static String describeAll(Archive archive) throws IOException {
-    StringBuilder lines = new StringBuilder();
+    StringBuilder text = new StringBuilder();
     for (Chain chain : archive.chains()) {
       for (ChangeFile end : ends(chain.allFiles())) {
-        lines
-            .append("\n  --branch ")
+        text.append(text.isEmpty() ? "" : ";")
+            .append(" --branch ")
             .append(id(end))
             .append(" ends at ")
             .append(Instant.ofEpochMilli(end.millis()));
         try {
           long revision = chain.header(end).to().revision();
-          lines.append(", revision ").append(revision);
+          text.append(", revision ").append(revision);
         } catch (BrokenChainException e) {
-          lines.append(": ").append(e.getMessage());
+          text.append(": ").append(e.getMessage());
         }
       }
     }
-    return lines.toString();
+    return text.toString();
   }
 
   private static String id(ChangeFile file) {

@@ -28,7 +28,7 @@ public final class AwsCaBundle {
   private AwsCaBundle() {}
 
   /** The source of the SDK's HTTP clients. It is public only because the SDK creates it by name. */
-  @SuppressWarnings("exports")
+  @SuppressWarnings("exports") // only the SDK uses this class, and it knows its own types
   public static final class HttpService implements SdkHttpService {
     public HttpService() {}
 

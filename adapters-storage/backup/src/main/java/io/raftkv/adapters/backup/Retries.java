@@ -14,7 +14,7 @@ import software.amazon.awssdk.core.exception.SdkServiceException;
  * which would let a restart of the storage end a transfer of hours.
  */
 record Retries(Duration firstPause) {
-  /** Its pauses double, and add up to about a minute. */
+  /** The usual pauses, which double and add up to about a minute. */
   static final Retries DEFAULT = new Retries(Duration.ofMillis(250));
 
   private static final int PAUSES_MAX = 8;

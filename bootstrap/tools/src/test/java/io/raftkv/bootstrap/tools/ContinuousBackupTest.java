@@ -51,6 +51,8 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -534,8 +536,9 @@ final class ContinuousBackupTest {
     String refusal = String.valueOf(assertThrows(IOException.class, this::points).getMessage());
     Archive archive = Archive.of(place, ArchivedStore.CODEC, ArchivedStore.ID);
     Set<StateDigest> states = new HashSet<>();
-    for (String line : refusal.lines().skip(1).toList()) {
-      states.add(hash(new RestorePoints(archive, PLAIN, line.strip().split(" ", 3)[1]).toLatest()));
+    for (MatchResult offer :
+        Pattern.compile("--branch (\\w+)").matcher(refusal).results().toList()) {
+      states.add(hash(new RestorePoints(archive, PLAIN, offer.group(1)).toLatest()));
     }
     return states;
   }
