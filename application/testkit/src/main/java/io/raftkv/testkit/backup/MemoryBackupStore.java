@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -95,12 +96,19 @@ public final class MemoryBackupStore implements BackupStore {
     return requests;
   }
 
+  /** Returns the files of a folder, and the first file of each folder in it. */
   private synchronized List<Stored> below(String prefix) throws IOException {
     check();
-    return files.tailMap(prefix).entrySet().stream()
-        .takeWhile(file -> file.getKey().startsWith(prefix))
-        .map(file -> new Stored(file.getKey().substring(prefix.length()), file.getValue().length))
-        .toList();
+    List<Stored> found = new ArrayList<>();
+    var file = files.ceilingEntry(prefix);
+    while (file != null && file.getKey().startsWith(prefix)) {
+      String path = file.getKey();
+      found.add(new Stored(path.substring(prefix.length()), file.getValue().length));
+      int slash = path.indexOf('/', prefix.length());
+      file =
+          files.higherEntry(slash < 0 ? path : path.substring(0, slash + 1) + Character.MAX_VALUE);
+    }
+    return found;
   }
 
   @Override

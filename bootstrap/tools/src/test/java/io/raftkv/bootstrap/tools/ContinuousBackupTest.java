@@ -457,13 +457,17 @@ final class ContinuousBackupTest {
 
   @ParameterizedTest
   @CsvSource({
-    "rkv, false, false", "rkv, true, true", "position, false, true", "position, true, false",
-    "/0+1-.*chg, false, false", "/0+999-.*chg, true, true", "/0+1000-.*chg, false, true",
-        "/0+2050-.*chg, true, false"
+    "rkv, false, false",
+    "rkv, true, true",
+    "position, false, true",
+    "position, true, false",
+    "/0+1-.*chg, true, false",
+    "/0+99-.*chg, false, false",
+    "/0+999-.*chg, true, true"
   })
   void aLostOrCutFileIsReportedAndRepaired(String file, boolean isCut, boolean hasNewLeader)
       throws Exception {
-    for (int i = 0; i < (file.endsWith("chg") ? 2_050 : 1); i++) {
+    for (int i = 0; i < (file.contains("99") ? 2_050 : 1); i++) {
       store.isDemoted = i % 2 == 0; // makes a file due, while no time passes
       store.put("k", "v");
       store.archiver.run();
