@@ -44,7 +44,12 @@ final class SnapshotFile {
         .sorted(Comparator.comparingLong(Leases.Held::id))
         .forEach(lease -> granted.add(element(lease)));
     buckets.put("lease", granted);
-    ByteString revision = revision(ResponseHeaders.toEtcd(page.storeRevision()), 0);
+    // With shards, keys may be ahead of the page. The file has no history up to them, either.
+    long newest =
+        page.entries().stream()
+            .mapToLong(entry -> entry.versioned().modRevision())
+            .reduce(page.storeRevision(), Math::max);
+    ByteString revision = revision(ResponseHeaders.toEtcd(newest), 0);
     buckets.put(
         "meta",
         List.of(

@@ -2,7 +2,9 @@ package io.raftkv.adapters.grpc.etcd.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
 import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.KeyEntry;
@@ -12,10 +14,21 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The leases of a snapshot, which are read at other moments than its keys. */
+/** The leases and the revision of a snapshot, which are read at other moments than its keys. */
 final class FullScanTest {
   private static Leases.Held lease(long id, long minutes) {
     return new Leases.Held(id, Duration.ofMinutes(minutes), Duration.ofMinutes(minutes));
+  }
+
+  private static ByteString file(long pageRevision) {
+    KeyEntry key = new KeyEntry(Key.of("k"), VersionedValue.copy(Value.EMPTY, 1, 9, 9, 0, 0));
+    PageReply.Page page = new PageReply.Page(List.of(key), false, pageRevision, 1, pageRevision);
+    return ByteString.copyFrom(SnapshotFile.of(page, List.of(), SnapshotAuth.NONE, 1)::parts);
+  }
+
+  @Test
+  void aSnapshotIsCompactedUpToTheNewestKeyOfAnyShard() {
+    assertEquals(file(9), file(5));
   }
 
   @Test
