@@ -95,6 +95,14 @@ public final class ShardRecovery {
           clusterId = report.identity().clusterId();
         }
         report.notes().forEach(note -> notes.add("note: " + note));
+        OfflineMember.Log.Sound log = report.log();
+        if (log.hasLostItsEnd(report.snapshotIndex())) {
+          notes.add(
+              "note: %s ends at entry %d, but its node had acknowledged entries up to %d"
+                  .formatted(folder, state.view().appliedIndex(), log.acknowledged()));
+        } else if (log.acknowledged() == OfflineMember.Log.Sound.UNKNOWN) {
+          notes.add("note: " + folder + " is a copy: its node may have acknowledged more entries");
+        }
         if (group == 0 || !state.ownership().isUndivided()) { // else it has never had keys
           newest.merge(
               group,

@@ -77,7 +77,11 @@ final class ShardToolsTest {
               put("m2", 7)));
   private final ShardRecovery recovery = new ShardRecovery();
 
-  private record Logged(List<Command> commands) implements OfflineMember {
+  private record Logged(List<Command> commands, long acknowledged) implements OfflineMember {
+    Logged(List<Command> commands) {
+      this(commands, -1);
+    }
+
     @Override
     public OfflineMember.Identity identity() {
       return new OfflineMember.Identity("n1", "c", false);
@@ -88,7 +92,7 @@ final class ShardToolsTest {
       for (int i = (int) after; i < commands.size(); i++) {
         batches.accept(new LogEntry(1, i + 1L, new CommandBatch(1_000, List.of(commands.get(i)))));
       }
-      return new OfflineMember.Log.Sound("raft", 1, commands.size(), 1, null, -1);
+      return new OfflineMember.Log.Sound("raft", 1, commands.size(), 1, null, acknowledged);
     }
 
     @Override
@@ -186,6 +190,18 @@ final class ShardToolsTest {
                 QuorumRecovery.of(old(), DataKeys.none(), new Logged(first), false, Progress.NONE))
             .reason()
             .contains("--to-backup"));
+  }
+
+  @Test
+  void aLogWithoutItsAcknowledgedEndIsNamed() throws IOException {
+    add(0, first);
+    recovery.add(0, old(), DataKeys.none(), new Logged(first, 9));
+    recovery.add(0, old(), DataKeys.none(), new Logged(first, OfflineMember.Log.Sound.UNKNOWN));
+    assertEquals(
+        List.of(
+            "note: " + old() + " ends at entry 8, but its node had acknowledged entries up to 9",
+            "note: " + old() + " is a copy: its node may have acknowledged more entries"),
+        recovery.describe().subList(0, 2));
   }
 
   @Test
