@@ -14,13 +14,17 @@ SECONDS ?= 60
 SEED ?=
 # The faults to inject, such as DAMAGE_END,KILL_ALL; empty for all.
 FAULTS ?=
+# The steps and mistakes of test-operations, such as RESTORE,ERASE and NONE,KILL; empty for all. Its seeds at a time.
+STEPS ?=
+MISTAKES ?=
+PARALLEL ?= 2
 CHAOS = ChaosIT
 SEEDED = $(MVN) -q test -am -Dsurefire.failIfNoSpecifiedTests=false -Djunit.jupiter.execution.timeout.default=24h
 
 .PHONY: build run test test-rest test-integration test-chaos simulate soak bench bench-quick bench-cluster bench-cluster-quick \
 	test-chaos-shards test-long test-operator test-recipes test-upgrade bench-shards bench-shards-quick bench-encryption \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick bench-goals bench-goals-quick test-coverage \
-	certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean
+	test-operations certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean
 
 build:              ## build the server and kvcli in bootstrap/target, if a source has changed
 	$(MVN) -q -Prun -Draftkv.flags=--version
@@ -47,6 +51,12 @@ test-chaos:         ## inject random faults into a cluster and check all respons
 	  -Djunit.jupiter.execution.timeout.default=24h
 test-chaos-shards:  ## the same on five nodes, while shards split, merge and move: SECONDS=600 SEED=n
 	$(MAKE) test-chaos CHAOS=ShardsIT
+test-operations:    ## follow operators' procedures with random mistakes: MINUTES=30 SEED=n; see docs/hacking.md
+	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=OperationsIT \
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
+	  -Draftkv.operations.minutes=$(MINUTES) -Draftkv.operations.parallel=$(PARALLEL) \
+	  $(if $(SEED),-Draftkv.operations.seed=$(SEED)) $(if $(STEPS),-Draftkv.operations.steps=$(STEPS)) \
+	  $(if $(MISTAKES),-Draftkv.operations.mistakes=$(MISTAKES))
 test-operator:      ## run all scenarios of the Kubernetes operator against a real API server; see docs/hacking.md
 	$(MVN) -q verify -pl deploy/operator/tests -am -Dtest=none -Dit.test='io/raftkv/operator/**/*IT' -Draftkv.operator.whole=true \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false

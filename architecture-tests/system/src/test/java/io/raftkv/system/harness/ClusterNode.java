@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * processes, whose output goes to one file. Any thread may use its client and read its properties;
  * only one thread at a time may do more.
  *
- * <p>A node may run in the JVM of the tests instead. It can then be started and killed, but it
- * takes no other signal, and has no log of its own.
+ * <p>A node may run in the JVM of the tests instead. It can then be started, stopped and killed,
+ * but it takes no other signal, and has no log of its own.
  */
 public final class ClusterNode implements AutoCloseable {
   private static final String NOTE = "=== ";
@@ -48,7 +48,7 @@ public final class ClusterNode implements AutoCloseable {
   private final NodeNetwork.NodeAddresses addresses;
   private final Path folder;
   private final Path log;
-  private final boolean inProcess;
+  private boolean inProcess;
   private volatile NodeClient client;
   private List<String> flags = List.of();
   private volatile @Nullable Process process;
@@ -104,6 +104,11 @@ public final class ClusterNode implements AutoCloseable {
     distribution = newDistribution;
   }
 
+  /** Sets whether the node runs in the JVM of the tests from its next start on. */
+  public void inProcess(boolean here) {
+    inProcess = here;
+  }
+
   /** Returns the address for clients of etcd, {@code host:port}. */
   public String etcdAddress() {
     return addresses.host() + ":" + etcdPort;
@@ -127,6 +132,7 @@ public final class ClusterNode implements AutoCloseable {
     }
     command.addAll(flags);
     Files.createDirectories(folder);
+    local = null;
     if (inProcess) {
       local = InProcessServer.node(command);
       return;
@@ -193,6 +199,11 @@ public final class ClusterNode implements AutoCloseable {
   /** Stops the node with SIGTERM, and returns its exit code. */
   public int stop() throws IOException {
     note("stop");
+    InProcessNode node = local;
+    if (node != null) {
+      node.stop();
+      return 0;
+    }
     running().destroy();
     return exitCode();
   }

@@ -47,7 +47,7 @@ public final class ClusterProcesses implements AutoCloseable {
    * @param folder the folder for the nodes' data and output
    * @param flags the flags of every node
    */
-  ClusterProcesses(NodeNetwork network, Path folder, String... flags) throws IOException {
+  public ClusterProcesses(NodeNetwork network, Path folder, String... flags) throws IOException {
     this(network, folder, null, flags);
   }
 
@@ -284,7 +284,7 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   /** Returns the state of each node and the end of its log, for messages. */
-  String describe() {
+  public String describe() {
     StringBuilder text = new StringBuilder();
     for (ClusterNode node : nodes) {
       text.append("\n=== ").append(node).append(' ').append(node.addresses().httpAddress());

@@ -75,7 +75,7 @@ public final class Distribution {
   }
 
   /** Returns the command of kvcli without its arguments. */
-  static List<String> kvcli() {
+  public static List<String> kvcli() {
     String home = "JAVA_HOME=" + System.getProperty("java.home");
     return new ArrayList<>(List.of("/usr/bin/env", home, FOLDER.resolve("bin/kvcli").toString()));
   }

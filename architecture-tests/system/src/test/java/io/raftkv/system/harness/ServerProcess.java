@@ -168,6 +168,10 @@ public final class ServerProcess implements AutoCloseable {
     return process.exitValue();
   }
 
+  public boolean isRunning() {
+    return process.isAlive();
+  }
+
   public long pid() {
     return process.pid();
   }
