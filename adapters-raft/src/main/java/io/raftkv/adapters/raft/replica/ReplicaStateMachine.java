@@ -215,7 +215,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
     long index = entry.getIndex();
     used(entry);
     if (stuck) { // no entry may be applied after a failed one
-      return CompletableFuture.failedFuture(new IllegalStateException("the replica is stuck"));
+      // Ratis would log each failure. The proposer takes an empty reply for an unknown outcome.
+      return CompletableFuture.completedFuture(Message.EMPTY);
     }
     try {
       AppliedReply reply = apply(entry, transaction.getStateMachineContext());
