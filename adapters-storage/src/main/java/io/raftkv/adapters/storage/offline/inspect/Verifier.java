@@ -50,7 +50,10 @@ public final class Verifier {
       case OfflineFolder.Result.Unusable(String reason) -> new Result.Unusable(reason);
       case OfflineFolder.Result.Opened(OfflineFolder folder) -> {
         try (folder) {
-          yield new Result.Verified(of(folder.log(), folder.snapshots(), progress));
+          String incomplete = IncompleteFolder.rejectionReason(dataFolder, false);
+          yield incomplete != null
+              ? new Result.Unusable(incomplete)
+              : new Result.Verified(of(folder.log(), folder.snapshots(), progress));
         } catch (UnreadableBytesException e) {
           yield new Result.Unusable(String.valueOf(e.getMessage()));
         }

@@ -6,6 +6,7 @@ import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.offline.folder.ReadOnlyFolder;
+import io.raftkv.adapters.storage.offline.inspect.IncompleteFolder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.recovery.Recovery;
 import io.raftkv.adapters.storage.segment.SegmentFile;
@@ -64,6 +65,9 @@ public final class StandaloneToCluster {
    */
   public static Result of(Path dataFolder, DataKeys keys, Progress progress) throws IOException {
     String rejectionReason = OfflineFolder.rejectionReason(dataFolder);
+    if (rejectionReason == null) {
+      rejectionReason = IncompleteFolder.rejectionReason(dataFolder, false);
+    }
     if (rejectionReason != null) {
       return new Result.Refused(rejectionReason);
     }

@@ -1,10 +1,15 @@
 package io.raftkv.adapters.storage.offline.inspect;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.restore.StandaloneToCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,5 +43,17 @@ final class IncompleteFolderTest {
     String reason =
         String.valueOf(IncompleteFolder.rejectionReason(data, files.contains("last-erasure")));
     assertTrue(reason.contains(expected), reason);
+  }
+
+  @Test
+  void theToolsRefuseSuchAFolderToo() throws IOException {
+    Files.createFile(
+        Files.createDirectory(data.resolve("snapshots")).resolve("snapshot-adopted.rkv.tmp"));
+    String reason = "the restore of " + data + " was interrupted; run raftkv restore again";
+    assertEquals(
+        new Verifier.Result.Unusable(reason), Verifier.of(data, DataKeys.none(), Progress.NONE));
+    assertEquals(
+        new StandaloneToCluster.Result.Refused(reason),
+        StandaloneToCluster.of(data, DataKeys.none(), Progress.NONE));
   }
 }
