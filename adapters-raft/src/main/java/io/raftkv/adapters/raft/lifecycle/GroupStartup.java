@@ -59,7 +59,11 @@ public final class GroupStartup {
    */
   public LogStart open(ReplicaPorts ports, SnapshotStore.Listener listener) throws IOException {
     try {
-      return openKnown(ports, listener);
+      LogStart start = openKnown(ports, listener);
+      if (start instanceof LogStart.Refused) {
+        ports.snapshots().close(); // removes the value files of this start, before the process ends
+      }
+      return start;
     } catch (NewerFormatException e) {
       return new LogStart.Refused(String.valueOf(e.getMessage()));
     }
