@@ -147,6 +147,18 @@ final class EncryptedToolsTest {
   }
 
   @Test
+  void aRefusedRestoreLeavesNoKeyring() throws IOException {
+    Path plain = folder.resolve("plain");
+    output("restore", "--from", backup, "--data-dir", plain, key, "--encryption.enabled=false");
+    byte[] bytes = Files.readAllBytes(files(plain.resolve("snapshots")).getLast());
+    Path cut = Files.write(folder.resolve("cut.rkv"), Arrays.copyOf(bytes, bytes.length - 1));
+    assertRefused(
+        ".* is not a whole snapshot.*",
+        run("restore", "--from", cut, "--data-dir", folder.resolve("new"), key));
+    assertEquals(List.of(), files(folder.resolve("new/keyring")));
+  }
+
+  @Test
   void aDamagedBackupIsNotTakenForAWrongKey() throws IOException {
     byte[] bytes = Files.readAllBytes(backup);
     bytes[bytes.length - 20] ^= 1;

@@ -13,6 +13,7 @@ import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.UnreadableValueException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,6 +86,10 @@ public final class StandaloneToCluster {
           ? new Result.Refused(
               dataFolder + " is in use by a running server; stop that first: kill -TERM, and wait")
           : new StandaloneToCluster(dataFolder, progress).run(log, snapshots, state);
+    } catch (UnreadableValueException e) {
+      return new Result.Refused(
+          e.getMessage()
+              + "; nothing was changed: overwrite or delete the keys that raftkv verify names, or restore a backup");
     } catch (UnreadableBytesException e) {
       return new Result.Refused(String.valueOf(e.getMessage()));
     }
@@ -126,6 +131,7 @@ public final class StandaloneToCluster {
   private Result finish(
       Folder log, SnapshotFolder snapshots, SeedState state, Recovery.Result.Recovered found)
       throws IOException {
+    state.readValues();
     for (SnapshotFolder.Stored bad : found.badSnapshots()) {
       snapshots.setAside(bad);
     }

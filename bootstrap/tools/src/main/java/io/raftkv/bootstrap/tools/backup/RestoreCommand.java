@@ -20,6 +20,7 @@ import io.raftkv.bootstrap.tools.text.ReportText;
 import io.raftkv.bootstrap.tools.text.RevivedApiKeys;
 import io.raftkv.bootstrap.tools.text.ShardText;
 import java.io.BufferedInputStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,7 +125,9 @@ public final class RestoreCommand implements Callable<Integer> {
         DataKeys keys =
             StoredKeys.create(
                 folder, encrypting == Encrypting.FALSE ? null : backupOptions.key().masters());
-        restore(backup, folder, keys, cluster);
+        try (Closeable _ = () -> removeUnusedKeyring(folder)) {
+          restore(backup, folder, keys, cluster);
+        }
         tools.print(otherMoments());
         if (keys.encrypts()) {
           tools.print(List.of("The folder is encrypted: the server needs the same encryption.key"));
@@ -142,6 +145,13 @@ public final class RestoreCommand implements Callable<Integer> {
               + "; mend that and run restore again");
     }
     return 0;
+  }
+
+  /** Removes the keyring of a folder that has got no data. */
+  private static void removeUnusedKeyring(Path folder) throws IOException {
+    if (Restorer.rejectionReason(folder) == null) {
+      var _ = StoredKeys.create(folder, null);
+    }
   }
 
   private Backup open(@Nullable Path folder, boolean isForCluster) throws IOException {
