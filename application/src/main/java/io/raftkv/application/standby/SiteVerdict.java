@@ -3,7 +3,7 @@ package io.raftkv.application.standby;
 import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.domain.command.Command;
 
-/** What a node that has started as a primary concludes from the other site's report. */
+/** The conclusion from the other site's report, for a node that has started as a primary. */
 sealed interface SiteVerdict {
   /** A live site renews its continuous backup every 10 s. The rest allows for the clocks. */
   long ARCHIVE_AGE_MAX_MILLIS = 30_000;

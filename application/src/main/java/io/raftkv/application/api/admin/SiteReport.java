@@ -1,7 +1,7 @@
 package io.raftkv.application.api.admin;
 
 /**
- * What a site tells the other one, so that only one of them takes writes.
+ * The role that a site tells the other one, so that only one of them takes writes.
  *
  * @param peer the store that the site follows, or has handed over to; otherwise 0
  * @param revision the revision of the site's first group
@@ -17,7 +17,7 @@ public record SiteReport(
     boolean hasShards,
     long followedRevision,
     long archivedMillis) {
-  /** What the site does with writes. The names travel between sites. */
+  /** The site's treatment of writes. The names travel between sites. */
   public enum Writes {
     TAKEN,
     UNDECIDED,
