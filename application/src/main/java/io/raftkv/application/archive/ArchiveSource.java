@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ public final class ArchiveSource implements ChangeSource {
   private final Decryptor decryptor;
   private final Loader loader;
   private final LongSupplier nanoTime;
+  private final BooleanSupplier isUncreated;
   private volatile @Nullable Cursor cached;
 
   /** Reads snapshots. */
@@ -59,6 +61,18 @@ public final class ArchiveSource implements ChangeSource {
       Decryptor decryptor,
       Loader loader,
       LongSupplier nanoTime) {
+    this(backupStore, codec, decryptor, loader, nanoTime, () -> false);
+  }
+
+  /** Creates the source for a folder that the other site may not have created yet. */
+  public ArchiveSource(
+      BackupStore backupStore,
+      ChangeCodec codec,
+      Decryptor decryptor,
+      Loader loader,
+      LongSupplier nanoTime,
+      BooleanSupplier isUncreated) {
+    this.isUncreated = isUncreated;
     this.backupStore = backupStore;
     this.codec = codec;
     this.decryptor = decryptor;
@@ -194,7 +208,9 @@ public final class ArchiveSource implements ChangeSource {
 
   @Override
   public @Nullable SiteReport report(long ownId) throws IOException {
-    return ArchivedSite.newest(Archive.all(backupStore, codec), ownId);
+    return isUncreated.getAsBoolean()
+        ? null
+        : ArchivedSite.newest(Archive.all(backupStore, codec), ownId);
   }
 
   @Override

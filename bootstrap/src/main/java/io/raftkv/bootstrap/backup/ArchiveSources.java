@@ -13,6 +13,8 @@ import io.raftkv.application.port.changelog.ChangeSource;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the continuous backup of another cluster for a standby. */
@@ -35,7 +37,8 @@ public final class ArchiveSources {
         new ChangeLogCodec(),
         (stored, name) -> decrypt(stored, name, identities, masters),
         SnapshotContents::load,
-        System::nanoTime);
+        System::nanoTime,
+        () -> location instanceof BackupLocation.Folder(Path path) && Files.notExists(path));
   }
 
   private static InputStream decrypt(
