@@ -46,6 +46,9 @@ record NodeSteps(Deployment deployment, Mistake mistake) {
         deployment.checks().allNodes();
         node.kill();
         Folders.copy(original, node.folder());
+        if (site.nodes().size() == 1) {
+          site.restartWithNewTarget();
+        }
       }
       case HALF_COPY -> {
         Path snapshots = node.folder().resolve("data/snapshots");

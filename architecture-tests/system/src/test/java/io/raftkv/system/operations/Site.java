@@ -157,6 +157,13 @@ final class Site {
     }
   }
 
+  /** Restarts a rolled-back site with an empty target, since the old one may have two histories. */
+  void restartWithNewTarget() throws IOException {
+    stop();
+    deployment.moveAside(backups);
+    start();
+  }
+
   List<ClusterNode> running() {
     return nodes.stream().filter(ClusterNode::isRunning).toList();
   }

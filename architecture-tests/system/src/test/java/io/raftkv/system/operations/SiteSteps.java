@@ -142,6 +142,9 @@ record SiteSteps(Deployment deployment, Mistake mistake) {
     }
     former.start();
     awaitRole(former, "demoted");
+    if (mistake == OLD_FOLDER) {
+      former.restartWithNewTarget();
+    }
     rejoin(hadShards);
     deployment.checks().allNodes();
     promote();
