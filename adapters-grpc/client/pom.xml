@@ -17,6 +17,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-protocol</artifactId></dependency>
     <!-- Gives programs without a BOM the newest runtime, and not that of the protocol's generator. -->
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>

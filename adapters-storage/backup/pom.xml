@@ -12,6 +12,7 @@
 
   <properties><mocks.jvm>${mockito.agent}</mocks.jvm></properties>
   <dependencies>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
     <dependency><groupId>com.exceptionfactory.jagged</groupId><artifactId>jagged-framework</artifactId></dependency>
     <dependency><groupId>com.exceptionfactory.jagged</groupId><artifactId>jagged-x25519</artifactId></dependency>

@@ -11,6 +11,7 @@
   <name>RaftKV master key adapters</name>
 
   <dependencies>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>kms</artifactId></dependency>

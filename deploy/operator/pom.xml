@@ -19,6 +19,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId></dependency>
     <dependency>
       <groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId><version>${operator-sdk.version}</version>
       <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>*</artifactId></exclusion></exclusions>

@@ -7,6 +7,7 @@ module io.raftkv.client {
   requires transitive io.grpc;
   requires io.grpc.netty.shaded; // the transport, which gRPC finds by itself
   requires io.raftkv.protocol;
+  requires io.raftkv.trust;
   requires proto.google.common.protos;
 
   exports io.raftkv.client;

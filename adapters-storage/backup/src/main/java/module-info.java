@@ -5,6 +5,7 @@ module io.raftkv.adapters.backup {
   requires com.exceptionfactory.jagged.framework;
   requires com.exceptionfactory.jagged.x25519;
   requires transitive io.raftkv.application;
+  requires io.raftkv.trust;
   requires software.amazon.awssdk.auth;
   requires software.amazon.awssdk.awscore;
   requires software.amazon.awssdk.core;

@@ -3,6 +3,7 @@
 module io.raftkv.adapters.keys {
   requires com.fasterxml.jackson.core;
   requires transitive io.raftkv.application;
+  requires io.raftkv.trust;
   requires java.net.http;
   requires software.amazon.awssdk.auth;
   requires software.amazon.awssdk.awscore;

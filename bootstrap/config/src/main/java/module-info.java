@@ -10,6 +10,7 @@ module io.raftkv.bootstrap.config {
   requires transitive io.raftkv.adapters.keys;
   requires io.raftkv.adapters.raft;
   requires io.raftkv.bootstrap.access;
+  requires io.raftkv.trust;
   requires jdk.management;
   requires nl.altindag.ssl.pem;
   requires org.apache.logging.log4j;

@@ -8,6 +8,7 @@ module io.raftkv.client.cli {
   requires io.raftkv.bolt;
   requires io.raftkv.client;
   requires io.raftkv.protocol.etcd;
+  requires io.raftkv.trust;
   requires java.logging; // the log of JLine
   requires java.net.http;
   requires jdk.unsupported; // the signals of JLine, for Ctrl-C

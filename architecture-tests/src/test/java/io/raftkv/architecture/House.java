@@ -41,6 +41,7 @@ final class House {
           "bootstrap/access",
           "bootstrap/config",
           "bootstrap/tools",
+          "bootstrap/trust",
           "bootstrap/embedded",
           "application/testkit",
           "architecture-tests/history",

@@ -161,6 +161,24 @@ final class WallsTest {
         "org.bouncycastle..", access, "io.raftkv.bootstrap.tls..", "io.raftkv.testkit.tls..");
   }
 
+  /**
+   * The JDK's trust manager ignores the limits of an authority. The doctor pins one certificate.
+   */
+  @Test
+  void authoritiesAreTrustedInOnePlace() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(
+            "io.raftkv.trust..",
+            "io.raftkv.bootstrap.doctor..",
+            "io.raftkv.testkit..",
+            "io.raftkv.benchmarks..")
+        .should()
+        .dependOnClassesThat()
+        .haveSimpleName("TrustManagerFactory")
+        .check(CLASSES);
+  }
+
   private static void onlyTheseUse(String technology, String... owners) {
     noClasses()
         .that()

@@ -7,14 +7,23 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.inprocess.InProcessChannelBuilder;
+import io.raftkv.trust.CaTrust;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A factory of the client's gRPC channels to servers. */
@@ -112,9 +121,14 @@ final class Channels {
     TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
     Path caFile = tls.authorities().orElse(null);
     if (caFile != null) {
-      try {
-        builder.trustManager(caFile.toFile());
-      } catch (IOException e) {
+      try (InputStream in = Files.newInputStream(caFile)) {
+        var cas =
+            CertificateFactory.getInstance("X.509").generateCertificates(certificateBlocks(in));
+        if (cas.isEmpty()) {
+          throw new CertificateException("it holds no certificate");
+        }
+        builder.trustManager(CaTrust.of(cas));
+      } catch (IOException | CertificateException e) {
         throw unreadable(caFile, e);
       }
     }
@@ -130,7 +144,18 @@ final class Channels {
     return builder.build();
   }
 
-  private static IllegalArgumentException unreadable(Path file, IOException cause) {
+  /** Leaves out all else that a PEM file may hold, such as a key. */
+  private static InputStream certificateBlocks(InputStream pem) throws IOException {
+    String blocks =
+        Pattern.compile("-+BEGIN[^-]*CERTIFICATE-+[^-]+-+END[^-]*CERTIFICATE-+")
+            .matcher(new String(pem.readAllBytes(), StandardCharsets.US_ASCII))
+            .results()
+            .map(block -> block.group() + "\n")
+            .collect(Collectors.joining());
+    return new ByteArrayInputStream(blocks.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private static IllegalArgumentException unreadable(Path file, Exception cause) {
     return new IllegalArgumentException("tls: cannot read " + file + ": " + cause, cause);
   }
 }

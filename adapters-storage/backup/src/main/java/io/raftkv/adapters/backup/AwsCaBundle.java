@@ -1,18 +1,12 @@
 package io.raftkv.adapters.backup;
 
+import io.raftkv.trust.CaTrust;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
-import java.util.ArrayList;
-import java.util.List;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.SdkHttpService;
@@ -55,28 +49,11 @@ public final class AwsCaBundle {
 
   private static TrustManager[] read(String file) {
     try (InputStream pem = new FileInputStream(file)) {
-      List<Certificate> certificates =
-          new ArrayList<>(CertificateFactory.getInstance("X.509").generateCertificates(pem));
-      for (TrustManager usual : trustManagers(null)) {
-        certificates.addAll(List.of(((X509TrustManager) usual).getAcceptedIssuers()));
-      }
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      for (Certificate certificate : certificates) {
-        store.setCertificateEntry("authority-" + store.size(), certificate);
-      }
-      return trustManagers(store);
+      var cas = CertificateFactory.getInstance("X.509").generateCertificates(pem);
+      return new TrustManager[] {CaTrust.withDefaults(cas)};
     } catch (IOException | GeneralSecurityException e) {
       throw SdkClientException.create(
           "AWS_CA_BUNDLE must name a file with certificates in PEM: " + e.getMessage());
     }
-  }
-
-  private static TrustManager[] trustManagers(@Nullable KeyStore store)
-      throws GeneralSecurityException {
-    TrustManagerFactory trust =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(store);
-    return trust.getTrustManagers();
   }
 }

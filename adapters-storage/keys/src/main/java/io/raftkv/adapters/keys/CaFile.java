@@ -2,18 +2,12 @@ package io.raftkv.adapters.keys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftkv.trust.CaTrust;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
-import java.util.ArrayList;
-import java.util.List;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
-import org.jspecify.annotations.Nullable;
 
 /** A reader of the certificate authorities of a key service. */
 final class CaFile {
@@ -29,34 +23,15 @@ final class CaFile {
     byte[] pem = SmallFile.read(variable + " file", file).getBytes(UTF_8);
     String message = "the " + variable + " file " + file + " must contain certificates in PEM";
     try {
-      List<Certificate> certificates =
-          new ArrayList<>(
-              CertificateFactory.getInstance("X.509")
-                  .generateCertificates(new ByteArrayInputStream(pem)));
-      if (certificates.isEmpty()) {
+      var cas =
+          CertificateFactory.getInstance("X.509")
+              .generateCertificates(new ByteArrayInputStream(pem));
+      if (cas.isEmpty()) {
         throw new IOException(message);
       }
-      if (withDefaults) {
-        for (TrustManager usual : trustManagers(null)) {
-          certificates.addAll(List.of(((X509TrustManager) usual).getAcceptedIssuers()));
-        }
-      }
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      for (Certificate certificate : certificates) {
-        store.setCertificateEntry("authority-" + store.size(), certificate);
-      }
-      return trustManagers(store);
+      return new TrustManager[] {withDefaults ? CaTrust.withDefaults(cas) : CaTrust.of(cas)};
     } catch (GeneralSecurityException e) {
       throw new IOException(message, e);
     }
-  }
-
-  private static TrustManager[] trustManagers(@Nullable KeyStore store)
-      throws GeneralSecurityException {
-    TrustManagerFactory trust =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(store);
-    return trust.getTrustManagers();
   }
 }

@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.tls;
 
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.TlsSettings;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -35,6 +36,7 @@ public final class NodeTls {
   private TlsFiles.Texts used;
   private volatile Instant expiresAt;
   private Instant nextReminder = Instant.MIN;
+  private Instant nextCaReminder = Instant.MIN;
   private String rejectionReason = ""; // why the current files are not used
   private boolean reported; // whether that reason was logged
 
@@ -170,8 +172,26 @@ public final class NodeTls {
     }
   }
 
+  private void remindOfCas(Instant now) {
+    if (swappableTrust == null || now.isBefore(nextCaReminder)) {
+      return;
+    }
+    nextCaReminder = now.plus(REMIND);
+    for (X509Certificate ca : swappableTrust.getAcceptedIssuers()) {
+      Instant end = ca.getNotAfter().toInstant();
+      if (end.isBefore(now.plus(SOON))) {
+        LOG.warn(
+            "the authority {} in {} vouches for nobody after {}; renew or remove it",
+            ca.getSubjectX500Principal(),
+            files.cas(),
+            end);
+      }
+    }
+  }
+
   private void remind() {
     Instant now = clock.instant();
+    remindOfCas(now);
     if (expiresAt.isAfter(now.plus(SOON)) || now.isBefore(nextReminder)) {
       return;
     }

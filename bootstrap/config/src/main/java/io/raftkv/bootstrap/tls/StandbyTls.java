@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.tls;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Setting;
 import io.raftkv.bootstrap.config.StandbySettings;
+import io.raftkv.trust.CaTrust;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -38,9 +39,7 @@ public final class StandbyTls {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
-          keys,
-          cas == null ? null : new TrustManager[] {TlsMaterial.trust(cas.certificates())},
-          null);
+          keys, cas == null ? null : new TrustManager[] {CaTrust.of(cas.certificates())}, null);
       return context.getSocketFactory();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has TLS", e);

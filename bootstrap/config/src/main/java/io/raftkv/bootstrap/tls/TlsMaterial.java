@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tls;
 
+import io.raftkv.trust.CaTrust;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -14,7 +15,6 @@ import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import nl.altindag.ssl.util.TrustManagerUtils;
@@ -59,7 +59,7 @@ record TlsMaterial(
     checkUsage(texts.certificate(), own, ofPeer);
     X509ExtendedTrustManager trust = null;
     if (texts.cas() != null) {
-      trust = trust(texts.cas().certificates());
+      trust = CaTrust.of(texts.cas().certificates());
       if (ofPeer) {
         checkTrusted(texts.certificate(), chain, trust);
       }
@@ -152,21 +152,6 @@ record TlsMaterial(
               + " it, and so on");
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("every JDK can keep keys in memory", e);
-    }
-  }
-
-  static X509ExtendedTrustManager trust(List<X509Certificate> cas) {
-    try {
-      KeyStore store = emptyStore();
-      for (X509Certificate ca : cas) {
-        store.setCertificateEntry("authority-" + store.size(), ca);
-      }
-      TrustManagerFactory factory =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      factory.init(store);
-      return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
-    } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("every JDK can keep certificates in memory", e);
     }
   }
 

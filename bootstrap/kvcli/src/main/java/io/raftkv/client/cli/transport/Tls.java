@@ -2,6 +2,7 @@ package io.raftkv.client.cli.transport;
 
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.FileErrors;
+import io.raftkv.trust.CaTrust;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,7 +26,6 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** The TLS settings of a client, read from PEM files. */
@@ -55,7 +55,7 @@ public final class Tls {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
           cert == null || key == null ? null : keyManagers(cert, key),
-          caCert == null ? null : trustManagers(caCert),
+          caCert == null ? null : trustManagers("--ca-cert", caCert),
           null);
       return context;
     } catch (GeneralSecurityException | IOException e) {
@@ -77,17 +77,9 @@ public final class Tls {
     return ByteBuffer.wrap(file == null ? new byte[0] : read(flag, file));
   }
 
-  private static TrustManager[] trustManagers(Path caCert)
-      throws GeneralSecurityException, IOException {
-    KeyStore store = emptyKeyStore();
-    int number = 0;
-    for (Certificate ca : certificates("--ca-cert", caCert)) {
-      store.setCertificateEntry("authority-" + number++, ca);
-    }
-    TrustManagerFactory factory =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    factory.init(store);
-    return factory.getTrustManagers();
+  /** Returns the trust in the authorities of a file. */
+  public static TrustManager[] trustManagers(String flag, Path caCert) {
+    return new TrustManager[] {CaTrust.of(certificates(flag, caCert))};
   }
 
   private static KeyManager[] keyManagers(Path cert, Path key)
@@ -108,10 +100,9 @@ public final class Tls {
     return store;
   }
 
-  private static Collection<? extends Certificate> certificates(String flag, Path file)
-      throws GeneralSecurityException {
-    CertificateFactory x509 = CertificateFactory.getInstance("X.509");
+  private static Collection<? extends Certificate> certificates(String flag, Path file) {
     try {
+      CertificateFactory x509 = CertificateFactory.getInstance("X.509");
       var found = x509.generateCertificates(new ByteArrayInputStream(read(flag, file)));
       if (!found.isEmpty()) {
         return found;

@@ -120,7 +120,7 @@ public final class EtcdConnection implements AutoCloseable {
     TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
     try {
       if (caCert != null) {
-        tls.trustManager(new ByteArrayInputStream(Tls.read("--etcd-ca-cert", caCert)));
+        tls.trustManager(Tls.trustManagers("--etcd-ca-cert", caCert));
       }
       if (cert != null && key != null) {
         tls.keyManager(

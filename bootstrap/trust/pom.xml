@@ -1,0 +1,18 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.raftkv</groupId>
+    <artifactId>raftkv</artifactId>
+    <version>1.0.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>raftkv-trust</artifactId>
+  <name>RaftKV trust in certificate authorities</name>
+  <description>Its tests are in bootstrap/config, so that the Java client is built without the server.</description>
+
+  <properties>
+    <!-- As the Java client. -->
+    <maven.compiler.release>17</maven.compiler.release>
+  </properties>
+</project>
