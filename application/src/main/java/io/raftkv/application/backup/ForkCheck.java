@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +65,7 @@ public final class ForkCheck {
   /** Returns why a stored position is of another history; null if nothing shows that. */
   public static @Nullable String evidence(ChangeLog changes, long storeId, ChangePosition stored) {
     Map<Long, Long> revisions = changes.revisions();
-    Map<Long, ChangeCursor> before = new TreeMap<>(stored.cursors());
+
     for (Map.Entry<Long, ChangeCursor> group : stored.cursors().entrySet()) {
       ChangeCursor at = group.getValue();
       long revision = revisions.getOrDefault(group.getKey(), Long.MAX_VALUE);
@@ -76,12 +75,8 @@ public final class ForkCheck {
             + " while a store was at revision "
             + revision;
       }
-      if (at.revisionMillis() != 0) {
-        before.put(
-            group.getKey(), new ChangeCursor(at.revision() - 1, 0, at.index(), at.ordinal()));
-      }
     }
-    return changes.read(storeId, new ChangePosition(before, stored.moving(), stored.unresolved()))
+    return changes.read(storeId, stored.beforeLastRevisions())
                 instanceof ChangeLog.Reply.Read(ChangeBatch own)
             && own.contradicts(stored)
         ? "a store had other writes than the continuous backup up to revision " + stored.revision()

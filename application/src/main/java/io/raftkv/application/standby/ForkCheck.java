@@ -4,7 +4,6 @@ import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.changelog.ChangeBatch;
-import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.StateDigest;
@@ -18,9 +17,7 @@ import io.raftkv.domain.snapshot.StateSink;
 import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 
 /**
  * Looks for proof that a primary has lost writes that its standby has. A rolled-back primary keeps
@@ -72,20 +69,9 @@ final class ForkCheck implements StateSink {
   /** Reads the standby's last revision of each group again, and compares the times. */
   private static boolean hasReusedRevision(ChangeSource source, long primary, ChangePosition at)
       throws IOException {
-    Map<Long, ChangeCursor> before = new TreeMap<>(at.cursors());
-    before.replaceAll(
-        (_, last) ->
-            last.revisionMillis() == 0
-                ? last
-                : new ChangeCursor(last.revision() - 1, 0, last.index(), last.ordinal()));
-    return source.read(primary, new ChangePosition(before, at.moving(), at.unresolved()))
+    return source.read(primary, at.beforeLastRevisions())
             instanceof ChangeLog.Reply.Read(ChangeBatch batch)
-        && batch.records().stream()
-            .anyMatch(
-                record ->
-                    record
-                        .end()
-                        .contradicts(at.cursors().getOrDefault(record.group(), record.end())));
+        && batch.contradicts(at);
   }
 
   @Override

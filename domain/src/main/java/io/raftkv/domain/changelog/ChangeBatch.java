@@ -41,10 +41,6 @@ public record ChangeBatch(
 
   private static boolean contradicts(ChangePosition position, long group, ChangeCursor own) {
     ChangeCursor other = position.cursors().get(group);
-    return other != null
-        && other.revision() == own.revision()
-        && other.revisionMillis() != 0
-        && own.revisionMillis() != 0
-        && other.revisionMillis() != own.revisionMillis();
+    return other != null && own.contradicts(other);
   }
 }

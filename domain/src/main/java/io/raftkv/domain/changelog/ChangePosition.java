@@ -60,4 +60,18 @@ public record ChangePosition(
         .allMatch(
             own -> own.getValue().covers(other.cursors.getOrDefault(own.getKey(), own.getValue())));
   }
+
+  /**
+   * Returns the position from which a reader gets each group's last revision again, if its time is
+   * known.
+   */
+  public ChangePosition beforeLastRevisions() {
+    Map<Long, ChangeCursor> before = new TreeMap<>(cursors);
+    before.replaceAll(
+        (_, last) ->
+            last.revisionMillis() == 0
+                ? last
+                : new ChangeCursor(last.revision() - 1, 0, last.index(), last.ordinal()));
+    return new ChangePosition(before, moving, unresolved);
+  }
 }
