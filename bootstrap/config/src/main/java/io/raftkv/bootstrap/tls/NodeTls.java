@@ -91,8 +91,8 @@ public final class NodeTls {
   }
 
   /**
-   * Returns a context that trusts every server. It is only for requests of public data to this
-   * machine: few certificates name localhost, and a node without peers has no CA.
+   * Returns a new context that trusts every server. It is only for requests of public data, such as
+   * to this machine: few certificates name localhost, and a node without peers has no CA.
    */
   public SSLContext trustAllContext() {
     return SSLFactory.builder()
