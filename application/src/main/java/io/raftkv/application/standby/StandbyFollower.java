@@ -193,7 +193,7 @@ public final class StandbyFollower {
     StandbySteps.awaitReadable(
         group, ReadConsistency.LINEARIZABLE); // the keys must be those of the role
     StandbyState state = steps.state();
-    if (ForkCheck.isForked(source(), state, group.stateMachine())) {
+    if (RollbackCheck.isForked(source(), state, group.stateMachine())) {
       steps.take(
           StandbyCommand.Replay.NOTHING,
           StandbyState.Role.DEMOTED,

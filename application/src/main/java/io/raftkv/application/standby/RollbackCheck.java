@@ -23,13 +23,13 @@ import java.util.Objects;
  * Looks for proof that a primary has lost writes that its standby has. A rolled-back primary keeps
  * its identity, and uses revisions again. Changes nothing. For one thread; blocks.
  */
-final class ForkCheck implements StateSink {
+final class RollbackCheck implements StateSink {
   private final StateCheck check = new StateCheck();
   private final StateMachine own;
   private final long commonRevision; // 0 if the sites count different revisions
   private boolean isForked;
 
-  private ForkCheck(StateMachine own, long commonRevision) {
+  private RollbackCheck(StateMachine own, long commonRevision) {
     this.own = own;
     this.commonRevision = commonRevision;
   }
@@ -50,8 +50,8 @@ final class ForkCheck implements StateSink {
         return !source.isArchive() && hasLowerRevision(base.position(), position);
       }
       long revision = own.view().revision();
-      ForkCheck keys =
-          new ForkCheck(
+      RollbackCheck keys =
+          new RollbackCheck(
               own, state.hasOwnRevisions(revision) || base.position().hasShards() ? 0 : revision);
       base.load(keys);
       return keys.isForked;
