@@ -103,7 +103,7 @@ final class Folders {
     List<Path> last = files(folder);
     for (int seen = 0; seen < changes && isWorking.getAsBoolean(); ) {
       Checks.require(System.nanoTime() < deadline, "the work in " + folder + " does not end");
-      Await.pass(Duration.ofMillis(1)); // Await.until would miss the steps of a tool
+      Await.pass(Duration.ofMillis(seen == 0 ? 10 : 1)); // Await.until would miss a tool's steps
       List<Path> now = files(folder);
       seen += now.equals(last) ? 0 : 1;
       last = now;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -121,7 +121,7 @@ final class Site {
         .filter(node -> !node.isRunning())
         .map(node -> Deployment.inBackground(() -> node.start(flags(node, omitted))))
         .toList()
-        .forEach(CompletableFuture::join);
+        .forEach(start -> start.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join());
   }
 
   /** Starts the nodes that do not run, and waits until all are ready. */
