@@ -8,41 +8,33 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
+import io.raftkv.domain.access.AccessChange;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.command.Precondition;
-import io.raftkv.domain.key.Key;
-import io.raftkv.domain.key.Value;
-import io.raftkv.domain.mvcc.Retention;
-import io.raftkv.testkit.ScriptedLog;
-import io.raftkv.testkit.TestStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class SecurityGuardTest {
-  private final TestStore live =
-      new TestStore(ScriptedLog::new, new Retention(50, 1 << 20), InstantSource.system());
+  private final ErasableGroup live = new ErasableGroup();
   @TempDir private Path data;
-
-  @AfterEach
-  void close() {
-    live.close();
-  }
 
   private SecurityGuard guard(String flags) {
     String[] all = ("--raft.enabled --auth.jwt-secret=s " + flags).strip().split(" ", -1);
     ConfigOutcome outcome =
         ConfigSource.load(all, Map.of("RAFTKV_STORAGE__DATA_DIR", data.toString()), false, "1");
     return new SecurityGuard(
-        assertInstanceOf(ConfigOutcome.Run.class, outcome).configuration(), live.machine());
+        assertInstanceOf(ConfigOutcome.Run.class, outcome).configuration(),
+        live.group.stateMachine());
   }
 
   private SecurityGuard start(String flags) throws IOException {
@@ -54,11 +46,10 @@ final class SecurityGuardTest {
     return guard;
   }
 
-  private void writeKey() {
-    var _ =
-        live.store()
-            .put(new Command.Put(Key.of("a"), Value.EMPTY, 0, Precondition.NONE), null)
-            .join();
+  private void createAdmin() {
+    User admin =
+        new User(new UUID(1, 1), "admin", "hash", Role.ADMIN, Scope.ALL, false, false, 0, 1, 1);
+    live.write(new Command.ChangeAccess(new AccessChange.CreateFirstAdmin(admin, null)));
   }
 
   @ParameterizedTest
@@ -83,8 +74,8 @@ final class SecurityGuardTest {
 
   @Test
   void aRestoredStoreWithAnAdminStaysClosedUntilItIsOpened() throws IOException {
-    writeKey();
-    live.access().createFirstAdmin();
+    live.put();
+    createAdmin();
     assertTrue(start("").requiresCredentials());
     assertTrue(start("").requiresCredentials());
     assertFalse(start("--auth=false").requiresCredentials());
@@ -95,15 +86,15 @@ final class SecurityGuardTest {
   void aMemberOfANewClusterClosesWhenAnotherCreatesTheAdmin() throws IOException {
     SecurityGuard guard = start("");
     assertFalse(guard.requiresCredentials());
-    live.access().createFirstAdmin();
+    createAdmin();
     assertTrue(guard.requiresCredentials());
   }
 
   @Test
   void aMemberOfAnOpenStoreStaysOpenWhileTheOthersSwitch() throws IOException {
-    writeKey();
+    live.put();
     SecurityGuard guard = start("");
-    live.access().createFirstAdmin();
+    createAdmin();
     assertFalse(guard.requiresCredentials());
     assertFalse(start("").requiresCredentials());
   }
@@ -111,7 +102,7 @@ final class SecurityGuardTest {
   @Test
   void aFolderOfAnEarlierVersionStaysOpen() throws IOException {
     Files.writeString(data.resolve("member.properties"), "");
-    live.access().createFirstAdmin();
+    createAdmin();
     assertFalse(start("").requiresCredentials());
   }
 }
