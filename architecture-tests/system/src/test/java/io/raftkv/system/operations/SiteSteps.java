@@ -11,8 +11,10 @@ import static io.raftkv.system.operations.Mistake.REPEAT;
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.Fields;
+import io.raftkv.system.harness.KvCliProcess.Ended;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -32,9 +34,22 @@ record SiteSteps(Deployment deployment, Mistake mistake) {
       ClusterNode leader = site.leader();
       deployment.killDuring(leader, STANDBY + "/follow?discard=true", leader);
     }
-    deployment.commands().awaitKvcli(site, "standby", "follow", "--discard", "--yes");
+    List<String> follow = List.of("standby", "follow", "--discard", "--yes");
+    Await.until(
+        Site.TIMEOUT,
+        "the other site follows",
+        () -> {
+          Ended ended = deployment.commands().kvcli(site, follow);
+          if (ended.err().contains("with empty folders")) {
+            startEmpty(); // a standby that has counted its own revisions may be ahead of a new
+                          // store
+          } else if (ended.code() != 0) {
+            Await.pass(Duration.ofSeconds(1));
+          }
+          return ended.code() == 0;
+        });
     if (mistake == REPEAT) {
-      deployment.commands().kvcli(site, List.of("standby", "follow", "--discard", "--yes"));
+      deployment.commands().kvcli(site, follow);
     }
     awaitRole(site, "following");
   }
