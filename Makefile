@@ -52,7 +52,7 @@ test-chaos:         ## inject random faults into a cluster and check all respons
 test-chaos-shards:  ## the same on five nodes, while shards split, merge and move: SECONDS=600 SEED=n
 	$(MAKE) test-chaos CHAOS=ShardsIT
 test-operations:    ## follow operators' procedures with random mistakes: MINUTES=30 SEED=n; see docs/hacking.md
-	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=OperationsIT \
+	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=OperationsIT -Dbrief.jvm=-XX:+UseSerialGC \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
 	  -Draftkv.operations.minutes=$(MINUTES) -Draftkv.operations.parallel=$(PARALLEL) \
 	  $(if $(SEED),-Draftkv.operations.seed=$(SEED)) $(if $(STEPS),-Draftkv.operations.steps=$(STEPS)) \

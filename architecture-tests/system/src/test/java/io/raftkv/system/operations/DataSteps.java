@@ -83,7 +83,7 @@ record DataSteps(Deployment deployment, Mistake mistake) {
     clients.write();
     // A compaction up to the key's revision must also do, unless it is refused or the key has
     // moved.
-    NodeClient leader = deployment.primary().leader().client();
+    NodeClient leader = deployment.primary().leader().client().within(Site.TIMEOUT);
     if (moves || leader.post(COMPACT, "{\"revision\":" + revision + "}").status() != 200) {
       compact(deployment.primary());
     }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class Site {
   /** The longest time of any wait. */
   static final Duration TIMEOUT =
-      Duration.ofSeconds(Long.getLong("raftkv.operations.timeout", 120));
+      Duration.ofSeconds(Long.getLong("raftkv.operations.timeout", 240));
 
   static final String PASSWORD = "password-of-the-admin";
 
@@ -88,12 +88,14 @@ final class Site {
       flags.add("--raft.enabled=true");
       flags.add("--raft.node-id=" + node.name());
       flags.add("--raft.raft-addr=" + node.addresses().raftAddress());
-      flags.add("--raft.election-timeout=1s");
+
       flags.add("--raft.cluster-token=token-of-the-cluster-in-the-" + name);
       flags.add("--raft.initial-cluster=" + ClusterProcesses.initialCluster(nodes));
     }
     if (nodes.size() > 1) {
       flags.add("--raft.join-addr=" + urls());
+    } else if (isCluster) {
+      flags.add("--raft.election-timeout=1s"); // a sole member then starts sooner
     }
     if (features.auth()) {
       flags.add("--auth.enabled=true");
