@@ -200,6 +200,7 @@ final class Site {
 
   /** Returns the line of a node's metrics with this series. */
   static String metric(ClusterNode node, String series) {
+    Await.pass(Duration.ofMillis(500)); // callers poll, and a scrape is expensive
     return call(node, "GET", "/metrics", "")
         .body()
         .lines()
