@@ -134,6 +134,7 @@ public final class Node implements LocalServer {
         return unreadable;
       }
       values.prepare();
+      security.prepare();
       return switch (group.start()) {
         case LogStart.Refused(String reason) -> reason;
         case LogStart.Ready ready -> {

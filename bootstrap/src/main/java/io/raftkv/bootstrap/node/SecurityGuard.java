@@ -38,6 +38,7 @@ public final class SecurityGuard {
   private final StateMachine state;
   private final Path folder;
   private volatile List<String> stored = List.of();
+  private volatile boolean isNew;
   private volatile boolean isUndecided;
   private volatile boolean isClosed;
 
@@ -55,10 +56,9 @@ public final class SecurityGuard {
     } catch (IOException e) {
       return StartupErrors.storing(e, folder, configuration.logFolder());
     }
+    isNew = FolderUsage.of(folder, configuration.raftFolder()).isNew();
     isUndecided =
-        !configuration.isSet(Settings.AUTH_ENABLED)
-            && (stored.contains(UNDECIDED)
-                || FolderUsage.of(folder, configuration.raftFolder()).isNew());
+        !configuration.isSet(Settings.AUTH_ENABLED) && (stored.contains(UNDECIDED) || isNew);
     List<String> missing = SecuritySettings.missing(configuration, stored);
     if (missing.isEmpty()) {
       return null;
@@ -113,6 +113,16 @@ public final class SecurityGuard {
     if (isOpen) {
       isUndecided = false;
       save();
+    }
+  }
+
+  /**
+   * Marks a new folder before it gets a log. After a crash it would otherwise count as an open one.
+   */
+  void prepare() throws IOException {
+    if (isNew && stored.isEmpty()) {
+      SecurityFile.write(folder, List.of(UNDECIDED));
+      stored = List.of(UNDECIDED);
     }
   }
 

@@ -105,4 +105,15 @@ final class SecurityGuardTest {
     createAdmin();
     assertFalse(start("").requiresCredentials());
   }
+
+  @Test
+  void aRestoredStoreStaysClosedIfItsFirstStartIsKilled() throws IOException {
+    live.put();
+    createAdmin();
+    SecurityGuard killed = guard("");
+    assertNull(killed.rejectionReason());
+    killed.prepare();
+    Files.writeString(data.resolve("member.properties"), "");
+    assertTrue(start("").requiresCredentials());
+  }
 }
