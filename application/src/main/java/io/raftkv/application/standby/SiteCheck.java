@@ -181,13 +181,15 @@ public final class SiteCheck {
   }
 
   /**
-   * A primary with keys never depends on its standby, and the first site starts before the second.
+   * A primary that has taken writes never depends on its standby, and the first site starts before
+   * the second.
    *
    * @param failure null if no other site runs
    */
   private void unanswered(@Nullable String failure) {
     if (hold != null && !hasSeenConflict) {
-      if (failure == null || !machine.isNew()) {
+      boolean isUnused = machine.isNew() || machine.role().isRestoredAt(machine.view().revision());
+      if (failure == null || !isUnused) {
         serve(false);
       } else if (groups.nanoTime() - startNanos >= START_TIMEOUT.toNanos()) {
         holdBack(failure);

@@ -20,7 +20,7 @@ public final class StandbyRole {
   private volatile long lastCopyIndex = -1;
   private volatile boolean renumbers;
   private volatile long promotions;
-  private volatile boolean isRestored;
+  private volatile long restoredRevision = -1;
 
   StandbyRole() {}
 
@@ -60,11 +60,16 @@ public final class StandbyRole {
    * Returns whether this replica has started from a restored state, and has applied no promotion.
    */
   public boolean isRestored() {
-    return isRestored && promotions == 0;
+    return restoredRevision >= 0 && promotions == 0;
   }
 
-  void restored() {
-    isRestored = true;
+  /** Returns whether this replica is restored, and had no write since up to this revision. */
+  public boolean isRestoredAt(long revision) {
+    return revision == restoredRevision;
+  }
+
+  void restored(long revision) {
+    restoredRevision = revision;
   }
 
   void endEntry(long index, long revision) {

@@ -363,7 +363,7 @@ public final class StateMachine {
     long from = RevisionBump.after(keys.revision(), proposedAtMillis);
     keys.skipTo(from);
     authState.endTokens(from);
-    role.restored();
+    role.restored(keys.revision());
   }
 
   /**

@@ -10,15 +10,24 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sites that start with empty or old disks, and meet the other site. */
 class ReturningSiteTest {
@@ -39,10 +48,14 @@ class ReturningSiteTest {
   }
 
   private SimulatedCluster emptySite(SimulatedCluster peer) {
+    return newSite(peer, null);
+  }
+
+  private SimulatedCluster newSite(SimulatedCluster peer, @Nullable Value backup) {
     SimulatedCluster site =
         new SimulatedCluster(sites.simulator, sites.east.settings(), sites, "x");
     site.connectTo(process -> new SimulatedPeerSite(process, peer));
-    site.start(null);
+    site.start(backup);
     return site;
   }
 
@@ -69,11 +82,22 @@ class ReturningSiteTest {
         });
   }
 
-  @Test
-  void anEmptySiteWaitsForASilentOneUntilItIsForced() {
+  private Value backup() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (StateImage image = sites.east.first().image()) {
+      var _ = SnapshotWriter.write(image, 1, SnapshotWriter.Sink.of(bytes));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return Value.wrap(bytes.toByteArray());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEmptyOrRestoredSiteWaitsForASilentOneUntilItIsForced(boolean isRestored) {
     play(
         () -> {
-          SimulatedCluster empty = emptySite(sites.east);
+          SimulatedCluster empty = newSite(sites.east, isRestored ? backup() : null);
           empty
               .nodes()
               .forEach(
