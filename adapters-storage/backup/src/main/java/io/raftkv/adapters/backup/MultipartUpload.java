@@ -114,12 +114,14 @@ final class MultipartUpload extends OutputStream {
       sendPart();
       String upload = id;
       var _ =
-          s3.completeMultipartUpload(
-              end ->
-                  end.bucket(bucket)
-                      .key(key)
-                      .uploadId(upload)
-                      .multipartUpload(all -> all.parts(parts)));
+          Retries.DEFAULT.run(
+              () ->
+                  s3.completeMultipartUpload(
+                      end ->
+                          end.bucket(bucket)
+                              .key(key)
+                              .uploadId(upload)
+                              .multipartUpload(all -> all.parts(parts))));
     }
     complete = true;
   }

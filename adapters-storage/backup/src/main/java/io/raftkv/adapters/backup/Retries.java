@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Supplier;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.exception.SdkServiceException;
@@ -40,6 +41,11 @@ record Retries(Duration firstPause) {
   }
 
   private static boolean isTransient(SdkException e) {
+    if (e instanceof AwsServiceException aws
+        && aws.awsErrorDetails() != null
+        && "RequestTimeout".equals(aws.awsErrorDetails().errorCode())) {
+      return true; // S3 sends this code with the status 400
+    }
     return e instanceof SdkServiceException response
         ? TRANSIENT.contains(response.statusCode())
         : e.getCause() instanceof IOException || e.getCause() instanceof UncheckedIOException;
