@@ -41,8 +41,7 @@ record SiteSteps(Deployment deployment, Mistake mistake) {
         () -> {
           Ended ended = deployment.commands().kvcli(site, follow);
           if (ended.err().contains("with empty folders")) {
-            startEmpty(); // a standby that has counted its own revisions may be ahead of a new
-            // store
+            startEmpty(); // its own revisions may be ahead of a new store
           } else if (ended.code() != 0) {
             Await.pass(Duration.ofSeconds(1));
           }
