@@ -1,10 +1,15 @@
 package io.raftkv.bootstrap.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.testkit.LogLines;
@@ -14,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -165,14 +171,18 @@ final class ErasureScheduleTest {
 
   @Test
   void aRequestWaitsForTheCopiesOfMovedKeys() {
+    KeyRange moved = KeyRange.of(Key.of("k"));
     shard.put();
     shard.write(
-        new Command.ShardOp(
-            new ShardCommand.Release(1, new RangeTransfer(1, false), KeyRange.ALL)));
+        new Command.ShardOp(new ShardCommand.Release(1, new RangeTransfer(1, false), moved)));
     file.request();
     assertErasuresAfter(MINUTE, 1, 0);
     assertEquals(Instant.EPOCH, file.lastComplete());
-    shard.write(new Command.ShardOp(new ShardCommand.Discard(1, KeyRange.ALL, 9)));
+    shard.compact();
+    shard.write(new Command.Put(Key.of("stays"), Value.EMPTY, 0, Precondition.NONE));
+    shard.write(new Command.ShardOp(new ShardCommand.Discard(1, moved, 9)));
     assertErasuresAfter(MINUTE, 1, 1);
+    VersionedValue tombstone = shard.group.stateMachine().keySpace().newest(Key.of("k"));
+    assertNull(Objects.requireNonNull(tombstone).previous(), "discarded after the compaction");
   }
 }

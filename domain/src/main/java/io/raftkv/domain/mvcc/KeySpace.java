@@ -331,6 +331,30 @@ public final class KeySpace {
     return oldest != null && oldest.sinceRevision() <= compactedTo;
   }
 
+  /**
+   * Drops the last versions of keys that have moved to another group, if they are older than the
+   * compacted revision. No read reaches them here. Returns false if an image or a pin still needs
+   * one. Apply thread only.
+   */
+  @DomainOnly
+  public boolean dropMoved(long publishedRevision, Predicate<Key> isOwned) {
+    long keptFrom = keptFrom(publishedRevision, limits.get());
+    for (Superseded superseded : history) {
+      Key removed = superseded.removed();
+      VersionedValue last = superseded.by().previous();
+      if (removed != null
+          && last != null
+          && last.modRevision() <= compactedTo
+          && !isOwned.test(removed)) {
+        if (superseded.sinceRevision() > keptFrom || images.containsValue(false)) {
+          return false;
+        }
+        superseded.by().cutHistory();
+      }
+    }
+    return true;
+  }
+
   /** Drops all history that exceeds the {@link Retention}. Apply thread only. */
   public void trim(long publishedRevision) {
     compact(publishedRevision, 0, 0);

@@ -226,7 +226,9 @@ public final class StateMachine {
   public boolean dropCompacted() {
     keySpace().trim(view.revision());
     history().dropIfReplacing(compacted());
-    return !keySpace().hasCompactedVersions();
+    return (ownership.ownedRanges().isAll()
+            || keySpace().dropMoved(view.revision(), ownership::owns))
+        && !keySpace().hasCompactedVersions();
   }
 
   /** Returns the keys that have a deadline. */
