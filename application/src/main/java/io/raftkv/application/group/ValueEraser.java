@@ -86,6 +86,13 @@ public final class ValueEraser {
     return contents().equals(erased) ? Result.COMPLETE : erase();
   }
 
+  /** Removes the files that the last erasure has left to readers which have ended since. */
+  public Result removeLeftFiles() {
+    return group.takeNewSnapshot().join() && values.unerasedFiles() == 0
+        ? Result.COMPLETE
+        : Result.FILES_LEFT;
+  }
+
   private Contents contents() {
     StateMachine state = group.stateMachine();
     AppliedState view = state.view();

@@ -29,6 +29,9 @@ final class ErasureSchedule {
   private static final Logger LOG = LogManager.getLogger(ErasureSchedule.class);
   private static final Duration RETRY = Duration.ofSeconds(30);
 
+  /** The retries for which a request waits for readers of files, such as a snapshot's transfer. */
+  private static final int READER_RETRIES_MAX = 20;
+
   private final Duration interval;
   private final ErasureFile file;
   private final Supplier<List<Group>> groups;
@@ -42,6 +45,7 @@ final class ErasureSchedule {
   private @Nullable Instant began; // of the present erasure
   private long request; // that the present erasure serves; 0 if it is a periodic one
   private long retryNanos;
+  private int readerRetries;
 
   /** Creates the schedule for an interval, which is zero if only requests count. */
   ErasureSchedule(
@@ -66,6 +70,7 @@ final class ErasureSchedule {
       began = clock.instant();
       request = pending;
       finished.clear();
+      readerRetries = 0;
       retryNanos = nanoTime.getAsLong();
     }
     Instant since = began;
@@ -74,8 +79,10 @@ final class ErasureSchedule {
     }
     try {
       if (eraseGroups()) {
-        warnOfKeptValues();
-        end(since);
+        if (!awaitsReaders()) {
+          warnOfKeptValues();
+          end(since);
+        }
       } else if (!isDiskLow.getAsBoolean()) {
         LOG.warn(
             "the erasure needs writes and snapshots, which fail now, or waits for keys that move"
@@ -109,6 +116,16 @@ final class ErasureSchedule {
       }
     }
     return isDone;
+  }
+
+  private boolean awaitsReaders() {
+    if (request == 0) {
+      return false;
+    }
+    finished.keySet().retainAll(groups.get());
+    finished.replaceAll(
+        (group, result) -> result == Result.FILES_LEFT ? group.eraser().removeLeftFiles() : result);
+    return finished.containsValue(Result.FILES_LEFT) && readerRetries++ < READER_RETRIES_MAX;
   }
 
   private Result erase(Group group) throws IOException, InterruptedException {

@@ -185,4 +185,16 @@ final class ErasureScheduleTest {
     VersionedValue tombstone = shard.group.stateMachine().keySpace().newest(Key.of("k"));
     assertNull(Objects.requireNonNull(tombstone).previous(), "discarded after the compaction");
   }
+
+  @Test
+  void aRequestWaitsForTheReaderOfAFile() {
+    shard.damagedFiles = 1;
+    file.request();
+    assertErasuresAfter(MINUTE, 1, 1);
+    Instant began = now;
+    assertEquals(Instant.EPOCH, file.lastComplete());
+    shard.damagedFiles = 0;
+    assertErasuresAfter(MINUTE, 1, 1);
+    assertEquals(began, file.lastComplete());
+  }
 }
