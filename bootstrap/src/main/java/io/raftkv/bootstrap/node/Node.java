@@ -136,7 +136,10 @@ public final class Node implements LocalServer {
       values.prepare();
       security.prepare();
       return switch (group.start()) {
-        case LogStart.Refused(String reason) -> reason;
+        case LogStart.Refused(String reason) -> {
+          security.refused();
+          yield reason;
+        }
         case LogStart.Ready ready -> {
           encryption.started();
           values.started();

@@ -14,6 +14,7 @@ import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,8 @@ public final class SecurityGuard {
   private final Path folder;
   private volatile List<String> stored = List.of();
   private volatile boolean isNew;
+  private volatile boolean isMarked; // by this start
+
   private volatile boolean isUndecided;
   private volatile boolean isClosed;
 
@@ -123,6 +126,14 @@ public final class SecurityGuard {
     if (isNew && stored.isEmpty()) {
       SecurityFile.write(folder, List.of(UNDECIDED));
       stored = List.of(UNDECIDED);
+      isMarked = true;
+    }
+  }
+
+  /** Undoes {@link #prepare} after a refused start, if the folder is still new. */
+  void refused() throws IOException {
+    if (isMarked && FolderUsage.of(folder, configuration.raftFolder()).isNew()) {
+      Files.delete(folder.resolve(SecurityFile.NAME));
     }
   }
 

@@ -116,4 +116,13 @@ final class SecurityGuardTest {
     Files.writeString(data.resolve("member.properties"), "");
     assertTrue(start("").requiresCredentials());
   }
+
+  @Test
+  void aRefusedFirstStartLeavesNoFile() throws IOException {
+    SecurityGuard guard = guard("");
+    assertNull(guard.rejectionReason());
+    guard.prepare();
+    guard.refused();
+    assertFalse(Files.exists(data.resolve("security-settings")));
+  }
 }
