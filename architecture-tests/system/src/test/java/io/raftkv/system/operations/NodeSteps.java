@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** The procedures that stop, start and replace single nodes. */
 record NodeSteps(Deployment deployment, Mistake mistake) {
@@ -54,11 +56,7 @@ record NodeSteps(Deployment deployment, Mistake mistake) {
         Path snapshots = node.folder().resolve("data/snapshots");
         for (Path part : List.of(snapshots, snapshots, snapshots, node.folder(), node.folder())) {
           if (!Folders.checksums(part).isEmpty()) {
-            Folders.copy(node.folder(), original);
-            deployment.note(Folders.leaveHalfCopied(part, random));
-            if (!deployment.checks().mistakenStart(node, site.flags(node))) {
-              Folders.copy(original, node.folder());
-            }
+            startHalfCopied(site, node, part);
           }
         }
       }
@@ -84,6 +82,28 @@ record NodeSteps(Deployment deployment, Mistake mistake) {
       }
     }
     site.start();
+  }
+
+  /** Starts a node without a file of this part, and copies again what the node has refused. */
+  private void startHalfCopied(Site site, ClusterNode node, Path part) throws IOException {
+    Path whole = deployment.copyOf(node.folder());
+    deployment.note(Folders.leaveHalfCopied(part, deployment.random()));
+    Map<Path, Integer> before = Folders.checksums(node.folder());
+    if (!deployment.checks().mistakenStart(node, site.flags(node))) {
+      Folders.copy(whole, node.folder());
+      return;
+    }
+    // A node starts without a shard that it refuses, and must leave that shard's files unchanged.
+    Map<Path, Integer> after = Folders.checksums(node.folder());
+    for (Path file : Folders.checksums(whole).keySet()) {
+      String shard = file.toString().replaceFirst(".*(/shards/\\d+/).*", "$1");
+      if (shard.startsWith("/shards/")
+          && Stream.concat(before.keySet().stream(), after.keySet().stream())
+              .filter(path -> path.toString().contains(shard))
+              .allMatch(path -> Objects.equals(before.get(path), after.get(path)))) {
+        Folders.copy(whole.resolve(file), node.folder().resolve(file));
+      }
+    }
   }
 
   private void startWithout(Site site, ClusterNode node, String setting) throws IOException {
