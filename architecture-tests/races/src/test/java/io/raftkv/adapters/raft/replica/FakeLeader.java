@@ -109,6 +109,7 @@ final class FakeLeader implements InvocationHandler, FollowerAppender.Transport 
       case "getThreadGroup", "checkHealth", "onAppendEntriesReply" -> null;
       case "equals" -> false; // Lincheck compares each receiver with its own objects
       case "toString" -> "leader";
+      case "getStateMachine" -> null; // so no cache counts the entries
       default -> throw new UnsupportedOperationException(method.getName());
     };
   }
