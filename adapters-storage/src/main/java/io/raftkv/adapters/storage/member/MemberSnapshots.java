@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -67,6 +68,7 @@ public final class MemberSnapshots implements SnapshotStore {
   private boolean closed; // guarded by gate
   private volatile @Nullable AppliedState newest;
   private volatile long oldest = NONE;
+  private final AtomicBoolean isChecking = new AtomicBoolean();
   private volatile boolean isConfirmed;
   private volatile boolean allowsMissingValues;
 
@@ -355,6 +357,9 @@ public final class MemberSnapshots implements SnapshotStore {
   @Override
   public InputStream read(boolean withHistory) throws IOException {
     SnapshotFolder folder = folder();
+    if (!executor.isShutdown() && isChecking.compareAndSet(false, true)) {
+      executor.execute(() -> replaceNewestIfDamaged(folder));
+    }
     writing.lock(); // or the newest snapshot could be replaced before it is opened
     try {
       List<SnapshotFolder.Stored> stored = folder.newestFirst();
@@ -364,6 +369,44 @@ public final class MemberSnapshots implements SnapshotStore {
       return folder.open(stored.getFirst(), withHistory);
     } finally {
       writing.unlock();
+    }
+  }
+
+  /**
+   * Takes a new snapshot if the newest one is damaged or gone. Its receiver would else ask for the
+   * same file until enough writes have come.
+   */
+  private void replaceNewestIfDamaged(SnapshotFolder folder) {
+    try {
+      AppliedState expected = newest;
+      String damage = expected == null ? null : setAsideIfDamaged(folder, expected.appliedIndex());
+      if (damage != null) {
+        LOG.error("{}; taking a new snapshot. Check the disk", damage);
+        synchronized (gate) {
+          Objects.requireNonNull(parts).snapshotter().forgetNewest();
+        }
+        request(new CompletableFuture<>());
+      }
+    } catch (IOException | UnreadableBytesException e) {
+      LOG.debug("the newest snapshot could not be checked", e);
+    } finally {
+      isChecking.set(false);
+    }
+  }
+
+  /** Returns what is wrong with the snapshot of this entry; null if it is sound. */
+  private @Nullable String setAsideIfDamaged(SnapshotFolder folder, long index)
+      throws IOException, UnreadableBytesException {
+    List<SnapshotFolder.Stored> stored = folder.newestFirst();
+    if (stored.isEmpty() || stored.getFirst().index() < index) {
+      return "the snapshot of entry " + index + " is missing in " + dataFolder;
+    }
+    try {
+      var _ = folder.verify(stored.getFirst());
+      return null;
+    } catch (MalformedSnapshotException e) {
+      folder.setAside(stored.getFirst());
+      return folder.describe(stored.getFirst()) + " is corrupt " + e.getMessage();
     }
   }
 

@@ -113,6 +113,14 @@ public final class Snapshotter {
     policy.applied(entries, logBytes);
   }
 
+  /**
+   * Lets the next snapshot be written even if nothing was applied since the last one, whose file is
+   * lost. Call this on the executor's thread.
+   */
+  public void forgetNewest() {
+    newest = null;
+  }
+
   /** Requests a snapshot of everything that has been applied by now. */
   public void request(CompletableFuture<SnapshotReply> reply) {
     waiting.add(reply);
