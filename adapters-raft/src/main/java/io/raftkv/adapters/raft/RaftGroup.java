@@ -20,6 +20,7 @@ import io.raftkv.adapters.raft.lifecycle.VoteRecovery;
 import io.raftkv.adapters.raft.log.VoteLimit;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.membership.AddressUpdater;
+import io.raftkv.adapters.raft.membership.MemberListRepair;
 import io.raftkv.adapters.raft.membership.MembershipChanger;
 import io.raftkv.adapters.raft.membership.MembershipClient;
 import io.raftkv.adapters.raft.membership.PreferenceHandover;
@@ -112,6 +113,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final LogLimiter logLimiter;
   private final MembershipClient changes;
   private final AddressUpdater addressUpdater;
+  private final MemberListRepair memberList;
   private final RegisteredNodes registered;
   private final PreferenceHandover preference;
   private final RaftClusterAdmin cluster;
@@ -238,6 +240,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             gossip,
             threads,
             (nodeId, address) -> changes.changeOnLeader(ChangeKind.JOIN, nodeId, address));
+    memberList = new MemberListRepair(current, reports, membership);
     registered = new RegisteredNodes(current, gossip, membership, threads);
     preference =
         new PreferenceHandover(options, network, current, reports, gossip, membership, threads);
@@ -419,6 +422,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     }
     gossip.pollAll();
     addressUpdater.tick();
+    memberList.tick();
     registered.tick();
     preference.tick();
     clocks.tick();
