@@ -9,6 +9,7 @@ import io.raftkv.adapters.storage.recovery.SegmentEntries;
 import io.raftkv.adapters.storage.recovery.StartPreview;
 import io.raftkv.adapters.storage.segment.DurableMark;
 import io.raftkv.adapters.storage.segment.Segment;
+import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.adapters.storage.snapshot.Snapshotter;
@@ -18,6 +19,7 @@ import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.UnreadableValueException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -97,6 +99,7 @@ final class OpenedLog {
       return switch (new Recovery(folder, snapshots, target).run()) {
         case Recovery.Result.Refused refused -> new Result.Refused(refused.reason());
         case Recovery.Result.Recovered recovered -> {
+          warnOfMissingLog(folder, state.view());
           Segment segment = resume(folder, recovered);
           setAside(snapshots, recovered);
           WalThreads threads = environment.threads();
@@ -152,6 +155,17 @@ final class OpenedLog {
     snapshots.openValues();
     if (snapshots.lacksRoomForValues() && StartPreview.ofStandalone(log, snapshots) == null) {
       snapshots.removeUnlistedValues();
+    }
+  }
+
+  /** A snapshot that was copied by hand serves as a backup, so this is no reason to refuse. */
+  private static void warnOfMissingLog(Folder log, AppliedState loaded) throws IOException {
+    if (loaded.appliedIndex() > 0 && !loaded.restored() && SegmentFile.list(log).isEmpty()) {
+      LOG.warn(
+          "{} has no log, so the store goes on from a snapshot of revision {}, without any later"
+              + " writes. If the copy of this folder is unfinished, stop now and copy it again",
+          log.describe(""),
+          loaded.revision());
     }
   }
 
