@@ -5,6 +5,7 @@ import io.raftkv.adapters.raft.log.ConfigurationFile;
 import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogRewrite;
 import io.raftkv.adapters.raft.log.LogScan;
+import io.raftkv.adapters.raft.log.LoneLog;
 import io.raftkv.adapters.raft.log.VoteFile;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.member.MemberFile;
@@ -16,6 +17,7 @@ import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.application.port.log.OfflineMember;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,6 +55,28 @@ public final class OfflineRaftMember implements OfflineMember {
     return member == null
         ? null
         : new Identity(member.nodeId(), member.clusterId().toString(), member.removed());
+  }
+
+  /**
+   * Returns whether the identity is damaged, or one of identity and log exists without the other.
+   * The node can then only join as a new member.
+   */
+  public boolean hasLostMembership() {
+    Member member;
+    try {
+      member = file.read();
+    } catch (NewerFormatException | FileSystemException notDamaged) {
+      return false;
+    } catch (IOException damaged) {
+      return true;
+    }
+    if (member == null) {
+      String[] logs = raftFolder.toFile().list();
+      return logs != null && logs.length > 0;
+    }
+    return !member.pending()
+        && Files.notExists(presentLog(member).resolve(VoteFile.NAME))
+        && !ConfigurationFile.hasPeers(presentLog(member));
   }
 
   private Member member() throws IOException {
@@ -145,6 +169,11 @@ public final class OfflineRaftMember implements OfflineMember {
           case LogScan.Result.Torn torn -> torn.lastTerm();
           case LogScan.Result.Damaged _ -> 0; // read() reports the damage
         });
+  }
+
+  @Override
+  public @Nullable String incompleteLogReason(long end) throws IOException {
+    return LoneLog.incompleteReason(presentLog(member()), end);
   }
 
   @Override

@@ -88,19 +88,13 @@ public final class GroupStartup {
     if (known != null && known.incarnation().wasAdmitted() && !known.joined()) {
       joinState.joinAsNewMember(); // a leader was about to admit it
     }
-    List<SnapshotStore.Skipped> skipped = ports.snapshots().skipped();
-    if (known != null && !skipped.isEmpty() && !canReplace(known, skipped.getFirst(), snapshot)) {
-      return new LogStart.Refused(
-          skipped.getFirst().reason()
-              + "; the log cannot replace it, and nothing was changed: bring the files back, replace this node, or restore a backup");
-    }
-    StartCheck.Decision decision =
-        new StartCheck(options, identity).decide(known, identity.incarnation(), snapshot);
+    StartCheck.Decision decision = decide(known, snapshot, ports.snapshots().skipped());
     supervisor.prepare(ports);
     long torn = 0;
     String refusal = null;
     switch (decision) {
       case StartCheck.Decision.Refused(String reason) -> refusal = reason;
+      case StartCheck.Decision.Damaged damaged -> refusal = damaged.what() + StartCheck.REJOIN_HINT;
       case StartCheck.Decision.Resume resume -> {
         torn = resume.tornBytes();
         refusal = probe.otherClusterReason(resume.member(), options.startMode());
@@ -127,16 +121,47 @@ public final class GroupStartup {
     return new LogStart.Ready(covered, covered, 0, torn);
   }
 
+  /** Returns what the node is to do, after a repair of its files if they need one. */
+  private StartCheck.Decision decide(
+      @Nullable Member known, @Nullable AppliedState snapshot, List<SnapshotStore.Skipped> skipped)
+      throws IOException {
+    if (known != null && !skipped.isEmpty() && !canReplace(known, skipped.getFirst(), snapshot)) {
+      return new StartCheck.Decision.Refused(
+          skipped.getFirst().reason()
+              + "; the log cannot replace it, and nothing was changed: bring the files back, replace this node, or restore a backup");
+    }
+    StartCheck check = new StartCheck(options, identity);
+    StartCheck.Decision decision = check.decide(known, identity.incarnation(), snapshot);
+    if (known == null || !(decision instanceof StartCheck.Decision.Damaged damaged)) {
+      return decision;
+    }
+    String obstacle = new ReplicaRepair(options, probe, known).run(damaged);
+    if (obstacle == null) {
+      return check.decide(known, identity.incarnation(), snapshot);
+    }
+    return new StartCheck.Decision.Refused(
+        (skipped.isEmpty() ? "" : skipped.getFirst().reason() + "; ")
+            + damaged.what()
+            + "; nothing was changed, since "
+            + obstacle
+            + (ConfigurationFile.hasPeers(options.logFolder(known.clusterId()))
+                ? StartCheck.REJOIN_HINT
+                : ": bring the files back, replace this node, or restore a backup"));
+  }
+
   /**
-   * Returns whether the log, or else a leader, has the entries from the loaded snapshot to a
+   * Returns whether the log, or else another member, has the entries from the loaded snapshot to a
    * skipped one.
    */
   private boolean canReplace(
       Member known, SnapshotStore.Skipped skipped, @Nullable AppliedState loaded)
       throws IOException {
     Path log = options.logFolder(known.clusterId());
+    if (ConfigurationFile.hasPeers(log)) {
+      return true;
+    }
     long next = loaded == null ? 0 : loaded.appliedIndex() + 1;
-    long required = ConfigurationFile.hasPeers(log) ? -1 : skipped.index();
+    long required = skipped.index();
     return switch (new LogScan(log).run()) {
       case LogScan.Result.Sound sound -> sound.first() <= next && sound.last() >= required;
       case LogScan.Result.Torn torn -> torn.first() <= next && torn.last() >= required;

@@ -5,6 +5,7 @@ import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.FdExhaustion;
 import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.log.DroppedLog;
 import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.VoteLimit;
@@ -289,6 +290,12 @@ public final class ReplicaSupervisor {
     }
   }
 
+  /** Returns whether the node gets its whole log again, so that its members may be former ones. */
+  boolean hasDroppedLog() {
+    UUID clusterId = identity.clusterId();
+    return clusterId != null && new DroppedLog(options.logFolder(clusterId)).isMarked();
+  }
+
   /** Opens the replica anew from its files, as after a restart of the process. */
   private synchronized void reopen(String why) throws IOException {
     LOG.warn("restarting the replica: {}", why);
@@ -306,6 +313,10 @@ public final class ReplicaSupervisor {
       case StartCheck.Decision.Refused(String reason) -> {
         serveAgain();
         serving.stop(Refusal.LOG_FAILED, reason);
+      }
+      case StartCheck.Decision.Damaged damaged -> {
+        serveAgain();
+        serving.stop(Refusal.LOG_FAILED, damaged.what() + "; restart it, so that it is repaired");
       }
       case StartCheck.Decision.Create _, StartCheck.Decision.AwaitAdmission _ ->
           serving.stop(Refusal.LOG_FAILED, "its log is missing; restart it");

@@ -1,8 +1,11 @@
 package io.raftkv.adapters.raft.lifecycle;
 
+import io.raftkv.adapters.raft.log.ConfigurationFile;
+import io.raftkv.adapters.raft.log.DroppedLog;
 import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.LogScan;
+import io.raftkv.adapters.raft.log.LoneLog;
 import io.raftkv.adapters.raft.log.VoteFile;
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.LocalIdentity;
@@ -34,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class StartCheck {
   private static final Logger LOG = LogManager.getLogger(StartCheck.class);
 
-  private static final String REJOIN_HINT =
+  static final String REJOIN_HINT =
       "; to continue with the data of the other nodes, remove this node from the cluster, move"
           + " its folders away and start it with raft.join_addr";
 
@@ -50,6 +53,14 @@ final class StartCheck {
   sealed interface Decision {
     /** The node cannot start. Nothing was changed. */
     record Refused(String reason) implements Decision {}
+
+    /**
+     * The node can start only after a {@link ReplicaRepair}. Nothing was changed.
+     *
+     * @param hasLostEntries whether the log is damaged, or does not continue the snapshot
+     * @param hasLostVote whether the node's term and vote cannot be trusted
+     */
+    record Damaged(String what, boolean hasLostEntries, boolean hasLostVote) implements Decision {}
 
     /**
      * The node opens the log that it has.
@@ -126,7 +137,7 @@ final class StartCheck {
     }
     Path log = options.logFolder(member.clusterId());
     requireAccess(log);
-    if (!new VoteFile(log).exists()) {
+    if (!new VoteFile(log).exists() && !ConfigurationFile.hasPeers(log)) {
       if (!member.pending()) {
         return new Decision.Refused(
             "the log of this node is missing in " + log + ", and others rely on it" + REJOIN_HINT);
@@ -142,37 +153,76 @@ final class StartCheck {
   private Decision checkLog(Member member, Path log, @Nullable AppliedState snapshot)
       throws IOException {
     long covered = snapshot == null ? -1 : snapshot.appliedIndex();
-    return switch (new LogScan(log).run()) {
-      case LogScan.Result.Damaged(String what) ->
-          new Decision.Refused(what + "; nothing was changed" + REJOIN_HINT);
-      case LogScan.Result.Sound(long first, long last, long lastTerm) ->
-          first > covered + 1 && last >= first
-              ? entriesMissing(covered + 1, first - 1, log)
-              : resume(member, log, new LogPosition(lastTerm, last), snapshot, null);
-      case LogScan.Result.Torn torn ->
-          torn.first() > covered + 1 && torn.last() >= torn.first()
-              ? entriesMissing(covered + 1, torn.first() - 1, log)
-              : resume(member, log, new LogPosition(torn.lastTerm(), torn.last()), snapshot, torn);
-    };
+    LogScan scan = new LogScan(log);
+    LogScan.Result whole = scan.run();
+    LogScan.Result needed =
+        whole instanceof LogScan.Result.Damaged ? scan.runAfter(covered) : whole;
+    long first;
+    LogPosition last;
+    switch (needed) {
+      case LogScan.Result.Damaged(String what) -> {
+        return entriesLost(what, log);
+      }
+      case LogScan.Result.Sound sound -> {
+        first = sound.first();
+        last = new LogPosition(sound.lastTerm(), sound.last());
+      }
+      case LogScan.Result.Torn torn -> {
+        first = torn.first();
+        last = new LogPosition(torn.lastTerm(), torn.last());
+      }
+    }
+    if (first > covered + 1) {
+      return entriesLost(
+          "entries %d to %d are neither in a snapshot nor in %s"
+              .formatted(covered + 1, first - 1, log),
+          log);
+    }
+    String lostVote = new VoteFile(log).rejectionReason(last.term());
+    if (lostVote != null) {
+      return new Decision.Damaged(lostVote, false, true);
+    }
+    LogPosition end =
+        snapshot != null && covered > last.index()
+            ? new LogPosition(snapshot.appliedTerm(), covered)
+            : last;
+    String incomplete = LoneLog.incompleteReason(log, end.index());
+    if (incomplete != null) {
+      return new Decision.Refused(incomplete);
+    }
+    if (whole instanceof LogScan.Result.Damaged(String what)) {
+      LOG.error("{}; removing the segments that the snapshot has replaced", what);
+      LogScan.removeUpTo(log, covered);
+    }
+    return resume(
+        member, log, last, end, snapshot, needed instanceof LogScan.Result.Torn torn ? torn : null);
   }
 
-  /** Decides for a log that is sound up to its last entry, but may once have had more entries. */
+  private static Decision entriesLost(String what, Path log) throws IOException {
+    long lastTerm = new LogScan(log).lastEntry(0).term();
+    return new Decision.Damaged(what, true, new VoteFile(log).rejectionReason(lastTerm) != null);
+  }
+
+  /**
+   * Decides for a log that is sound up to its last entry, but may once have had more entries.
+   *
+   * @param end the last entry that the node has, in its log or in the snapshot
+   */
   private Decision resume(
       Member member,
       Path log,
       LogPosition last,
+      LogPosition end,
       @Nullable AppliedState snapshot,
       LogScan.Result.@Nullable Torn torn)
       throws IOException {
-    String rejectionReason = new VoteFile(log).rejectionReason(last.term());
-    if (rejectionReason != null) {
-      return new Decision.Refused(rejectionReason + REJOIN_HINT);
-    }
-    LogPosition end =
-        snapshot != null && snapshot.appliedIndex() > last.index()
-            ? new LogPosition(snapshot.appliedTerm(), snapshot.appliedIndex())
-            : last;
     LogPosition required = FlushMark.missing(log, end);
+    DroppedLog dropped = new DroppedLog(log);
+    if (required.equals(LogPosition.NONE)) {
+      dropped.unmark();
+    } else if (end.index() < 0 && ConfigurationFile.hasPeers(log)) {
+      dropped.mark();
+    }
     long bytes = torn == null ? 0 : Files.size(torn.file()) - torn.length();
     if (required.isUnknown()) {
       LOG.warn(
@@ -198,28 +248,24 @@ final class StartCheck {
       // Ratis drops only the closed segments before a snapshot, and could add nothing to the rest.
       LogScan.closeOpenSegment(log, last.index());
     }
-    // A restored or standalone state has no term, and precedes the entry that names the members.
-    long initialIndex =
-        snapshot != null && snapshot.appliedTerm() == 0 ? snapshot.appliedIndex() : -1;
-    boolean membersKnown = end.index() > initialIndex || member.incarnation().wasAdmitted();
     return new Decision.Resume(
         member,
         bytes,
         end,
         required,
-        membersKnown ? Map.of() : initialMembers(options.startMode()));
+        lacksMembers(member, log, end, snapshot) ? initialMembers(options.startMode()) : Map.of());
   }
 
-  private static Decision entriesMissing(long from, long to, Path log) {
-    return new Decision.Refused(
-        "entries "
-            + from
-            + " to "
-            + to
-            + " are neither in a snapshot nor in "
-            + log
-            + "; nothing was changed"
-            + REJOIN_HINT);
+  /** Returns whether only the settings may name the members. Entries of the log override them. */
+  private static boolean lacksMembers(
+      Member member, Path log, LogPosition end, @Nullable AppliedState snapshot) {
+    if (member.incarnation().wasAdmitted() || new DroppedLog(log).isMarked()) {
+      return false;
+    }
+    // A restored or standalone state has no term, and precedes the entry that names the members.
+    long initialIndex =
+        snapshot != null && snapshot.appliedTerm() == 0 ? snapshot.appliedIndex() : -1;
+    return end.index() <= initialIndex;
   }
 
   private Decision decideForNewNode(Incarnation fresh, @Nullable AppliedState snapshot)

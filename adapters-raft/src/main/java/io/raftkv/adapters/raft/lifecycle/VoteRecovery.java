@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Decides when a node whose log has lost its end may vote and lead again. That is the case when its
  * log reaches the last entry that it had acknowledged, or when all members answer and none has
  * more. In the second case the missing entries were never committed, or no member has them any
- * more. For one thread.
+ * more. A node that has dropped its log knows only the first case, since it may not know the
+ * present members. For one thread.
  *
  * <p>Source: R. Alagappan and others, "Protocol-Aware Recovery for Consensus-Based Storage" (2018).
  */
@@ -120,7 +121,7 @@ public final class VoteRecovery {
     }
     if (!silent.isEmpty()) {
       logWaitingOnce(silent);
-    } else if (longest.isBefore(limit.required())) {
+    } else if (longest.isBefore(limit.required()) && !supervisor.hasDroppedLog()) {
       LOG.warn("no member has more than {}; the cluster continues from there", longest);
       supervisor.setVoteLimit(longest);
     }

@@ -3,6 +3,9 @@ package io.raftkv.adapters.raft.log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /** The file in which Ratis stores the last change of members that the node has applied. */
@@ -11,13 +14,21 @@ public final class ConfigurationFile {
 
   /** Returns whether the group of this log is known to have other members. */
   public static boolean hasPeers(Path log) {
+    return members(log).size() > 1;
+  }
+
+  /** Returns the addresses of all members by name; none if the file is missing or damaged. */
+  public static Map<String, String> members(Path log) {
+    Map<String, String> addresses = new TreeMap<>();
     try {
       var members =
           LogEntryProto.parseFrom(Files.readAllBytes(log.resolve("raft-meta.conf")))
               .getConfigurationEntry();
-      return members.getPeersCount() + members.getListenersCount() > 1;
+      Stream.concat(members.getPeersList().stream(), members.getListenersList().stream())
+          .forEach(member -> addresses.put(member.getId().toStringUtf8(), member.getAddress()));
+      return addresses;
     } catch (IOException missingOrDamaged) {
-      return false;
+      return Map.of();
     }
   }
 }

@@ -105,7 +105,7 @@ public final class FlushMark implements Closeable {
   }
 
   /** Returns the folder of the Raft group, which contains the folder of the log. */
-  private static Path group(Path log) {
+  static Path group(Path log) {
     return Objects.requireNonNull(log.getParent(), "the log lies in the folder of its group");
   }
 

@@ -77,8 +77,18 @@ public final class LogScan {
     return run(entry -> {});
   }
 
+  /** Scans the log without the segments that end with this entry or earlier. */
+  public Result runAfter(long index) throws IOException {
+    return run(
+        LogSegment.list(folder).stream().filter(segment -> !segment.endsBy(index)).toList(),
+        entry -> {});
+  }
+
   Result run(Visitor visitor) throws IOException {
-    List<LogSegment> segments = LogSegment.list(folder);
+    return run(LogSegment.list(folder), visitor);
+  }
+
+  private Result run(List<LogSegment> segments, Visitor visitor) throws IOException {
     if (segments.isEmpty()) {
       return new Result.Sound(0, -1, 0);
     }
@@ -111,6 +121,22 @@ public final class LogScan {
       }
     }
     return new Result.Sound(first, next - 1, term);
+  }
+
+  /**
+   * Returns the last entry that the log is known to have had, even if the log is damaged.
+   *
+   * @param termMax stands in for the term of an entry that only the name of a segment shows
+   */
+  public LogPosition lastEntry(long termMax) throws IOException {
+    List<LogSegment> segments = LogSegment.list(folder);
+    if (segments.isEmpty()) {
+      return LogPosition.NONE;
+    }
+    LogSegment segment = segments.getLast();
+    long named = segment.open() ? segment.first() - 1 : segment.last();
+    LogPosition read = new Cursor(segment, segment.first(), 0, entry -> {}).lastReadable();
+    return read.index() >= named ? read : new LogPosition(termMax, named);
   }
 
   /**
@@ -162,6 +188,18 @@ public final class LogScan {
         position = entry.end();
       }
       return isZero(position) ? null : unreadable(position);
+    }
+
+    LogPosition lastReadable() {
+      LogPosition last = LogPosition.NONE;
+      for (int at = 0; at < bytes.limit(); ) {
+        Entry entry = mayBeginEntry(at) ? entryAt(at) : null;
+        if (entry != null) {
+          last = last.orLater(new LogPosition(entry.proto().getTerm(), entry.proto().getIndex()));
+        }
+        at = entry == null ? at + 1 : entry.end();
+      }
+      return last;
     }
 
     private boolean hasHeader() {
@@ -260,6 +298,15 @@ public final class LogScan {
       FileUtils.delete(torn.file()); // its header is incomplete
     } else {
       FileUtils.truncateFile(torn.file().toFile(), torn.length());
+    }
+  }
+
+  /** Removes the segments that end with this entry or earlier. */
+  public static void removeUpTo(Path log, long index) throws IOException {
+    for (LogSegment segment : LogSegment.list(log)) {
+      if (segment.endsBy(index)) {
+        FileUtils.delete(segment.file());
+      }
     }
   }
 

@@ -21,6 +21,11 @@ record LogSegment(Path file, long first, long last, boolean open) {
   private static final Pattern CLOSED = Pattern.compile("log_([0-9]{1,18})-([0-9]{1,18})");
   private static final Pattern OPEN = Pattern.compile("log_inprogress_([0-9]{1,18})");
 
+  /** Returns whether the segment is closed, and has no entry after this one. */
+  boolean endsBy(long index) {
+    return !open && last <= index;
+  }
+
   /**
    * Returns the segments in the folder, in the order of their entries. The list is empty if the
    * folder does not exist.

@@ -1,19 +1,24 @@
 package io.raftkv.adapters.raft.log;
 
+import io.raftkv.adapters.raft.support.DurableFiles;
 import java.io.IOException;
-import java.io.StringReader;
+import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /** The file in which Ratis stores the node's term and its vote in that term. */
 public final class VoteFile {
+  /** The name of the file in the folder that holds the log. */
+  public static final String NAME = "raft-meta";
+
   private final Path path;
 
   /** Creates a view of the file in the folder that holds the log. */
   public VoteFile(Path log) {
-    this.path = log.resolve("raft-meta");
+    this.path = log.resolve(NAME);
   }
 
   /** Returns whether the file exists. Ratis creates it together with the log. */
@@ -29,16 +34,11 @@ public final class VoteFile {
    * @param lastTerm the term of the last entry in the log
    */
   public @Nullable String rejectionReason(long lastTerm) throws IOException {
-    String text = Files.readString(path);
-    if (text.isEmpty()) {
-      return path + " is empty: this node's vote is lost";
+    if (!exists() || Files.size(path) == 0) {
+      return path + (exists() ? " is empty" : " is missing") + ": this node's vote is lost";
     }
-    Properties properties = new Properties();
-    long term;
-    try {
-      properties.load(new StringReader(text));
-      term = Long.parseLong(properties.getProperty("term", ""));
-    } catch (IllegalArgumentException e) {
+    long term = term();
+    if (term < 0) {
       return path + " is damaged: it names no term";
     }
     return term < lastTerm
@@ -49,5 +49,21 @@ public final class VoteFile {
             + lastTerm
             + ": this node's votes since then are lost"
         : null;
+  }
+
+  /** Returns the stored term; -1 if the file is missing or names none. */
+  public long term() throws IOException {
+    Properties properties = new Properties();
+    try (InputStream in = Files.newInputStream(path)) {
+      properties.load(in);
+      return Long.parseLong(properties.getProperty("term", ""));
+    } catch (NoSuchFileException | IllegalArgumentException e) {
+      return -1;
+    }
+  }
+
+  /** Replaces the file durably with a vote for the node itself, so that no other gets it. */
+  public void replace(long term, String nodeId) throws IOException {
+    DurableFiles.replace(path, "term=" + term + "\nvotedFor=" + nodeId + "\n");
   }
 }

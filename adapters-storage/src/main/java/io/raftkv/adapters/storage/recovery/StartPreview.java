@@ -44,7 +44,7 @@ public final class StartPreview {
         : null;
   }
 
-  /** Returns why a member would refuse to start; null if it would start. */
+  /** Returns why a member could not start without a repair; null if it could. */
   public static @Nullable String ofMember(OfflineMember member, SnapshotFolder snapshots)
       throws IOException, UnreadableBytesException {
     boolean hasPeers = member.hasPeers();
@@ -68,7 +68,11 @@ public final class StartPreview {
       case OfflineMember.Log.Sound log
           when (log.last() >= log.first() && log.first() > next) || log.last() < required ->
           damage + "some entries are neither in a sound snapshot nor in " + log.folder();
-      case OfflineMember.Log.Sound _, OfflineMember.Log.Missing _ -> member.rejectionReason();
+      case OfflineMember.Log.Sound log -> {
+        String incomplete = member.incompleteLogReason(Math.max(covered, log.last()));
+        yield incomplete == null ? member.rejectionReason() : incomplete;
+      }
+      case OfflineMember.Log.Missing _ -> member.rejectionReason();
     };
   }
 }

@@ -93,6 +93,16 @@ public interface OfflineMember {
    */
   @Nullable String rejectionReason() throws IOException;
 
+  /**
+   * Returns why the only member of a group must not start with a log that has lost its end; null if
+   * it may.
+   *
+   * @param end the last entry that the node has, in its log or in a snapshot
+   */
+  default @Nullable String incompleteLogReason(long end) throws IOException {
+    return null;
+  }
+
   /** Returns whether the group is known to have other members. */
   default boolean hasPeers() throws IOException {
     return false;

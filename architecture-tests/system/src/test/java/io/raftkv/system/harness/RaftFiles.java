@@ -1,5 +1,6 @@
 package io.raftkv.system.harness;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -42,6 +44,25 @@ public final class RaftFiles {
       }
       channel.write(ByteBuffer.wrap(new byte[] {(byte) (bytes.get(last) ^ 4)}), last);
     }
+  }
+
+  /** Returns the files below a folder whose names match, even while the folder changes. */
+  public static List<Path> named(Path path, String pattern) {
+    File[] children = path.toFile().listFiles();
+    if (children == null) {
+      return path.toFile().getName().matches(pattern) ? List.of(path) : List.of();
+    }
+    return Stream.of(children)
+        .sorted()
+        .flatMap(child -> named(child.toPath(), pattern).stream())
+        .toList();
+  }
+
+  /** Flips a bit in the byte at this offset. */
+  public static void flipBit(Path file, int offset) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[offset] ^= 4;
+    Files.write(file, bytes);
   }
 
   /** Copies a folder with its content and the times of its files. */

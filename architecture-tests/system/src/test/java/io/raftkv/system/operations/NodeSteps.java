@@ -90,6 +90,9 @@ record NodeSteps(Deployment deployment, Mistake mistake) {
     deployment.note(Folders.leaveHalfCopied(part, deployment.random()));
     Map<Path, Integer> before = Folders.checksums(node.folder());
     if (!deployment.checks().mistakenStart(node, site.flags(node))) {
+      Checks.require(
+          site.nodes().size() == 1 || !part.endsWith("snapshots"),
+          node + " was refused although the other members have its data");
       Folders.copy(whole, node.folder());
       return;
     }

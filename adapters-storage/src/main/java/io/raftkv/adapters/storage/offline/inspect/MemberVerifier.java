@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Verifies all files of a cluster node and lists the damage. */
 public final class MemberVerifier {
+  private static final String UNLESS_REPAIRED =
+      "; but if other members run that have these entries, the start repairs that";
+
   private final List<String> damage = new ArrayList<>();
   private final List<FileReport> snapshots = new ArrayList<>();
   private long covered;
@@ -102,10 +105,17 @@ public final class MemberVerifier {
       if (member.hasPeers() && StartPreview.ofMember(member, stored) == null) {
         covered = stored.newestFirst().getFirst().index(); // other members replace its value files
       } else if (refusal == null) {
-        refusal = wrong;
+        refusal = wrong + (member.hasPeers() ? UNLESS_REPAIRED : "");
       }
     }
-    if (log instanceof OfflineMember.Log.Sound sound && sound.hasLostItsEnd(covered)) {
+    String incomplete =
+        log instanceof OfflineMember.Log.Sound sound
+            ? member.incompleteLogReason(Math.max(covered, sound.last()))
+            : null;
+    if (incomplete != null) {
+      damage.add(incomplete);
+      refusal = refusal == null ? incomplete : refusal;
+    } else if (log instanceof OfflineMember.Log.Sound sound && sound.hasLostItsEnd(covered)) {
       damage.add(
           "the log ends with entry "
               + sound.last()

@@ -42,6 +42,11 @@ public final class Faults {
     byte[] garbage = new byte[DAMAGE_BYTES];
     Arrays.fill(garbage, (byte) 0x5a);
     try (Stream<Path> files = Files.walk(volume)) {
+      for (Path file : files.filter(file -> file.endsWith("member.properties")).toList()) {
+        Files.write(file, garbage); // a node repairs damage to its other files by itself
+      }
+    }
+    try (Stream<Path> files = Files.walk(volume)) {
       for (Path file : files.filter(Faults::holdsData).toList()) {
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
           if (open.length() > DAMAGE_OFFSET + 2 * DAMAGE_BYTES) {

@@ -1,0 +1,50 @@
+package io.raftkv.adapters.raft.log;
+
+import io.raftkv.adapters.raft.support.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.ratis.util.FileUtils;
+
+/**
+ * The mark of a node that has lost or removed its whole log, and gets the entries again. Those
+ * entries may name former members. So until the node has caught up, its own list of members proves
+ * nothing about a quorum.
+ */
+public final class DroppedLog {
+  private final Path log;
+  private final Path mark;
+
+  /** Creates a view of the folder that holds the log. */
+  public DroppedLog(Path log) {
+    this.log = log;
+    this.mark = log.resolveSibling("log-dropped");
+  }
+
+  /**
+   * Removes all entries. The limit on the node's votes is stored first, so a crash does no harm.
+   *
+   * @param required the last entry that the node may have acknowledged
+   */
+  public void drop(LogPosition required) throws IOException {
+    mark();
+    FlushMark.storeLimit(log, required);
+    for (LogSegment segment : LogSegment.list(log).reversed()) {
+      FileUtils.delete(segment.file());
+    }
+  }
+
+  /** Creates the mark durably. */
+  public void mark() throws IOException {
+    DurableFiles.replace(mark, "");
+  }
+
+  public boolean isMarked() {
+    return Files.exists(mark);
+  }
+
+  /** Removes the mark, once the node has all entries that it had acknowledged. */
+  public void unmark() throws IOException {
+    Files.deleteIfExists(mark);
+  }
+}
