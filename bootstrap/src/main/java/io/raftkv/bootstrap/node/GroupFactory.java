@@ -279,6 +279,11 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     return network().removalCheck(nameOf(shard))::isConfirmedBy;
   }
 
+  @Override
+  public boolean hasLeader(long shard, Collection<String> addresses) {
+    return network().removalCheck(nameOf(shard)).hasLeader(addresses);
+  }
+
   /** Returns the guard that observes all groups. */
   HeapGuard heapGuard() {
     return guard;

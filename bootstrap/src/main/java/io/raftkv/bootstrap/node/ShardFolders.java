@@ -1,5 +1,8 @@
 package io.raftkv.bootstrap.node;
 
+import io.raftkv.adapters.raft.OfflineRaftMember;
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.application.shard.host.ReplicaFiles;
 import java.io.IOException;
@@ -30,6 +33,17 @@ record ShardFolders(Path dataFolder, Path raftFolder) implements ReplicaFiles {
   @Override
   public boolean hasMember(long shard) {
     return Files.exists(MemberSnapshots.memberFile(data(shard)));
+  }
+
+  @Override
+  public boolean hasLostMembership(long shard) {
+    OfflineRaftMember member =
+        new OfflineRaftMember(
+            MemberSnapshots.memberFile(data(shard)),
+            log(shard),
+            new StorageBatchCodec(),
+            DataKeys.none());
+    return member.hasLostMembership();
   }
 
   @Override

@@ -39,6 +39,21 @@ public final class RemovalCheck {
    * show whether former members still vote. Blocks for a second at most.
    */
   public boolean isConfirmedBy(Collection<String> addresses) {
+    return follows(reportsOf(addresses));
+  }
+
+  /** Returns whether one of these nodes leads, and has committed an entry. Blocks as long. */
+  public boolean hasLeader(Collection<String> addresses) {
+    return reportsOf(addresses).stream().anyMatch(RemovalCheck::leads);
+  }
+
+  /** The first entry of a leader names the members. */
+  private static boolean leads(PeerStatus report) {
+    return report.role().equals(Leadership.LEADER)
+        && report.commitIndex() >= report.configurationIndex();
+  }
+
+  private List<PeerStatus> reportsOf(Collection<String> addresses) {
     PeerMessage request = new PeerMessage.Report(emptyReport());
     List<PeerStatus> reports = new CopyOnWriteArrayList<>();
     addresses.stream()
@@ -52,7 +67,7 @@ public final class RemovalCheck {
                                 && reports.add(report)))
         .toList()
         .forEach(CompletableFuture::join);
-    return follows(reports);
+    return reports;
   }
 
   /** Returns whether these reports, and those of the previous call, show the removal. */
@@ -60,8 +75,7 @@ public final class RemovalCheck {
     long before = removedAt;
     removedAt = NONE;
     for (PeerStatus report : reports) {
-      if (report.role().equals(Leadership.LEADER)
-          && report.commitIndex() >= report.configurationIndex()
+      if (leads(report)
           && !report.members().contains(node.nodeId())
           && reports.stream()
               .noneMatch(other -> other.configurationIndex() > report.configurationIndex())) {

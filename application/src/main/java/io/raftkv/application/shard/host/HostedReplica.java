@@ -221,7 +221,7 @@ public final class HostedReplica {
             "shard "
                 + id
                 + " cannot be opened; this node asks the others for its keys, and keeps trying."
-                + " To get a new replica, move the shard to another node. The cause: "
+                + " Damaged files are replaced once the other replicas run. The cause: "
                 + why,
             null);
       }

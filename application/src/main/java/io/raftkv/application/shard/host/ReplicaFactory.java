@@ -23,4 +23,12 @@ public interface ReplicaFactory {
    * thread at a time.
    */
   Predicate<Collection<String>> removalCheck(long shard);
+
+  /**
+   * Returns whether one of the nodes at these addresses leads the shard's group, and has committed
+   * an entry. Blocks, and is false in case of doubt.
+   */
+  default boolean hasLeader(long shard, Collection<String> addresses) {
+    return false;
+  }
 }

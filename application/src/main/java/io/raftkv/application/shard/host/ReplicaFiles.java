@@ -9,6 +9,14 @@ public interface ReplicaFiles {
   boolean hasMember(long shard);
 
   /**
+   * Returns whether the files lack a readable identity or their log. Such a replica can only join
+   * as a new member.
+   */
+  default boolean hasLostMembership(long shard) {
+    return false;
+  }
+
+  /**
    * Finishes the deletions that a crash has interrupted, and returns the shards that have files.
    */
   Set<Long> recover() throws IOException;

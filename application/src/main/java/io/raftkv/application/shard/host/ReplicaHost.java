@@ -153,6 +153,16 @@ public final class ReplicaHost implements LocalReplicas {
     return null;
   }
 
+  /** Returns whether all replicas that the shard map gives this node have caught up. */
+  public boolean hasAllReplicas() {
+    checkShardMapCaughtUp();
+    return knowsShardMap
+        && map().live().stream()
+            .filter(this::isWanted)
+            .map(shard -> of(shard.id()))
+            .allMatch(group -> group != null && group.readGate().hasCaughtUp());
+  }
+
   /** Notes the moment at which the shard map has caught up. */
   private void checkShardMapCaughtUp() {
     if (!knowsShardMap && first.readGate().hasCaughtUp()) {
@@ -241,7 +251,9 @@ public final class ReplicaHost implements LocalReplicas {
       if (shard != null && shard.replicas().containsKey(options.nodeId())) {
         first.replication().cluster().lastReported().forEach(node -> addresses.add(node.address()));
       }
-      return check.test(addresses);
+      // A leader has a quorum without a closed replica, and admits it anew once its files are gone.
+      return check.test(addresses)
+          || (of(id) == null && files.hasLostMembership(id) && factory.hasLeader(id, addresses));
     };
   }
 
