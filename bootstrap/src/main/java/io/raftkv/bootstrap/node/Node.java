@@ -141,7 +141,7 @@ public final class Node implements LocalServer {
           yield reason;
         }
         case LogStart.Ready ready -> {
-          encryption.started();
+          encryption.started(!configuration.value(Settings.RAFT_ENABLED));
           values.started();
           security.save();
           if (group.readGate().hasCaughtUp()) {
@@ -223,6 +223,7 @@ public final class Node implements LocalServer {
   @Override
   public void stop() {
     beginStop();
+    tasks.finishRewrite(); // a node that was ready for a moment has finished that, too
     stopWatches(); // they would last as long as their clients
     long end = System.nanoTime() + GRACE.toNanos();
     endpoints.leave();

@@ -107,10 +107,20 @@ public final class NodeEncryption {
     }
   }
 
-  /** Ends the start, once the log is open. Blocks. */
-  void started() {
-    folder.started();
+  /**
+   * Ends the start, once the log is open. Blocks. Call this again until the node has all its
+   * replicas: a shard's folder that is absent now may come back, and need a former key.
+   */
+  void started(boolean hasAllReplicas) {
+    if (hasAllReplicas) {
+      folder.started();
+    }
     gauge.show(folder.status());
+  }
+
+  /** Returns whether {@link #started} may still have keys to forget. Does not block. */
+  boolean isRewritten() {
+    return folder.isRewritten();
   }
 
   /** Returns how often to call {@link #tick}; empty if the node does not encrypt. */

@@ -227,6 +227,9 @@ final class PeriodicTasks {
     every(MAINTENANCE, authMaintenance::tick);
     every(MAINTENANCE, this::checkSecurity);
     every(KEY_USE, authMaintenance::noteUse);
+    if (encryption.isRewritten()) {
+      every(CATCH_UP, keys, this::finishRewrite);
+    }
     encryption.period().ifPresent(period -> every(period, keys, encryption::tick));
     schedule.ifPresent(due -> every(BACKUPS, backups, () -> due.tick(status.status().notReady())));
     archiver.ifPresent(own -> every(Archiver.PERIOD, archiving, own::run));
@@ -241,6 +244,13 @@ final class PeriodicTasks {
           () -> {
             var _ = request.send();
           });
+    }
+  }
+
+  /** Lets the keyring forget its former keys, if no shard can need them any more. Blocks. */
+  void finishRewrite() {
+    if (encryption.isRewritten() && configuration.value(Settings.RAFT_ENABLED)) {
+      encryption.started(shards.hasAllReplicas());
     }
   }
 

@@ -29,7 +29,7 @@ public final class FolderEncryption {
   private final DataKeys keys;
 
   private @Nullable Keyring keyring; // guarded by this
-  private boolean isRewritten; // guarded by this
+  private volatile boolean isRewritten; // written under this lock
   private volatile @Nullable Status status;
 
   /** The Raft logs of a node, which another adapter keeps. */
@@ -84,6 +84,11 @@ public final class FolderEncryption {
     return status;
   }
 
+  /** Returns whether all files were rewritten, and {@link #started} is due. Does not block. */
+  public boolean isRewritten() {
+    return isRewritten;
+  }
+
   /**
    * Opens the keyring, and rewrites the files that lack the current key. Call this before any log
    * is opened. A crash does no harm: the next call continues the work. Changes nothing if the files
@@ -117,7 +122,11 @@ public final class FolderEncryption {
       boolean isRotated = enabled && isRotated(opened);
       if (!enabled || isRotated || !opened.isComplete() || !found.defects().isEmpty()) {
         String refusal = files.startRejectionReason(keys);
-        if (refusal != null) {
+        if (refusal != null && enabled && files.isMember()) {
+          use(opened); // the start itself repairs the files, or refuses them
+          LOG.warn("damaged files keep this start from encrypting all files with the newest key");
+          return null;
+        } else if (refusal != null) {
           return refusal;
         }
         resume(opened, found.defects(), isRotated);
@@ -138,13 +147,17 @@ public final class FolderEncryption {
     } else {
       return null;
     }
-    opened.fill(keys, enabled);
-    keyring = opened;
-    publish(opened);
+    use(opened);
     if (!opened.isComplete()) {
       rewrite();
     }
     return null;
+  }
+
+  private void use(Keyring opened) {
+    opened.fill(keys, enabled);
+    keyring = opened;
+    publish(opened);
   }
 
   private boolean isRotated(Keyring opened) {
@@ -193,8 +206,8 @@ public final class FolderEncryption {
   }
 
   /**
-   * Forgets the data keys that no file needs any more. Call this once the start has succeeded,
-   * which proves that {@link #prepare} has seen the node's true files.
+   * Forgets the data keys that no file needs any more. Call this once all groups of the node have
+   * started, which proves that {@link #prepare} has seen the node's true files.
    */
   public synchronized void started() {
     Keyring opened = keyring;
@@ -221,7 +234,7 @@ public final class FolderEncryption {
   /**
    * Proves that the master key decrypts the stored data keys, and wraps them again if it has
    * changed. After a rotation, new entries and snapshots get a new data key. Call this only while
-   * the logs are open, after {@link #started}.
+   * the logs are open.
    *
    * @throws IOException if the master key or the disk fails, and once after another key has taken
    *     the master key's name; the old data keys stay in use

@@ -29,6 +29,11 @@ record LocalFiles(Path dataFolder, @Nullable String nodeId, FolderEncryption.Raf
   }
 
   @Override
+  public boolean isMember() {
+    return nodeId != null;
+  }
+
+  @Override
   public boolean hasKeyring() {
     return Files.isDirectory(dataFolder.resolve(DataFolderNames.KEYRING));
   }
@@ -74,7 +79,11 @@ record LocalFiles(Path dataFolder, @Nullable String nodeId, FolderEncryption.Raf
         return reason == null
             ? null
             : reason
-                + "; nothing was changed: bring the files back, replace this node, or restore a backup";
+                + "; nothing was changed: bring the files back, "
+                + (member.hasPeers()
+                    ? "let the node repair itself with its former encryption settings, "
+                    : "")
+                + "replace this node, or restore a backup";
       }
       String incomplete = IncompleteFolder.rejectionReason(group, false);
       return incomplete != null

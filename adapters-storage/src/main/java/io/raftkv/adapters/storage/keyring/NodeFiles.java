@@ -13,6 +13,11 @@ interface NodeFiles {
   /** Returns the data folder, for messages. */
   String describe();
 
+  /** Returns whether the node is in a cluster, whose other members may repair its files. */
+  default boolean isMember() {
+    return false;
+  }
+
   /** Returns whether the folder of the keyring exists. */
   boolean hasKeyring();
 

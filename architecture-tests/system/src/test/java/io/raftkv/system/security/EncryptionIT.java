@@ -62,7 +62,10 @@ final class EncryptionIT {
       last.kill();
       refusesWithoutItsKey(last);
       restart(cluster, last, keyFlag(last), "--encryption.enabled=false");
-      assertTrue(last.logOfLastStart().contains("no longer needs encryption.key"), last::logTail);
+      Await.until(
+          ClusterProcesses.AGREEMENT,
+          "the keyring is gone",
+          () -> last.logOfLastStart().contains("no longer needs encryption.key"));
       writer.awaitAcknowledged(20);
       writer.verifyAt(last);
     }
