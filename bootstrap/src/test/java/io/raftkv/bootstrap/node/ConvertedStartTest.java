@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the start in a folder of etcd, before and after its conversion. */
 final class ConvertedStartTest {
@@ -50,6 +52,20 @@ final class ConvertedStartTest {
     try (Stream<Path> files = Files.list(data)) {
       assertEquals(List.of(data.resolve("member")), files.toList());
     }
+  }
+
+  /** The texts are as they were stored, without and with an origin. Never change them. */
+  @ParameterizedTest
+  @CsvSource({"'', ''", "'origin=1f,2e', '1f,2e'"})
+  void storedConversionsStayReadable(String line, String origin) throws IOException {
+    Path snapshots = Files.createDirectory(data.resolve("snapshots"));
+    Files.createFile(snapshots.resolve("snapshot-00000000000000000007.rkv"));
+    Files.writeString(
+        data.resolve("etcd-conversion.properties"),
+        "#Written by raftkv convert\nfingerprint=\nindex=7\nmember.a=127.0.0.1\\:23201\n" + line);
+    assertEquals(
+        new StartMode.CreateTogether(Map.of("a", "127.0.0.1:23201"), false, origin),
+        ConvertedStart.mode(data, new StartMode.CreateAlone()));
   }
 
   @Test

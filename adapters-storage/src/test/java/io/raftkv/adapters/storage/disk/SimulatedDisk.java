@@ -32,6 +32,7 @@ public final class SimulatedDisk {
   private long writtenBytes;
   private long powerFailsAt = Long.MAX_VALUE;
   private long syncFailsAt = Long.MAX_VALUE;
+  private long writesBeforeDamage = -1;
   private long capacityBytes = Long.MAX_VALUE;
   private boolean copyOnWrite;
   private boolean off;
@@ -74,6 +75,16 @@ public final class SimulatedDisk {
   /** Lets this many more operations succeed, and then makes the next sync fail. */
   public void failSyncAfter(long more) {
     syncFailsAt = operations + more;
+  }
+
+  /** Lets this many more writes succeed, and silently flips a bit of the next; -1 for none. */
+  public void damageWriteAfter(long more) {
+    writesBeforeDamage = more;
+  }
+
+  /** Returns whether the write of {@link #damageWriteAfter} is still to come. */
+  public boolean willDamageWrite() {
+    return writesBeforeDamage >= 0;
   }
 
   /** Limits the total size of all files. */
@@ -322,6 +333,12 @@ public final class SimulatedDisk {
 
     @Override
     public void write(ByteBuffer bytes, long position) throws IOException {
+      if (writesBeforeDamage >= 0 && bytes.hasRemaining() && writesBeforeDamage-- == 0) {
+        ByteBuffer damaged = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
+        int at = random.nextInt(damaged.limit());
+        write(damaged.put(at, (byte) (damaged.get(at) ^ 1)), position);
+        return;
+      }
       operation();
       long growth =
           copyOnWrite

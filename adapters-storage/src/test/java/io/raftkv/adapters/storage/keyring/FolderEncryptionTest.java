@@ -290,6 +290,31 @@ final class FolderEncryptionTest {
 
   @ParameterizedTest
   @EnumSource(Change.class)
+  void aFileThatTheDiskStoresWronglyReplacesNoSoundOne(Change change) throws IOException {
+    if (change != Change.ON) {
+      var _ = started(masters, true);
+      masters.rotate();
+    }
+    Map<String, ByteBuffer> sound = files();
+    int writes = 0;
+    for (boolean isDamaged = true; isDamaged; writes++) {
+      restore(sound);
+      disk.damageWriteAfter(writes);
+      try {
+        var _ = encryption(masters, change != Change.OFF).prepare();
+      } catch (IOException noticed) {
+        // The next start must still find everything.
+      }
+      isDamaged = !disk.willDamageWrite();
+      disk.damageWriteAfter(-1);
+      var _ = started(masters, true);
+      assertTrue(files().keySet().stream().noneMatch(name -> name.endsWith(".bad")), "" + writes);
+    }
+    assertTrue(writes > 5, "only " + writes + " writes");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Change.class)
   void aStartWithMissingOrDamagedFilesLosesNothingOrChangesNothing(Change change)
       throws IOException {
     if (change != Change.ON) {
