@@ -185,6 +185,16 @@ groups:
           description: "Both sites may take writes. Keep clients away from the former primary."
           runbook_url: docs/runbook.md#formerprimarynotdemoted
 
+      - alert: WaitingForOtherSite
+        expr: max by (job, instance) (raftkv_standby_role{role="waiting"}) == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} takes no writes, because the other site may be the primary"
+          description: "The node's log names the reason. Let it reach the other site, or choose the primary."
+          runbook_url: docs/runbook.md#waitingforothersite
+
       - alert: CertificateExpiresSoon
         expr: raftkv_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 10m

@@ -275,6 +275,25 @@ tests:
         eval_time: 8m
         exp_samples: []
 
+  - name: WaitingForOtherSite
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_standby_role{job="b", instance="n1", role="waiting"}', values: "1x10"}
+      - {series: 'raftkv_standby_role{job="b", instance="n2", role="waiting"}', values: "0x10"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="WaitingForOtherSite", alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="WaitingForOtherSite", alertstate="firing", severity="critical", job="b", instance="n1"}', value: 1}
+  - name: WaitingForOtherSite, not during a start
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_standby_role{job="b", instance="n1", role="waiting"}', values: "0x6 1x3"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="WaitingForOtherSite", alertstate="firing"}
+        eval_time: 8m
+        exp_samples: []
+
   - name: StoreAlmostFull
     interval: 1m
     input_series:
