@@ -196,7 +196,7 @@ public final class ArchiveSource implements ChangeSource {
         : new Cursor(at.chain(), file, batch, ahead, false, at.listedNanos());
   }
 
-  /** Reads a file, and checks that it has not used the reader's last revision for another write. */
+  /** Reads a file, and checks that it does not show another history than the reader's. */
   private ChangeBatch read(Chain chain, ChangeFile file, ChangePosition position)
       throws IOException {
     ChangeBatch batch = chain.read(file, decryptor);

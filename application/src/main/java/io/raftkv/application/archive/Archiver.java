@@ -49,6 +49,7 @@ public final class Archiver implements Backups {
   private volatile long storeId;
   private @Nullable ChainWriter writer;
   private ChainCheck check = new ChainCheck();
+  private @Nullable BaseBackup comparedBase;
   private boolean isBroken;
   private volatile @Nullable String fork;
   private @Nullable Stored requested; // the result of the last request, until a chain uses it
@@ -246,7 +247,7 @@ public final class Archiver implements Backups {
 
   /** Reads one batch, and stores a file if one is due. Returns whether more records are waiting. */
   private boolean copy(ChainWriter to, boolean force) throws IOException {
-    ChangeLog.Reply reply = to.isFull() ? null : changes.read(storeId, to.position());
+    ChangeLog.Reply reply = to.isFull() ? null : read(to.position());
     boolean hasMore = reply == null;
     if (reply instanceof ChangeLog.Reply.Read(ChangeBatch batch)) {
       to.add(batch);
@@ -267,6 +268,13 @@ public final class Archiver implements Backups {
       failed(why);
     }
     return hasMore;
+  }
+
+  private ChangeLog.Reply read(ChangePosition after) {
+    ChangeLog.Reply reply = changes.read(storeId, after);
+    return reply instanceof ChangeLog.Reply.Read(ChangeBatch batch) && batch.to().contradicts(after)
+        ? new ChangeLog.Reply.Gap("the store has another history")
+        : reply;
   }
 
   private void beginChainAfter(Chain ended, String why) throws IOException {
@@ -335,7 +343,11 @@ public final class Archiver implements Backups {
       return;
     }
     try {
-      check.run(archive, chain, last);
+      BaseBackup base = check.run(archive, chain, last);
+      if (!base.equals(comparedBase)) { // a copy of the store may have added it
+        var _ = isForked(archive, List.of(base.position()));
+        comparedBase = base;
+      }
     } catch (BrokenChainException e) {
       if (!isBroken) {
         log.warn(

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ChainCheck {
   private long checkedNumber = Long.MAX_VALUE;
   private @Nullable Cursor older;
+  private @Nullable BaseBackup newest;
   private boolean isComplete;
 
   /** A sound file whose predecessors, back to this backup, are not checked yet. */
@@ -30,11 +31,11 @@ final class ChainCheck {
   }
 
   /**
-   * Checks the next files.
+   * Checks the next files, and returns the chain's newest full backup.
    *
    * @throws BrokenChainException if a needed file is missing or cut short
    */
-  void run(Archive archive, Chain chain, ChangeFile last) throws IOException {
+  BaseBackup run(Archive archive, Chain chain, ChangeFile last) throws IOException {
     ChangeFile unwritten = new ChangeFile(last.number() + 1, 0, last.id(), 0, 0);
     Cursor recent = checkBefore(archive, chain, unwritten);
     while (recent != null && recent.file().number() > checkedNumber) {
@@ -46,10 +47,11 @@ final class ChainCheck {
         recent != null && older != null && older.base().equals(recent.base()) ? older : recent;
     older = from == null ? null : checkBefore(archive, chain, from.file());
     isComplete |= older == null;
+    return Objects.requireNonNull(newest);
   }
 
   /** Checks a file's predecessors in one block. Returns null if no earlier ones are needed. */
-  private static @Nullable Cursor checkBefore(Archive archive, Chain chain, ChangeFile end)
+  private @Nullable Cursor checkBefore(Archive archive, Chain chain, ChangeFile end)
       throws IOException {
     NavigableMap<ChangeFile, Long> sizes = chain.sizesInBlock(end.number() - 1);
     Deque<ChangeFile> sound = new ArrayDeque<>(List.of(end));
@@ -64,6 +66,7 @@ final class ChainCheck {
     ChangeFile first = sound.getFirst();
     ChangePosition from = chain.firstHeader(sound).from();
     BaseBackup base = newestBackup(archive, chain); // last, so it needs no file that was cleaned up
+    newest = base;
     boolean isReached = base.position().covers(from);
     // A restore also reads the files of an idle store, from the time of the backup on.
     if (sound.size() > 1 && first.number() > 0 && first.number() % Chain.BLOCK_FILES == 0) {

@@ -94,6 +94,11 @@ public final class Replay {
       if (batch.storeId() != base.storeId() || !tracker.position().covers(batch.from())) {
         throw new BrokenChainException(chain.missingBefore(file));
       }
+      if (batch.contradicts(base.position())) {
+        throw new IOException(
+            base.name().text()
+                + " and the changes after it come from two histories, since the store's data folder was copied or rolled back; restore that backup by its name, or move it away");
+      }
       int count =
           file.equals(files.getLast())
               ? Math.min(recordsOfLast, batch.records().size())

@@ -76,10 +76,14 @@ public final class ForkCheck {
             + revision;
       }
     }
-    return changes.read(storeId, stored.beforeLastRevisions())
-                instanceof ChangeLog.Reply.Read(ChangeBatch own)
-            && own.contradicts(stored)
-        ? "a store had other writes than the continuous backup up to revision " + stored.revision()
-        : null;
+    // The first read compares the hashes, and the second the times of the last revisions.
+    for (ChangePosition from : List.of(stored, stored.beforeLastRevisions())) {
+      if (changes.read(storeId, from) instanceof ChangeLog.Reply.Read(ChangeBatch own)
+          && own.contradicts(stored)) {
+        return "a store had other writes than the continuous backup up to revision "
+            + stored.revision();
+      }
+    }
+    return null;
   }
 }

@@ -1,23 +1,17 @@
 package io.raftkv.application.standby;
 
 import io.raftkv.application.port.changelog.ChangeSource;
-import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangePosition;
-import io.raftkv.domain.dedup.ClientSession;
-import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.UnreadableValueException;
-import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.TransferredKey;
-import io.raftkv.domain.snapshot.StateCheck;
-import io.raftkv.domain.snapshot.StateSink;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.domain.state.AuthStateCopy;
@@ -39,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * are written, so an interrupted copy, or that of a former primary, has little to write. For one
  * thread; blocks.
  */
-final class BaseCopy implements StateSink {
+final class BaseCopy extends CheckingSink {
   private static final int SCAN_KEYS = 1_000;
 
   /**
@@ -53,7 +47,6 @@ final class BaseCopy implements StateSink {
   private final ChangePosition position;
   private final long revision;
   private final Deque<StandbyCommand.Copy> waiting = new ArrayDeque<>();
-  private final StateCheck check = new StateCheck();
   private final Set<Long> wantedLeases = new HashSet<>();
   private final List<ChangeEvent> events = new ArrayList<>();
   private final List<TransferredKey> keys = new ArrayList<>();
@@ -98,28 +91,19 @@ final class BaseCopy implements StateSink {
 
   @Override
   public void add(Lease lease) {
-    check.add(lease);
+    super.add(lease);
     wantedLeases.add(lease.id());
     write(new ChangeEvent.LeaseGranted(lease.id(), lease.timeToLiveMillis(), lease.owner()));
   }
 
   @Override
-  public void add(
-      Key key,
-      Value value,
-      long version,
-      long createRevision,
-      long modRevision,
-      long deadlineMillis,
-      long lease) {
-    check.add(key, value, version, createRevision, modRevision, deadlineMillis, lease);
-    var content =
-        new TransferredKey.Content(
-            value, version, createRevision, modRevision, deadlineMillis, lease);
+  void accept(Key key, TransferredKey.Content content) {
     KeyEntry next = removeOwnKeysBefore(key);
     VersionedValue known =
         next != null && next.key().equals(key) ? ownKeys.remove().versioned() : null;
-    if (known == null || known.modRevision() < modRevision || revision == position.revision()) {
+    if (known == null
+        || known.modRevision() < content.modRevision()
+        || revision == position.revision()) {
       if (known == null || !has(known, content)) {
         write(new TransferredKey(key, content));
       }
@@ -136,36 +120,6 @@ final class BaseCopy implements StateSink {
     } catch (UnreadableValueException e) {
       return false;
     }
-  }
-
-  @Override
-  public void add(AuthEntry entry) {
-    check.add(entry);
-  }
-
-  @Override
-  public void add(ClientSession client) {
-    check.add(client);
-  }
-
-  @Override
-  public void add(ShardEntry entry) {
-    check.add(entry);
-  }
-
-  @Override
-  public void compactedTo(long revision) {
-    check.compactedTo(revision);
-  }
-
-  @Override
-  public long keys() {
-    return check.keys();
-  }
-
-  @Override
-  public StateDigest hash() {
-    return check.hash();
   }
 
   private static TransferredKey.Content modifiedAt(long revision, TransferredKey.Content content) {

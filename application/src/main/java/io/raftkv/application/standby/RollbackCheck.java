@@ -2,18 +2,11 @@ package io.raftkv.application.standby;
 
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.port.changelog.ChangeSource;
-import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
-import io.raftkv.domain.dedup.ClientSession;
-import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.domain.key.Key;
-import io.raftkv.domain.key.Value;
-import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.VersionedValue;
-import io.raftkv.domain.shard.ShardEntry;
-import io.raftkv.domain.snapshot.StateCheck;
-import io.raftkv.domain.snapshot.StateSink;
+import io.raftkv.domain.shard.TransferredKey;
 import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
@@ -23,8 +16,7 @@ import java.util.Objects;
  * Looks for proof that a primary has lost writes that its standby has. A rolled-back primary keeps
  * its identity, and uses revisions again. Changes nothing. For one thread; blocks.
  */
-final class RollbackCheck implements StateSink {
-  private final StateCheck check = new StateCheck();
+final class RollbackCheck extends CheckingSink {
   private final StateMachine own;
   private final long commonRevision; // 0 if the sites count different revisions
   private boolean isForked;
@@ -44,6 +36,9 @@ final class RollbackCheck implements StateSink {
     try (ChangeSource.Backup base = source.base(state.peer())) {
       if (base.storeId() != state.peer()) {
         return false;
+      }
+      if (base.position().contradicts(position)) {
+        return true;
       }
       if (!base.position().covers(position)) {
         // A stored backup may simply be old.
@@ -66,7 +61,7 @@ final class RollbackCheck implements StateSink {
                     < standby.cursors().getOrDefault(group.getKey(), group.getValue()).revision());
   }
 
-  /** Reads the standby's last revision of each group again, and compares the times. */
+  /** Reads the standby's last revision of each group again, and compares the times and hashes. */
   private static boolean hasReusedRevision(ChangeSource source, long primary, ChangePosition at)
       throws IOException {
     return source.read(primary, at.beforeLastRevisions())
@@ -75,58 +70,19 @@ final class RollbackCheck implements StateSink {
   }
 
   @Override
-  public void add(
-      Key key,
-      Value value,
-      long version,
-      long createRevision,
-      long modRevision,
-      long deadlineMillis,
-      long lease) {
-    check.add(key, value, version, createRevision, modRevision, deadlineMillis, lease);
+  void accept(Key key, TransferredKey.Content content) {
     VersionedValue known = own.keySpace().newest(key);
-    if (known == null || known.isTombstone() || known.createRevision() != createRevision) {
-      isForked |= createRevision <= commonRevision;
+    if (known == null
+        || known.isTombstone()
+        || known.createRevision() != content.createRevision()) {
+      isForked |= content.createRevision() <= commonRevision;
     } else {
       isForked |=
-          version < known.version()
-              || (modRevision <= commonRevision && modRevision != known.modRevision())
-              || (version == known.version() && !value.equals(known.value().inMemory()));
+          content.version() < known.version()
+              || (content.modRevision() <= commonRevision
+                  && content.modRevision() != known.modRevision())
+              || (content.version() == known.version()
+                  && !content.value().equals(known.value().inMemory()));
     }
-  }
-
-  @Override
-  public void add(Lease lease) {
-    check.add(lease);
-  }
-
-  @Override
-  public void add(AuthEntry entry) {
-    check.add(entry);
-  }
-
-  @Override
-  public void add(ClientSession client) {
-    check.add(client);
-  }
-
-  @Override
-  public void add(ShardEntry entry) {
-    check.add(entry);
-  }
-
-  @Override
-  public void compactedTo(long revision) {
-    check.compactedTo(revision);
-  }
-
-  @Override
-  public long keys() {
-    return check.keys();
-  }
-
-  @Override
-  public StateDigest hash() {
-    return check.hash();
   }
 }

@@ -136,10 +136,12 @@ public final class StandbyFollower {
     boolean hasBacklog = true;
     while (hasBacklog && group.replication().cluster().leads()) {
       hasBacklog = false;
-      switch (source()
-          .read(steps.state().peer(), Objects.requireNonNull(steps.state().position()))) {
+      ChangePosition position = Objects.requireNonNull(steps.state().position());
+      switch (source().read(steps.state().peer(), position)) {
         case ChangeLog.Reply.Unavailable(String why) -> throw new IOException(why);
         case ChangeLog.Reply.Gap(String why) -> copyUnlessForked(steps, why);
+        case ChangeLog.Reply.Read(ChangeBatch batch) when batch.to().contradicts(position) ->
+            stopAtFork(steps);
         case ChangeLog.Reply.Read(ChangeBatch batch) -> {
           isPrimaryDemoted = batch.end() == ChangeBatch.End.FINAL;
           try {
@@ -192,17 +194,20 @@ public final class StandbyFollower {
     steps.requireRoom();
     StandbySteps.awaitReadable(
         group, ReadConsistency.LINEARIZABLE); // the keys must be those of the role
-    StandbyState state = steps.state();
-    if (RollbackCheck.isForked(source(), state, group.stateMachine())) {
-      steps.take(
-          StandbyCommand.Replay.NOTHING,
-          StandbyState.Role.DEMOTED,
-          state.position(),
-          state.completeMillis());
-      log.warn(StandbyFollower.class, "The standby has stopped: " + FORKED);
+    if (RollbackCheck.isForked(source(), steps.state(), group.stateMachine())) {
+      stopAtFork(steps);
     } else {
       copy(steps, why);
     }
+  }
+
+  private void stopAtFork(StandbySteps steps) throws IOException {
+    steps.take(
+        StandbyCommand.Replay.NOTHING,
+        StandbyState.Role.DEMOTED,
+        steps.state().position(),
+        steps.state().completeMillis());
+    log.warn(StandbyFollower.class, "The standby has stopped: " + FORKED);
   }
 
   private void copy(StandbySteps steps, String why) throws IOException {

@@ -32,15 +32,10 @@ public record ChangeBatch(
     records = List.copyOf(records);
   }
 
-  /** Returns whether this batch has used a revision of the position for another write. */
+  /** Returns whether this batch shows that the position is of another history. */
   public boolean contradicts(ChangePosition position) {
-    return from.cursors().entrySet().stream()
-            .anyMatch(own -> contradicts(position, own.getKey(), own.getValue()))
-        || records.stream().anyMatch(record -> contradicts(position, record.group(), record.end()));
-  }
-
-  private static boolean contradicts(ChangePosition position, long group, ChangeCursor own) {
-    ChangeCursor other = position.cursors().get(group);
-    return other != null && own.contradicts(other);
+    return from.contradicts(position)
+        || to.contradicts(position)
+        || records.stream().anyMatch(record -> position.contradicts(record.group(), record.end()));
   }
 }

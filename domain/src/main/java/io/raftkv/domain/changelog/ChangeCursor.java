@@ -10,8 +10,10 @@ import java.util.Comparator;
  *     group that has lost its last writes has used the revision again
  * @param index the log entry of the next {@link ChangeEvent}, or an earlier one
  * @param ordinal the number of that entry's records with events that lie before this place
+ * @param hash the short form of the group's state hash after {@link #lastEntry}, or 0 if it is
+ *     unknown. The hash tells whether a group has had another state there
  */
-public record ChangeCursor(long revision, long revisionMillis, long index, int ordinal) {
+public record ChangeCursor(long revision, long revisionMillis, long index, int ordinal, long hash) {
   /** The place at which the group of a new shard acquires its keys. */
   public static final ChangeCursor NEW_GROUP = new ChangeCursor(0, 0, 0, 0);
 
@@ -26,9 +28,23 @@ public record ChangeCursor(long revision, long revisionMillis, long index, int o
     }
   }
 
+  /** Creates a place without a hash. */
+  public ChangeCursor(long revision, long revisionMillis, long index, int ordinal) {
+    this(revision, revisionMillis, index, ordinal, 0);
+  }
+
   /** Returns the place of a state that has this revision, and has applied this entry last. */
   public static ChangeCursor afterEntry(long revision, long index) {
     return new ChangeCursor(revision, 0, index + 1, 0);
+  }
+
+  /** Returns the last log entry that certainly begins before this place. */
+  public long lastEntry() {
+    return ordinal == 0 ? index - 1 : index;
+  }
+
+  public ChangeCursor withHash(long other) {
+    return new ChangeCursor(revision, revisionMillis, index, ordinal, other);
   }
 
   /** Returns whether this place is the other one, or a later one. */
@@ -36,12 +52,14 @@ public record ChangeCursor(long revision, long revisionMillis, long index, int o
     return revision >= other.revision && BY_ENTRY.compare(this, other) >= 0;
   }
 
-  /** Returns whether both places have the same revision, from different writes. */
+  /** Returns whether the places have one revision or one log entry from different histories. */
   public boolean contradicts(ChangeCursor other) {
-    return revision == other.revision
-        && revisionMillis != 0
-        && other.revisionMillis != 0
-        && revisionMillis != other.revisionMillis;
+    return (revision == other.revision && differ(revisionMillis, other.revisionMillis))
+        || (lastEntry() == other.lastEntry() && differ(hash, other.hash));
+  }
+
+  private static boolean differ(long one, long other) {
+    return one != 0 && other != 0 && one != other;
   }
 
   /** Returns the first place that covers both. */
@@ -50,8 +68,13 @@ public record ChangeCursor(long revision, long revisionMillis, long index, int o
         other.revision > revision || (other.revision == revision && revisionMillis == 0)
             ? other
             : this;
-    ChangeCursor byEntry = BY_ENTRY.compare(other, this) > 0 ? other : this;
+    int order = BY_ENTRY.compare(other, this);
+    ChangeCursor byEntry = order > 0 || (order == 0 && hash == 0) ? other : this;
     return new ChangeCursor(
-        byRevision.revision, byRevision.revisionMillis, byEntry.index, byEntry.ordinal);
+        byRevision.revision,
+        byRevision.revisionMillis,
+        byEntry.index,
+        byEntry.ordinal,
+        byEntry.hash);
   }
 }

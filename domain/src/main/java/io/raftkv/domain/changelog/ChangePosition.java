@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiFunction;
 
 /**
  * A place in the change log. Two nodes may merge the records of several groups in different orders,
@@ -61,17 +62,33 @@ public record ChangePosition(
             own -> own.getValue().covers(other.cursors.getOrDefault(own.getKey(), own.getValue())));
   }
 
+  /** Returns whether the cursors of some group show that the positions have different histories. */
+  public boolean contradicts(ChangePosition other) {
+    return cursors.entrySet().stream()
+        .anyMatch(own -> other.contradicts(own.getKey(), own.getValue()));
+  }
+
+  boolean contradicts(long group, ChangeCursor other) {
+    ChangeCursor own = cursors.get(group);
+    return own != null && own.contradicts(other);
+  }
+
+  /** Returns this position with the cursors that the function makes of each group and cursor. */
+  public ChangePosition withCursors(BiFunction<Long, ChangeCursor, ChangeCursor> replacement) {
+    Map<Long, ChangeCursor> replaced = new TreeMap<>(cursors);
+    replaced.replaceAll(replacement);
+    return new ChangePosition(replaced, moving, unresolved);
+  }
+
   /**
    * Returns the position from which a reader gets each group's last revision again, if its time is
-   * known.
+   * known. The position has no times and no hashes, so it contradicts no history.
    */
   public ChangePosition beforeLastRevisions() {
-    Map<Long, ChangeCursor> before = new TreeMap<>(cursors);
-    before.replaceAll(
+    return withCursors(
         (_, last) ->
             last.revisionMillis() == 0
-                ? last
+                ? last.withHash(0)
                 : new ChangeCursor(last.revision() - 1, 0, last.index(), last.ordinal()));
-    return new ChangePosition(before, moving, unresolved);
   }
 }

@@ -27,6 +27,11 @@ public record ChangeRecord(
     events = List.copyOf(events);
   }
 
+  /** Returns the same record with the state hash at its end. Files do not store that hash. */
+  public ChangeRecord withHash(long hash) {
+    return new ChangeRecord(group, end.withHash(hash), atMillis, author, keys, events);
+  }
+
   /** Returns the same record with other keys. */
   public ChangeRecord withKeys(List<KeyWrite> other) {
     return new ChangeRecord(group, end, atMillis, author, other, events);

@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * The next records of one group, before they are merged with those of others.
  *
- * @param to the place from which to read on
+ * @param to the place from which to read on. It contradicts the reader's place if the group has had
+ *     another state there; the result then is partial, and has no records
  * @param laterParts the later records that resolve transactions which were prepared before {@code
  *     to}
  */

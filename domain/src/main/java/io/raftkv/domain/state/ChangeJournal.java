@@ -6,6 +6,7 @@ import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.Changes;
@@ -48,6 +49,7 @@ final class ChangeJournal {
   private final Map<UUID, Long> prepared = new HashMap<>();
   private final List<ChangeEvent> events = new ArrayList<>(); // of the current command
   private final RecentReads reads = new RecentReads();
+  private final RecentHashes hashes = new RecentHashes();
   private ChangeCursor floor;
   private long revision;
   private long lastMillis;
@@ -111,6 +113,21 @@ final class ChangeJournal {
     revision = revisionAfter;
     lastMillis = atMillis;
     trimDropped();
+  }
+
+  /** Notes the state after an entry or a snapshot, before any reader can see that state. */
+  void reached(AppliedState view) {
+    hashes.add(view, history.limitBytes());
+  }
+
+  /** Returns the place with this group's time and hash there, as far as they are known. */
+  ChangeCursor own(ChangeCursor place) {
+    return new ChangeCursor(
+        place.revision(),
+        millisOf(place.revision()),
+        place.index(),
+        place.ordinal(),
+        hashes.after(place.lastEntry()));
   }
 
   /** Keeps the recent changes up to this revision, before a command drops them from the history. */
@@ -188,7 +205,7 @@ final class ChangeJournal {
 
   /**
    * Returns the records after a place; null if some are no longer kept, or the group never was at
-   * that place.
+   * that place. If the hash proves the latter, the result's {@code to} contradicts the place.
    *
    * @param now the place after the last entry
    * @param atEnd the end of a result that reaches that place
@@ -196,14 +213,15 @@ final class ChangeJournal {
   @Nullable GroupChanges read(
       long group, ChangeCursor from, long bytesMax, ChangeCursor now, ChangeBatch.End atEnd) {
     reads.add(from.revision(), lastMillis);
-    long lastAt = millisOf(from.revision());
-    if (!from.covers(floor)
-        || !now.covers(from)
-        || (lastAt != 0 && from.revisionMillis() != 0 && lastAt != from.revisionMillis())) {
+    ChangeCursor own = own(from);
+    if (from.withHash(own.hash()).contradicts(from)) {
+      return new GroupChanges(List.of(), own, ChangeBatch.End.PARTIAL, List.of());
+    }
+    if (!from.covers(floor) || !now.covers(from) || own.contradicts(from)) {
       return null;
     }
     List<ChangeRecord> records = new ArrayList<>();
-    ChangeCursor at = from.max(new ChangeCursor(from.revision(), lastAt, 0, 0));
+    ChangeCursor at = from.max(own);
     long size = 0;
     for (Entry next = after(at); next != null || at.revision() < revision; next = after(at)) {
       if (size >= bytesMax) {
@@ -216,11 +234,12 @@ final class ChangeJournal {
       if (record == null || record.approximateBytes() > RECORD_BYTES_MAX) {
         return null;
       }
+      record = record.withHash(hashes.after(record.end().lastEntry()));
       records.add(record);
       size += record.approximateBytes();
       at = at.max(record.end());
     }
-    return new GroupChanges(records, at.max(now), atEnd, List.of());
+    return new GroupChanges(records, at.max(own(now)), atEnd, List.of());
   }
 
   private @Nullable Entry after(ChangeCursor place) {

@@ -90,6 +90,7 @@ final class KeyApplier {
     this.history = loaded.finish(at.revision());
     this.journal =
         new ChangeJournal(history, ChangeCursor.afterEntry(at.revision(), at.appliedIndex()));
+    journal.reached(at);
     this.transfer = new TransferApplier(keySpace, history, indexes, ownership, values, listener);
     this.counter = new KeyCounter(keySpace, history);
     keySpace.publishCounts(at.revision());

@@ -276,6 +276,11 @@ public final class StateMachine {
             end);
   }
 
+  /** Returns a place of this group with its time and hash, if this replica has reached it. */
+  public ChangeCursor withTimeAndHash(ChangeCursor place) {
+    return place.lastEntry() <= view.appliedIndex() ? keys.journal().own(place) : place;
+  }
+
   /** Returns the leases and their keys. */
   public LeaseTable leases() {
     return keys.leases();
@@ -325,7 +330,7 @@ public final class StateMachine {
     role.endEntry(entry.index(), keys.revision());
     keys.keySpace().publishCounts(keys.revision());
     keys.keySpace().dateHistory(clientTable.nowMillis());
-    view =
+    AppliedState next =
         new AppliedState(
             entry.term(),
             entry.index(),
@@ -335,6 +340,8 @@ public final class StateMachine {
             hash.current(),
             storeId,
             false);
+    keys.journal().reached(next);
+    view = next;
     ownership.intents().publish();
     keys.keySpace().compact(keys.revision());
     current = null;

@@ -142,7 +142,52 @@ final class ChangeJournalTest {
     assertNull(rolledBack.machine.changesAfter(0, seen, 1));
 
     List.of(delete("none"), put("a", 0), put("b", 0)).forEach(rolledBack::apply);
-    assertNull(rolledBack.machine.changesAfter(0, seen, 1));
+    assertNull(rolledBack.machine.changesAfter(0, seen.withHash(0), 1));
+  }
+
+  private static void assertContradicts(LoggedState fork, ChangeCursor seen) {
+    GroupChanges changes = Objects.requireNonNull(fork.machine.changesAfter(0, seen, 1));
+    assertTrue(changes.to().contradicts(seen));
+    assertEquals(List.of(), changes.records());
+  }
+
+  @Test
+  void theHashShowsALostLeaseBeforeAndAfterItsEntryIsUsedAgain() {
+    LoggedState fork = new LoggedState();
+    List.of(primary, fork).forEach(state -> state.apply(put("a", 0)));
+    primary.apply(new Command.GrantLease(7, 100));
+    primary.apply(put("b", 0));
+    ChangeCursor seen = read(read(START, 1).to(), 1).to(); // within a backlog
+    assertContradicts(fork, seen);
+
+    List.of(new Command.GrantLease(8, 100), put("b", 0)).forEach(fork::apply);
+    assertContradicts(fork, seen);
+  }
+
+  @Test
+  void theHashShowsAForkWhoseHistoryIsCompacted() {
+    primary.apply(put("lost", 0));
+    ChangeCursor seen = read(START, 1).to();
+    LoggedState fork = new LoggedState();
+    for (LoggedState state : List.of(primary, fork)) {
+      LongStream.range(0, 100).forEach(_ -> state.apply(put("a", 0)));
+      state.apply(new Command.Compact(100));
+      LongStream.range(0, 11_000).forEach(_ -> state.apply(delete("none"))); // 11 s pass
+    }
+
+    assertNull(primary.machine.changesAfter(0, seen, 1));
+    assertContradicts(fork, seen);
+  }
+
+  @Test
+  void onlyTheLatestHashesAreKept() {
+    primary.apply(put("a", 0));
+    ChangeCursor first = read(START, 1).to();
+    LongStream.range(0, 1_000).forEach(_ -> primary.apply(put("a", 0)));
+    assertEquals(first.hash(), primary.machine.withTimeAndHash(first).hash());
+
+    LongStream.range(0, 2_000).forEach(_ -> primary.apply(put("a", 0)));
+    assertEquals(0, primary.machine.withTimeAndHash(first).hash());
   }
 
   @Test

@@ -9,10 +9,12 @@ import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.TransferredKey;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,7 +128,7 @@ public final class ChangeLogCodec implements ChangeCodec {
     return 12
         + (8 + CURSOR_BYTES) * position.cursors().size()
         + 9 * position.moving().size()
-        + 24 * position.unresolved().size();
+        + 24 * partsAndHashes(position).size();
   }
 
   static int size(ChangeRecord record) {
@@ -162,10 +164,27 @@ public final class ChangeLogCodec implements ChangeCodec {
     out.putInt(position.cursors().size());
     position.cursors().forEach((group, cursor) -> put(cursor, out.putLong(group)));
     put(position.moving(), ShardCodec::encode, out);
-    out.putInt(position.unresolved().size());
+    List<ChangePosition.Part> parts = partsAndHashes(position);
+    out.putInt(parts.size());
+    parts.forEach(part -> AuthStateCodec.put(part.transaction(), out.putLong(part.group())));
+  }
+
+  /**
+   * Writes each hash as a part of a negative group, which earlier versions pass on unread. They
+   * move the cursor meanwhile, so a hash names its entry.
+   */
+  private static List<ChangePosition.Part> partsAndHashes(ChangePosition position) {
+    List<ChangePosition.Part> parts = new ArrayList<>(position.unresolved());
     position
-        .unresolved()
-        .forEach(part -> AuthStateCodec.put(part.transaction(), out.putLong(part.group())));
+        .cursors()
+        .forEach(
+            (group, cursor) -> {
+              if (cursor.hash() != 0) {
+                parts.add(
+                    new ChangePosition.Part(~group, new UUID(cursor.lastEntry(), cursor.hash())));
+              }
+            });
+    return parts;
   }
 
   private static void put(ChangeCursor cursor, ByteBuffer out) {
@@ -230,10 +249,19 @@ public final class ChangeLogCodec implements ChangeCodec {
     Map<Long, ChangeCursor> cursors = new HashMap<>();
     ShardCodec.list(in, _ -> Map.entry(in.getLong(), cursor(in)))
         .forEach(group -> cursors.put(group.getKey(), group.getValue()));
-    return new ChangePosition(
-        cursors,
-        ShardCodec.list(in, ShardCodec::transfer),
-        ShardCodec.list(in, _ -> new ChangePosition.Part(in.getLong(), AuthStateCodec.id(in))));
+    List<RangeTransfer> moving = ShardCodec.list(in, ShardCodec::transfer);
+    List<ChangePosition.Part> unresolved = new ArrayList<>();
+    for (ChangePosition.Part part :
+        ShardCodec.list(in, _ -> new ChangePosition.Part(in.getLong(), AuthStateCodec.id(in)))) {
+      ChangeCursor hashed = cursors.get(~part.group());
+      if (part.group() >= 0) {
+        unresolved.add(part);
+      } else if (hashed != null
+          && hashed.lastEntry() == part.transaction().getMostSignificantBits()) {
+        cursors.put(~part.group(), hashed.withHash(part.transaction().getLeastSignificantBits()));
+      }
+    }
+    return new ChangePosition(cursors, moving, unresolved);
   }
 
   private static ChangeCursor cursor(ByteBuffer in) {

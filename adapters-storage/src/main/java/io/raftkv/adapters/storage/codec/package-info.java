@@ -155,7 +155,8 @@
  *             (revision - createRevision):n  (revision - modRevision):n  deadlineMillis:n leaseId:n
  * n        := a ZigZag varint     d := n, the difference to the previous record, or to 0
  * position := count:u32 (group:u64 cursor)*  count:u32 (shard:u64 back:u8)*
- *             count:u32 (group:u64 transaction:u128)*     on its own, after format:u8 (1)
+ *             count:u32 (group:u64 transaction:u128 | hash)*     on its own, after format:u8 (1)
+ * hash     := (-1 - group):i64  entry:i64  stateHash:u64 (void unless it is the cursor's last entry)
  * cursor   := revision:u64  revisionMillis:i64  index:u64  ordinal:u32
  * record   := group:u64  cursor  atMillis:i64  (0 | 1 author:u128)  count:u32
  *             (kind:u8 (0 put, 1 conditional put, 2 ttl, 3 delete, 4 expire) keyState)*

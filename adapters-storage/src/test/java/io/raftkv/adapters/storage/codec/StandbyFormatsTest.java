@@ -218,6 +218,26 @@ final class StandbyFormatsTest {
   }
 
   @Test
+  void aHashIsAPartOfANegativeGroupAndCountsOnlyAtItsEntry() throws Exception {
+    ChangeLogCodec codec = new ChangeLogCodec();
+    ChangePosition hashed = POSITION.withCursors((group, at) -> at.withHash(group == 0 ? 99 : 0));
+    List<ChangePosition.Part> parts =
+        List.of(new ChangePosition.Part(3, ID), new ChangePosition.Part(-1, new UUID(7, 99)));
+    ChangePosition asEarlierVersionsSeeIt =
+        new ChangePosition(POSITION.cursors(), POSITION.moving(), parts);
+    ByteBuffer bytes = ByteBuffer.wrap(codec.encode(asEarlierVersionsSeeIt));
+    assertEquals(bytes, ByteBuffer.wrap(codec.encode(hashed)));
+    assertEquals(hashed, codec.decodePosition(bytes));
+
+    Map<Long, ChangeCursor> later = Map.of(0L, ChangeCursor.afterEntry(9, 8));
+    assertEquals(
+        ChangePosition.of(later),
+        codec.decodePosition(
+            ByteBuffer.wrap(
+                codec.encode(new ChangePosition(later, List.of(), parts.subList(1, 2))))));
+  }
+
+  @Test
   void aRestoredStandbyIsAPrimary() throws Exception {
     load(AppliedState::asRestored);
     assertNull(state.role().state());

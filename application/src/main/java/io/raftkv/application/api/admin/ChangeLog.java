@@ -13,7 +13,8 @@ public interface ChangeLog {
   sealed interface Reply {
     /**
      * The next records. The batch may begin before the position, and then has records that the
-     * reader must skip.
+     * reader must skip. If the store has had another state at the position, the batch has no
+     * records, and its end {@linkplain ChangePosition#contradicts contradicts} the position.
      */
     record Read(ChangeBatch batch) implements Reply {}
 

@@ -114,7 +114,7 @@ public final class MergedChangeLog implements ChangeLog {
     ChangeMerge merge = new ChangeMerge(after);
     Map<Long, ChangeCursor> unread = new TreeMap<>(after.cursors());
     for (int round = 0; round < rounds; round++) {
-      Reply failure = readRound(unread, Math.max(1, bytesMax), merge);
+      Reply failure = readRound(storeId, after, unread, Math.max(1, bytesMax), merge);
       if (failure != null) {
         return failure;
       }
@@ -130,7 +130,11 @@ public final class MergedChangeLog implements ChangeLog {
    * responded.
    */
   private @Nullable Reply readRound(
-      Map<Long, ChangeCursor> unread, long bytesMax, ChangeMerge merge) {
+      long storeId,
+      ChangePosition after,
+      Map<Long, ChangeCursor> unread,
+      long bytesMax,
+      ChangeMerge merge) {
     Map<Long, CompletableFuture<ShardResponse.Changed>> asked = new TreeMap<>();
     unread.forEach(
         (group, cursor) ->
@@ -139,6 +143,7 @@ public final class MergedChangeLog implements ChangeLog {
                 ShardLocator.byId(group, groups)
                     .readChanges(new ShardRequest.ReadChanges(cursor, bytesMax))));
 
+    Reply gap = null; // a later group may still prove that the position is of another history
     for (Map.Entry<Long, CompletableFuture<ShardResponse.Changed>> one : asked.entrySet()) {
       long group = one.getKey();
       ShardResponse.Changed response = one.getValue().join();
@@ -150,19 +155,28 @@ public final class MergedChangeLog implements ChangeLog {
       }
       ChangeCursor cursor = Objects.requireNonNull(unread.remove(group));
       GroupChanges changes =
-          response.changes() != null
+          response.changes() != null || gap != null
               ? response.changes()
               : readElsewhere(
                   new ShardRequest(group, new ShardRequest.ReadChanges(cursor, bytesMax)));
       if (changes == null) {
-        return new Reply.Gap("the history of " + name + " no longer has all changes");
+        gap =
+            gap != null
+                ? gap
+                : new Reply.Gap("the history of " + name + " no longer has all changes");
+        continue;
+      }
+      if (changes.to().contradicts(cursor)) {
+        ChangePosition own = after.withCursors((id, asIs) -> id == group ? changes.to() : asIs);
+        return new Reply.Read(
+            new ChangeBatch(storeId, after, own, 0, ChangeBatch.End.PARTIAL, List.of()));
       }
       merge.add(group, changes);
       if (changes.end() != ChangeBatch.End.PARTIAL) {
         unread.put(group, changes.to());
       }
     }
-    return null;
+    return gap;
   }
 
   /**

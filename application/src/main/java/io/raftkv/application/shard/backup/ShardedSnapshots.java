@@ -8,6 +8,7 @@ import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.backup.StateExport;
 import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.snapshot.MergedState;
 import io.raftkv.domain.standby.StandbyState;
@@ -83,8 +84,26 @@ public final class ShardedSnapshots implements Snapshots {
                 discard(opened);
                 return COPYING;
               }
-              return reply;
+              return reply instanceof BackupReply.Opened opened
+                  ? withTimesAndHashes(opened)
+                  : reply;
             });
+  }
+
+  /** Lets readers tell whether the changes that they apply to a backup are of its history. */
+  private BackupReply withTimesAndHashes(BackupReply.Opened opened) {
+    ChangePosition position = opened.position();
+    return position == null
+        ? opened
+        : new BackupReply.Opened(
+            opened.snapshot(),
+            opened.contents(),
+            opened.doubt(),
+            position.withCursors(
+                (id, cursor) -> {
+                  Group group = id == 0 ? groups.first() : groups.of(id);
+                  return group == null ? cursor : group.stateMachine().withTimeAndHash(cursor);
+                }));
   }
 
   private CompletableFuture<BackupReply> open(Executor files) {

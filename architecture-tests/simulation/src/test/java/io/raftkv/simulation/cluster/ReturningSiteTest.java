@@ -11,7 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
+import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Standby;
+import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
@@ -223,6 +225,59 @@ class ReturningSiteTest {
           sites.rest();
           var _ = submit(fork, put("later", 0));
           assertKeepsItsWrites(fork);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStandbyKeepsItsWritesIfOnlyTheHashShowsTheRollback(boolean hasShards) {
+    play(
+        () -> {
+          if (hasShards) {
+            sites.split();
+          }
+          SimulatedCluster fork = rolledBack(0);
+          for (int i = 0; i < 150; i++) {
+            var _ = submit(fork, put("other", 0));
+            var _ = submit(fork, new Command.Delete(Key.of("other"), Precondition.NONE));
+          }
+          sites.rest();
+          var _ = submit(fork, new Command.Compact(300));
+          assertKeepsItsWrites(fork);
+        });
+  }
+
+  @Test
+  void aStandbyKeepsItsWritesIfItsRestartedPrimaryHasTheSameRevision() {
+    play(
+        () -> {
+          SimulatedCluster fork = rolledBack(0);
+          LongStream.range(1, sites.east.first().view().revision())
+              .forEach(_ -> submit(fork, put("other", 0)));
+          var _ = submit(fork, new Command.Delete(Key.of("other"), Precondition.NONE));
+          LongStream.rangeClosed(1, 100)
+              .forEach(id -> submit(fork, new Command.GrantLease(id, 3_600_000)));
+          settle();
+          fork.servers()
+              .forEach(server -> server.run(_ -> server.snapshots().take().join()).join());
+          fork.nodes().forEach(Node::crash);
+          fork.nodes().forEach(Node::start);
+          settle();
+          assertKeepsItsWrites(fork);
+        });
+  }
+
+  @Test
+  void aBackupHasTheTimeAndTheHashOfItsPlace() {
+    play(
+        () -> {
+          Server server = sites.east.servers().getFirst();
+          BackupReply reply =
+              server.run(_ -> server.snapshots().backup(server.process()::start).join()).join();
+          ChangeCursor place =
+              Objects.requireNonNull(((BackupReply.Opened) reply).position()).first();
+          assertEquals(sites.east.first().view().hash().shortForm(), place.hash());
+          assertTrue(place.revisionMillis() > 0);
         });
   }
 

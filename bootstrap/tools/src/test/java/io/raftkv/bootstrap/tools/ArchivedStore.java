@@ -23,6 +23,7 @@ import io.raftkv.application.port.backup.BackupFormat;
 import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.port.backup.StateExport;
 import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
@@ -209,7 +210,15 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
     try (StateImage image = machine.image()) {
       Snapshot written = export.write(image);
       return CompletableFuture.completedFuture(
-          new BackupReply.Opened(written, written.contents().open(), null));
+          new BackupReply.Opened(
+              written,
+              written.contents().open(),
+              null,
+              ChangePosition.of(
+                  Map.of(
+                      0L,
+                      machine.withTimeAndHash(
+                          ChangeCursor.afterEntry(written.revision(), written.index()))))));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

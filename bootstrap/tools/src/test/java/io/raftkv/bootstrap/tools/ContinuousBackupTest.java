@@ -40,6 +40,8 @@ import io.raftkv.testkit.backup.MemoryBackupStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -535,6 +537,25 @@ final class ContinuousBackupTest {
     assertEquals(1, store.backupsTaken);
   }
 
+  /** The kept file stands for the buckets of users, and never changes. */
+  @Test
+  void aKeptPositionHasItsSizeAndItsHash() throws IOException {
+    String name = nameWith("position");
+    Path kept = Path.of("src/test/resources/continuous/with-size-and-hash.position");
+    place.write(name, out -> Files.copy(kept, out));
+    assertEquals(store.machine.view().hash().shortForm(), source.base(0).position().first().hash());
+
+    String backup = nameWith("rkv");
+    byte[] bytes = Files.readAllBytes(kept);
+    int size = Math.toIntExact(ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES));
+    store.failsBackups = true;
+    for (int lost : List.of(0, 1)) {
+      place.write(backup, out -> out.write(new byte[size - lost]));
+      store.pass(30);
+      assertEquals(lost == 0, store.archiver.progress().failure() == null);
+    }
+  }
+
   /** Returns the last state of each branch that the refusal of a restore offers. */
   private Set<StateDigest> branches() throws Exception {
     String refusal = String.valueOf(assertThrows(IOException.class, this::points).getMessage());
@@ -574,6 +595,56 @@ final class ContinuousBackupTest {
     assertFails("two histories", () -> source.base(0));
     assertFails("two histories", () -> read(followed));
     assertEquals(Set.of(store.machine.view().hash(), rolledBack.machine.view().hash()), branches());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aRollbackThatLosesOnlyARoleKeepsBothHistories(int leasesAtStart) throws Exception {
+    putAndStore();
+    ArchivedStore rolledBack = store.copy(folder);
+    store.apply(new Command.ChangeAccess(new AccessChange.AddRole(new NamedRole("r", List.of()))));
+    store.pass(2);
+    rolledBack.now = store.now;
+    for (int i = 1; i <= leasesAtStart; i++) {
+      rolledBack.apply(new Command.GrantLease(i, 5_000));
+    }
+    rolledBack.pass(10);
+    rolledBack.put("other", "v");
+    rolledBack.pass(2);
+
+    assertReportsFork(rolledBack);
+    assertEquals(Set.of(store.machine.view().hash(), rolledBack.machine.view().hash()), branches());
+  }
+
+  @Test
+  void aRollbackIsNotedAfterItsHistoryIsCompacted() throws Exception {
+    ArchivedStore rolledBack = store.copy(folder);
+    putAndStore();
+    rolledBack.now = store.now;
+    for (int i = 0; i < 3; i++) {
+      rolledBack.put("other", "v");
+    }
+    rolledBack.now += 60_000;
+    rolledBack.apply(new Command.Compact(3));
+    rolledBack.pass(10);
+
+    assertReportsFork(rolledBack);
+    assertEquals(Set.of(store.machine.view().hash(), rolledBack.machine.view().hash()), branches());
+  }
+
+  @Test
+  void theBackupOfACopyIsNoBaseForTheChangesOfItsOriginal() throws Exception {
+    ArchivedStore copy = store.copy(folder);
+    putAndStore();
+    copy.now = store.now;
+    copy.put("other", "v");
+    var _ = copy.takeNow(); // the copy stores no changes
+    putAndStore();
+    assertFails("two histories", () -> hash(points().toLatest()));
+
+    store.pass(30);
+    assertReportsFork(store);
+    assertEquals(Set.of(store.machine.view().hash()), branches());
   }
 
   @Test
