@@ -49,7 +49,9 @@ final class RollbackCheck extends CheckingSink {
           new RollbackCheck(
               own, state.hasOwnRevisions(revision) || base.position().hasShards() ? 0 : revision);
       base.load(keys);
-      return keys.isForked;
+      // A key that the backup lacks was deleted only if the backup has a later revision.
+      return keys.isForked
+          || (keys.commonRevision == base.position().revision() && keys.keys() < own.view().keys());
     }
   }
 
