@@ -186,6 +186,11 @@ final class ChangeJournal {
     floor = ChangeCursor.afterEntry(revisionAfter, index);
   }
 
+  /** Returns whether the journal begins before the group's first revision. */
+  boolean hasAllRevisions() {
+    return floor.revision() == 0;
+  }
+
   /**
    * Returns the place before the group has acquired its first keys; null if the journal lacks that.
    */

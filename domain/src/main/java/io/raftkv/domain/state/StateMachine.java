@@ -264,7 +264,10 @@ public final class StateMachine {
     ChangeCursor from =
         place.equals(ChangeCursor.NEW_GROUP) ? keys.journal().beginningOfGroup() : place;
     if (from == null) {
-      boolean awaitsKeys = ownership.isUndivided() || ownership.ownedRanges().isEmpty();
+      // A shard that has given its keys back has none either, and only the journal shows that.
+      boolean awaitsKeys =
+          (ownership.isUndivided() || ownership.ownedRanges().isEmpty())
+              && keys.journal().hasAllRevisions();
       return awaitsKeys ? new GroupChanges(List.of(), place, end, List.of()) : null;
     }
     return keys.journal()

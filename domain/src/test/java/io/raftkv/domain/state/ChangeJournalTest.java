@@ -22,7 +22,9 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
 import java.util.List;
@@ -188,6 +190,21 @@ final class ChangeJournalTest {
 
     LongStream.range(0, 2_000).forEach(_ -> primary.apply(put("a", 0)));
     assertEquals(0, primary.machine.withTimeAndHash(first).hash());
+  }
+
+  @Test
+  void aShardThatHasGivenItsKeysBackDoesNotPassForOneThatAwaitsThem() {
+    primary.apply(new ShardCommand.Ingest(1, List.of(), List.of(), 5));
+    assertEquals(ChangeCursor.NEW_GROUP, read(ChangeCursor.NEW_GROUP, 1).to());
+    primary.apply(new ShardCommand.Acquire(1, new RangeTransfer(3, false), KeyRange.ALL, 5));
+    primary.apply(new ShardCommand.Release(2, new RangeTransfer(3, true), KeyRange.ALL));
+    assertEquals(2, read(ChangeCursor.NEW_GROUP, 1 << 20).records().size());
+
+    StateMachine restarted = new LoggedState().machine;
+    StateLoader loader = restarted.loader();
+    primary.machine.ownership().entries().forEach(loader::add);
+    restarted.install(loader, primary.machine.view());
+    assertNull(restarted.changesAfter(3, ChangeCursor.NEW_GROUP, 1));
   }
 
   @Test
