@@ -35,8 +35,16 @@ public final class AdmissionControl {
   private final AccessControl access;
   private final Scheduler scheduler;
   private final RateLimiter limiter;
+  private final SecurityGate gate;
 
+  /** Creates the admission control of a node without peers. */
   public AdmissionControl(AccessControl access, RateLimiter limiter, Scheduler scheduler) {
+    this(access, limiter, scheduler, SecurityGate.OPEN);
+  }
+
+  public AdmissionControl(
+      AccessControl access, RateLimiter limiter, Scheduler scheduler, SecurityGate gate) {
+    this.gate = gate;
     this.access = access;
     this.scheduler = scheduler;
     this.limiter = limiter;
@@ -44,7 +52,7 @@ public final class AdmissionControl {
 
   /** Returns the same admission control without the rate limit, for monitoring. */
   public AdmissionControl unlimited() {
-    return new AdmissionControl(access, RateLimiter.NONE, scheduler);
+    return new AdmissionControl(access, RateLimiter.NONE, scheduler, gate);
   }
 
   /** Returns whether the node serves requests about users, tokens and API keys now. */
@@ -168,6 +176,20 @@ public final class AdmissionControl {
   }
 
   private Admission decide(Caller caller, Action action, String name, boolean authorizes) {
+    if (isGated(action) && gate.isPending()) {
+      return new Admission.Later(
+          gate.whenKnown()
+              .thenApply(
+                  why ->
+                      why == null
+                          ? new AuthReply.Admitted(caller)
+                          : new AuthReply.Unavailable(why)),
+          resolved -> decide(resolved, caller.origin(), action, name, authorizes));
+    }
+    Problem missing = missingSetting(action);
+    if (missing != null) {
+      return new Admission.Refused(missing);
+    }
     // Busy clients must not hold up a standby. Callers who may not read changes are counted.
     boolean isStandby =
         action == Action.READ_CHANGES
@@ -178,6 +200,15 @@ public final class AdmissionControl {
     }
     Admission.Granted granted = new Admission.Granted(this, caller, action, name, authorizes);
     return authorizes ? authorize(granted) : granted;
+  }
+
+  /** Returns false for status and metrics, which show operators what is wrong with a node. */
+  private static boolean isGated(Action action) {
+    return action != Action.READ_STATUS && action != Action.READ_METRICS;
+  }
+
+  private @Nullable Problem missingSetting(Action action) {
+    return isGated(action) ? gate.problem() : null;
   }
 
   private Admission rejected(String reason, Origin origin) {
@@ -196,7 +227,10 @@ public final class AdmissionControl {
 
   /** Checks the caller of a complete request: see {@link Admission.Granted#confirm}. */
   Admission confirm(Admission.Granted before) {
-    return confirmed(before, access.confirm(before.caller(), before.action()));
+    Problem missing = missingSetting(before.action());
+    return missing == null
+        ? confirmed(before, access.confirm(before.caller(), before.action()))
+        : new Admission.Refused(missing);
   }
 
   private Admission confirmed(Admission.Granted before, AuthReply reply) {

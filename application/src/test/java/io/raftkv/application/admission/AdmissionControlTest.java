@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class AdmissionControlTest {
@@ -211,5 +212,36 @@ final class AdmissionControlTest {
     AdmissionControl unlimited = new AdmissionControl(access, RateLimiter.NONE, RealTime.SCHEDULER);
     assertNull(unlimited.count(ORIGIN));
     assertSteps();
+  }
+
+  @Test
+  void aRequestWaitsForTheSettingsOfTheMembersAndIsRefusedIfOneIsMissing() {
+    Problem missing = new Problem(Problem.Kind.UNAVAILABLE, "setting_missing", "");
+    CompletableFuture<@Nullable Refusal> known = new CompletableFuture<>();
+    SecurityGate gate =
+        new SecurityGate() {
+          @Override
+          public boolean isPending() {
+            return !known.isDone();
+          }
+
+          @Override
+          public CompletableFuture<@Nullable Refusal> whenKnown() {
+            return known;
+          }
+
+          @Override
+          public @Nullable Problem problem() {
+            return known.isDone() ? missing : null;
+          }
+        };
+    AdmissionControl gated =
+        new AdmissionControl(access, RateLimiter.NONE, RealTime.SCHEDULER, gate).unlimited();
+    Admission.Later waiting =
+        assertInstanceOf(Admission.Later.class, gated.admit(Credentials.NONE, ORIGIN, ACTION, ""));
+    known.complete(null);
+    assertEquals(new Admission.Refused(missing), waiting.next().apply(waiting.reply().join()));
+    assertInstanceOf(
+        Admission.Granted.class, gated.admit(Credentials.NONE, ORIGIN, Action.READ_STATUS, ""));
   }
 }

@@ -7,8 +7,6 @@ import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.join.JoinTargets.Target;
 import io.raftkv.bootstrap.tls.HostContext;
 import io.raftkv.bootstrap.tls.NodeTls;
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocket;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +40,6 @@ public final class JoinClient {
   private final JoinTargets targets;
   private final String body;
   private final String token;
-  private final boolean omitsMutualTls;
   private final Map<URI, String> lastFailures = new ConcurrentHashMap<>();
   private CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
 
@@ -68,7 +64,6 @@ public final class JoinClient {
             + configuration.value(Settings.RAFT_ADDR)
             + (configuration.value(MemberSettings.LEARNER) ? "\",\"learner\":true}" : "\"}");
     this.token = configuration.value(Settings.CLUSTER_TOKEN);
-    this.omitsMutualTls = tls.isPresent() && !configuration.isSet(Settings.TLS_CLIENTS);
   }
 
   public static JoinClient of(
@@ -86,44 +81,9 @@ public final class JoinClient {
    */
   public CompletableFuture<?> send() {
     if (pending.isDone() && waiting.getAsBoolean()) {
-      pending = CompletableFuture.supplyAsync(targets::next).thenComposeAsync(this::joinThrough);
+      pending = CompletableFuture.supplyAsync(targets::next).thenComposeAsync(this::sendTo);
     }
     return pending;
-  }
-
-  /** Joins, unless this node would admit clients that the member refuses for their certificates. */
-  private CompletableFuture<Void> joinThrough(Target target) {
-    if (!omitsMutualTls || !"https".equals(target.uri().getScheme())) {
-      return sendTo(target);
-    }
-    URI uri = target.uri();
-    try {
-      if (!requestsCertificate(uri)) {
-        return sendTo(target);
-      }
-      failed(
-          uri,
-          "that member requires client certificates; give this node tls.enable_mtls, as true or false");
-    } catch (IOException e) {
-      failed(uri, "no answer: " + e);
-    }
-    return CompletableFuture.completedFuture(null);
-  }
-
-  /**
-   * Makes a handshake, and sends nothing. Its context is new, since a resumed session has no such
-   * request.
-   */
-  private boolean requestsCertificate(URI uri) throws IOException {
-    try (SSLSocket socket =
-        (SSLSocket) tls.orElseThrow().trustAllContext().getSocketFactory().createSocket()) {
-      int millis = (int) CONNECT.toMillis();
-      socket.connect(
-          new InetSocketAddress(uri.getHost(), uri.getPort() < 0 ? 443 : uri.getPort()), millis);
-      socket.setSoTimeout(millis);
-      socket.startHandshake();
-      return socket.getSession().getLocalCertificates() != null;
-    }
   }
 
   private CompletableFuture<Void> sendTo(Target target) {

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.node;
 
+import dagger.Lazy;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.etcd.EtcdEndpoint;
@@ -39,9 +40,10 @@ final class Endpoints {
   /** The largest number of long gRPC scans at a time. */
   private static final int SCANS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
-  private final Optional<HttpOptions> httpOptions;
-  private final Optional<GrpcOptions> grpcOptions;
-  private final Optional<EtcdOptions> etcdOptions;
+  // The addresses are known only once the SecurityGuard has read the data folder.
+  private final Lazy<Optional<HttpOptions>> httpOptions;
+  private final Lazy<Optional<GrpcOptions>> grpcOptions;
+  private final Lazy<Optional<EtcdOptions>> etcdOptions;
   private final UseCases useCases;
   private final PrometheusMeterRegistry prometheus;
   private final EtcdMeters etcdMeters;
@@ -57,9 +59,9 @@ final class Endpoints {
 
   @Inject
   Endpoints(
-      Optional<HttpOptions> httpOptions,
-      Optional<GrpcOptions> grpcOptions,
-      Optional<EtcdOptions> etcdOptions,
+      Lazy<Optional<HttpOptions>> httpOptions,
+      Lazy<Optional<GrpcOptions>> grpcOptions,
+      Lazy<Optional<EtcdOptions>> etcdOptions,
       UseCases useCases,
       NodeState status,
       PrometheusMeterRegistry prometheus,
@@ -84,10 +86,10 @@ final class Endpoints {
    */
   @Nullable String open() {
     try {
-      if (httpOptions.isPresent()) {
+      if (httpOptions.get().isPresent()) {
         http =
             HttpEndpoint.start(
-                httpOptions.get(), useCases, prometheus::scrape, new HttpMeters(prometheus));
+                httpOptions.get().get(), useCases, prometheus::scrape, new HttpMeters(prometheus));
         status.listening(http.address().getPort());
         connections.add("http", http.connections());
       }
@@ -95,8 +97,10 @@ final class Endpoints {
       return StartupErrors.listening(e, "choose another --server.http-addr");
     }
     try {
-      if (grpcOptions.isPresent()) {
-        grpc = GrpcEndpoint.start(grpcOptions.get(), useCases, new GrpcMeters(prometheus), scans);
+      if (grpcOptions.get().isPresent()) {
+        grpc =
+            GrpcEndpoint.start(
+                grpcOptions.get().get(), useCases, new GrpcMeters(prometheus), scans);
         status.listeningForGrpc(grpc.address().getPort());
         connections.add("grpc", grpc.connections());
       }
@@ -105,10 +109,10 @@ final class Endpoints {
           e, "choose another --server.grpc-addr, or disable gRPC by --server.enable-grpc=false");
     }
     try {
-      if (etcdOptions.isPresent()) {
+      if (etcdOptions.get().isPresent()) {
         etcd =
             EtcdEndpoint.start(
-                etcdOptions.get(),
+                etcdOptions.get().get(),
                 useCases,
                 etcdMeters.calls(new GrpcMeters(prometheus)),
                 etcdMeters::scrape,

@@ -42,6 +42,7 @@ import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
+import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
@@ -425,7 +426,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                                   own.peerKeys(),
                                   own.peerTrust(),
                                   TransitionSettings.allowsPlain(configuration)))
-                      .orElse(null)),
+                      .orElse(null),
+                  SecuritySettings.mandatory(configuration)),
               condition::latest);
       connections.add("peer", known.peers());
       network = known;

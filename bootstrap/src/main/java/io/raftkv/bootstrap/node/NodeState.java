@@ -12,6 +12,7 @@ import io.raftkv.application.health.Readiness;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.port.log.Replication;
+import io.raftkv.application.problem.Problem;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.shard.routing.ShardedStatistics;
 import io.raftkv.application.store.ReplicatedStore;
@@ -39,6 +40,8 @@ public final class NodeState implements NodeStatusProvider {
   private final Readiness readiness;
   private final ConnectionMonitor connections;
   private final LatestCondition condition;
+  private final SecurityGuard security;
+  private final MemberSecurity members;
   private volatile @Nullable String address;
   private volatile @Nullable String grpcAddress;
   private volatile @Nullable String etcdAddress;
@@ -53,7 +56,9 @@ public final class NodeState implements NodeStatusProvider {
       ReadGate readGate,
       Readiness readiness,
       ConnectionMonitor connections,
-      LatestCondition condition) {
+      LatestCondition condition,
+      SecurityGuard security,
+      MemberSecurity members) {
     this.configuration = configuration;
     this.store = store;
     this.shards = shards;
@@ -63,25 +68,27 @@ public final class NodeState implements NodeStatusProvider {
     this.readiness = readiness;
     this.connections = connections;
     this.condition = condition;
+    this.security = security;
+    this.members = members;
   }
 
   /** Notes the port on which clients reach the node by HTTP. */
   void listening(int port) {
-    String reached = new HostPort(hosts.http(), port).toString();
+    String reached = security.narrow(new HostPort(hosts.http(), port)).toString();
     address = reached;
     replication.servesClientsAt(reached, "");
   }
 
   /** Notes the port on which clients reach the node by gRPC. Call {@link #listening} first. */
   void listeningForGrpc(int port) {
-    String reached = new HostPort(hosts.grpc(), port).toString();
+    String reached = security.narrow(new HostPort(hosts.grpc(), port)).toString();
     grpcAddress = reached;
     replication.servesClientsAt(Objects.requireNonNullElse(address, ""), reached);
   }
 
   /** Notes the port on which clients of etcd reach the node. */
   void listeningForEtcd(int port) {
-    String reached = new HostPort(hosts.etcd(), port).toString();
+    String reached = security.narrow(new HostPort(hosts.etcd(), port)).toString();
     etcdAddress = reached;
     replication.servesClientsAt(
         EtcdEndpoint.advertisement(
@@ -107,8 +114,21 @@ public final class NodeState implements NodeStatusProvider {
         leadership.role(),
         leadership.leaderHttpAddress(),
         grpcAddress,
-        readiness.notReady(leadership),
+        notReady(leadership),
         readiness.fatalCondition());
+  }
+
+  private NodeStatus.@Nullable NotReady notReady(Leadership leadership) {
+    NodeStatus.NotReady other = readiness.notReady(leadership);
+    if (other != null) {
+      return other;
+    }
+    if (members.isPending()) {
+      return new NodeStatus.NotReady(
+          "recovering", "the node is learning the security settings of the others; wait");
+    }
+    Problem missing = members.problem();
+    return missing == null ? null : new NodeStatus.NotReady(missing.code(), missing.message());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.node;
 import io.raftkv.adapters.storage.offline.SecurityFile;
 import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.problem.IoReason;
@@ -16,8 +17,9 @@ import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The check that a missing setting does not open the store. A file in the data folder names the
  * security settings of the last run. A new or restored folder has had no run, so its users show
- * whether the store has access control. Thread-safe.
+ * whether the store has access control, and {@link MemberSecurity} asks the other members.
+ * Thread-safe.
  */
 @Singleton
 public final class SecurityGuard {
@@ -35,18 +38,24 @@ public final class SecurityGuard {
   /** The line of a folder that has neither had {@code auth.enabled}, nor held an open store. */
   private static final String UNDECIDED = "auth-undecided";
 
+  private static final List<String> NEW_FOLDER = List.of(UNDECIDED, MemberSecurity.PENDING);
+
   private final Configuration configuration;
   private final StateMachine state;
+  private final MemberSecurity members;
   private final Path folder;
   private volatile List<String> stored = List.of();
+  private volatile List<String> storedOfMembers = List.of();
   private volatile boolean isNew;
   private volatile boolean isMarked; // by this start
 
   private volatile boolean isUndecided;
   private volatile boolean isClosed;
+  private volatile boolean isLocalOnly;
 
   @Inject
-  SecurityGuard(Configuration configuration, StateMachine state) {
+  SecurityGuard(Configuration configuration, StateMachine state, MemberSecurity members) {
+    this.members = members;
     this.configuration = configuration;
     this.state = state;
     this.folder = configuration.value(Settings.DATA_DIR);
@@ -62,17 +71,32 @@ public final class SecurityGuard {
     isNew = FolderUsage.of(folder, configuration.raftFolder()).isNew();
     isUndecided =
         !configuration.isSet(Settings.AUTH_ENABLED) && (stored.contains(UNDECIDED) || isNew);
+    boolean isMember = configuration.value(Settings.RAFT_ENABLED);
+    if (isMember) {
+      members.resume(isNew && stored.isEmpty() ? NEW_FOLDER : stored);
+    }
     List<String> missing = SecuritySettings.missing(configuration, stored);
     if (missing.isEmpty()) {
       return null;
     }
-    if (configuration.value(Settings.RAFT_ENABLED)) {
+    if (isMember) {
       return "this node lacks security settings of its last run; set them again, or switch them off: "
           + String.join(", ", missing);
     }
-    // The settings of a standalone server are those of the whole store.
-    LOG.warn("this server now runs without security settings of its last run: {}", missing);
+    // Earlier versions switched a setting off in this way, so local clients keep working.
+    isLocalOnly = true;
+    LOG.warn(
+        "this server listens only on loopback, because it lacks security settings of an earlier run;"
+            + " set them again, or switch them off: {}",
+        String.join(", ", missing));
     return null;
+  }
+
+  /** Returns the address for clients, or its port on loopback if the server lacks a setting. */
+  public HostPort narrow(HostPort address) {
+    return isLocalOnly && !address.host().equals("::1")
+        ? new HostPort("127.0.0.1", address.port())
+        : address;
   }
 
   /** Returns whether callers need credentials, although {@code auth.enabled} is not set. */
@@ -99,24 +123,30 @@ public final class SecurityGuard {
   }
 
   /**
-   * Notes a store that is in use without an admin. This node then stays open while the others
-   * switch access control on. Call this method regularly, once the node has caught up.
+   * Stores what the node has learnt. Call this method regularly, once the node has caught up.
    *
    * @param isPrimaryClosed whether the primary of a standby may require credentials
    */
   void tick(BooleanSupplier isPrimaryClosed) {
-    if (!isUndecided) {
-      return;
-    }
-    boolean isUsed = state.view().revision() > 0 || !state.ownership().map().live().isEmpty();
-    boolean isOpen =
-        isStandby()
-            ? hasConfiguredAdmin(state.authState()) && !isPrimaryClosed.getAsBoolean()
-            : isUsed && !requiresCredentials();
-    if (isOpen) {
+    members.compare();
+    boolean serves = !members.isPending() && members.problem() == null;
+    if (isUndecided && serves && isOpen(isPrimaryClosed)) {
       isUndecided = false;
       save();
+    } else if (!members.lines().equals(storedOfMembers)) {
+      save();
     }
+  }
+
+  /**
+   * Returns whether the store is in use without an admin. This node then stays open while the
+   * others switch access control on.
+   */
+  private boolean isOpen(BooleanSupplier isPrimaryClosed) {
+    boolean isUsed = state.view().revision() > 0 || !state.ownership().map().live().isEmpty();
+    return isStandby()
+        ? hasConfiguredAdmin(state.authState()) && !isPrimaryClosed.getAsBoolean()
+        : isUsed && !requiresCredentials();
   }
 
   /**
@@ -124,8 +154,8 @@ public final class SecurityGuard {
    */
   void prepare() throws IOException {
     if (isNew && stored.isEmpty()) {
-      SecurityFile.write(folder, List.of(UNDECIDED));
-      stored = List.of(UNDECIDED);
+      SecurityFile.write(folder, NEW_FOLDER);
+      stored = NEW_FOLDER;
       isMarked = true;
     }
   }
@@ -139,10 +169,16 @@ public final class SecurityGuard {
 
   /** Stores the settings of this run. Call this method once the start can no longer be refused. */
   synchronized void save() {
-    List<String> lines = new ArrayList<>(SecuritySettings.inForce(configuration));
-    if (isUndecided) {
-      lines.add(UNDECIDED);
+    Set<String> names = new LinkedHashSet<>(SecuritySettings.inForce(configuration));
+    if (isLocalOnly) {
+      names.addAll(stored); // so that the next start misses them too
     }
+    if (isUndecided) {
+      names.add(UNDECIDED);
+    }
+    storedOfMembers = members.lines();
+    names.addAll(storedOfMembers);
+    List<String> lines = List.copyOf(names);
     if (lines.equals(stored)) {
       return;
     }

@@ -45,8 +45,10 @@ import io.raftkv.bootstrap.metrics.MeteredStore;
 import io.raftkv.bootstrap.metrics.MetricsRegistry;
 import io.raftkv.bootstrap.metrics.ResponseMeters;
 import io.raftkv.bootstrap.node.AdvertisedHosts;
+import io.raftkv.bootstrap.node.MemberSecurity;
 import io.raftkv.bootstrap.node.NodeState;
 import io.raftkv.bootstrap.node.NodeValues;
+import io.raftkv.bootstrap.node.SecurityGuard;
 import io.raftkv.bootstrap.tls.NodeCertificates;
 import io.raftkv.bootstrap.tls.NodeTls;
 import jakarta.inject.Singleton;
@@ -87,6 +89,7 @@ interface EndpointModule {
   static UseCases useCases(
       AccessControl access,
       RateLimiter limiter,
+      MemberSecurity members,
       Sessions sessions,
       Accounts accounts,
       Roles roles,
@@ -104,7 +107,7 @@ interface EndpointModule {
       Environment environment) {
     responseBudget.borrowFrom(() -> node.statistics().heap().unusedBytes());
     return new UseCases(
-        new AdmissionControl(access, limiter, environment.scheduler()),
+        new AdmissionControl(access, limiter, environment.scheduler(), members),
         sessions,
         accounts,
         roles,
@@ -154,11 +157,12 @@ interface EndpointModule {
       Configuration configuration,
       ConnectionBudget connections,
       EdgeOptions edge,
+      SecurityGuard security,
       Optional<NodeTls> tls) {
     if (!configuration.value(EtcdSettings.ENABLE_HTTP)) {
       return Optional.empty();
     }
-    HostPort address = configuration.value(Settings.HTTP_ADDR);
+    HostPort address = security.narrow(configuration.value(Settings.HTTP_ADDR));
     int maxRequestBytes = Math.toIntExact(configuration.value(Settings.MAX_REQUEST_SIZE));
     return Optional.of(
         new HttpOptions(
@@ -183,11 +187,14 @@ interface EndpointModule {
   /** Provides the options of gRPC; empty if gRPC is disabled. */
   @Provides
   static Optional<GrpcOptions> grpcOptions(
-      Configuration configuration, ConnectionBudget connections, Optional<NodeTls> tls) {
+      Configuration configuration,
+      ConnectionBudget connections,
+      SecurityGuard security,
+      Optional<NodeTls> tls) {
     if (!configuration.value(Settings.ENABLE_GRPC)) {
       return Optional.empty();
     }
-    HostPort address = configuration.value(Settings.GRPC_ADDR);
+    HostPort address = security.narrow(configuration.value(Settings.GRPC_ADDR));
     return Optional.of(
         new GrpcOptions(
             address.host(),
@@ -201,15 +208,18 @@ interface EndpointModule {
   /** Provides the options of the API for clients of etcd; empty if it is disabled. */
   @Provides
   static Optional<EtcdOptions> etcdOptions(
-      Configuration configuration, ConnectionBudget connections, Optional<NodeTls> tls) {
+      Configuration configuration,
+      ConnectionBudget connections,
+      SecurityGuard security,
+      Optional<NodeTls> tls) {
     if (!EtcdSettings.isEnabled(configuration)) {
       return Optional.empty();
     }
     ServerTls serverTls = serverTls(configuration, tls);
     return Optional.of(
         new EtcdOptions(
-            etcdPorts(EtcdSettings.clientUrls(configuration), serverTls),
-            etcdPorts(configuration.value(EtcdSettings.METRICS_URLS), serverTls),
+            etcdPorts(EtcdSettings.clientUrls(configuration), security, serverTls),
+            etcdPorts(configuration.value(EtcdSettings.METRICS_URLS), security, serverTls),
             connections.grpc(),
             Math.toIntExact(configuration.value(EtcdSettings.MAX_REQUEST_BYTES)),
             configuration.value(Settings.METRICS_ENABLED)
@@ -223,7 +233,12 @@ interface EndpointModule {
   }
 
   /** Returns a port for each address. An address that is given with both schemes serves both. */
-  private static List<EtcdOptions.Port> etcdPorts(List<ListenUrl> urls, @Nullable ServerTls tls) {
+  private static List<EtcdOptions.Port> etcdPorts(
+      List<ListenUrl> given, SecurityGuard security, @Nullable ServerTls tls) {
+    List<ListenUrl> urls =
+        given.stream()
+            .map(url -> new ListenUrl(url.hasTls(), security.narrow(url.address())))
+            .toList();
     return urls.stream()
         .map(ListenUrl::address)
         .distinct()

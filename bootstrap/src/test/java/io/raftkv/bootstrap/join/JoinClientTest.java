@@ -28,19 +28,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ServerSocketFactory;
-import javax.net.ssl.SSLServerSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node asks to join at several targets, of which only the last one lets it in. */
 final class JoinClientTest {
   private final List<ServerSocket> members = new ArrayList<>();
   private final List<String> answered = new CopyOnWriteArrayList<>();
   private volatile boolean joined;
-  private boolean requiresCertificates;
 
   @AfterEach
   void stop() throws IOException {
@@ -54,9 +50,6 @@ final class JoinClientTest {
       throws IOException {
     ServerSocket member = sockets.createServerSocket(0, 10, InetAddress.ofLiteral(address));
     members.add(member);
-    if (member instanceof SSLServerSocket secure) {
-      secure.setNeedClientAuth(requiresCertificates); // accept() copies it before it waits
-    }
     Thread.ofVirtual()
         .start(
             () -> {
@@ -76,9 +69,6 @@ final class JoinClientTest {
         new BufferedReader(
             new InputStreamReader(client.getInputStream(), StandardCharsets.US_ASCII));
     String request = in.readLine();
-    if (request == null) {
-      return; // only a handshake
-    }
     String header = in.readLine();
     while (header != null && !header.isEmpty()) {
       header = in.readLine();
@@ -130,26 +120,6 @@ final class JoinClientTest {
   /** The certificate names the host, and none of its addresses. */
   @Test
   void checksTheNameOfAHostWithSeveralAddresses(@TempDir Path folder) throws IOException {
-    joinByTls(folder, false, "--tls.enable-mtls=false");
-    assertTrue(joined);
-    assertEquals(1, answered.size());
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "false, --auth=false, true",
-    "true, --auth=false, false",
-    "true, --tls.enable-mtls, true"
-  })
-  void aNodeThatOmitsMutualTlsStaysOutOfAClusterWithIt(
-      boolean isMutual, String flag, boolean joins, @TempDir Path folder) throws IOException {
-    joinByTls(folder, isMutual, flag);
-
-    assertEquals(joins, joined);
-  }
-
-  private void joinByTls(Path folder, boolean isMutual, String flag) throws IOException {
-    requiresCertificates = isMutual;
     TestCa ca = TestCa.named("authority");
     TestIdentity own = ca.issue(CertificateSpec.node("n1").forHosts("localhost"));
     own.write(folder.resolve("cert.pem"), folder.resolve("key.pem"));
@@ -160,11 +130,12 @@ final class JoinClientTest {
         configured(
             "--raft.enabled",
             "--tls.enabled",
-            flag,
             "--tls.cert-file=" + folder.resolve("cert.pem"),
             "--tls.key-file=" + folder.resolve("key.pem"),
             "--tls.ca-file=" + folder.resolve("ca.pem"),
             "--raft.join-addr=https://localhost:" + accepts);
     join(configuration, Optional.of(NodeTls.of(configuration, InstantSource.system())));
+    assertTrue(joined);
+    assertEquals(1, answered.size());
   }
 }

@@ -5,9 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.problem.Problem;
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
@@ -16,9 +23,12 @@ import io.raftkv.domain.command.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,15 +36,34 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class SecurityGuardTest {
   private final ErasableGroup live = new ErasableGroup();
+  private final Cluster cluster = mock();
+  private final ReadGate readGate = mock();
+  private final Map<String, List<String>> reported = new HashMap<>();
+  private MemberSecurity members = mock(); // of the last start
   @TempDir private Path data;
 
+  @BeforeEach
+  void joinTwoOpenMembers() {
+    List<String> names = List.of("n1", "n2", "n3");
+    names.forEach(name -> reported.put(name, List.of()));
+    when(cluster.lastReported())
+        .thenReturn(
+            names.stream()
+                .map(name -> new Cluster.Member(name, "", true, "", null, null, 0, 0, 0, null))
+                .toList());
+    when(cluster.securitySettings()).thenReturn(reported);
+    when(readGate.hasCaughtUp()).thenReturn(true);
+  }
+
   private SecurityGuard guard(String flags) {
-    String[] all = ("--raft.enabled --auth.jwt-secret=s " + flags).strip().split(" ", -1);
+    String mode = flags.contains("--raft.enabled") ? "" : "--raft.enabled ";
+    String[] all = (mode + "--auth.jwt-secret=s " + flags).strip().split(" ", -1);
     ConfigOutcome outcome =
         ConfigSource.load(all, Map.of("RAFTKV_STORAGE__DATA_DIR", data.toString()), false, "1");
-    return new SecurityGuard(
-        assertInstanceOf(ConfigOutcome.Run.class, outcome).configuration(),
-        live.group.stateMachine());
+    Configuration configuration =
+        assertInstanceOf(ConfigOutcome.Run.class, outcome).configuration();
+    members = new MemberSecurity(configuration, cluster, readGate);
+    return new SecurityGuard(configuration, live.group.stateMachine(), members);
   }
 
   private SecurityGuard start(String flags) throws IOException {
@@ -124,5 +153,86 @@ final class SecurityGuardTest {
     guard.prepare();
     guard.refused();
     assertFalse(Files.exists(data.resolve("security-settings")));
+  }
+
+  /** Returns the first setting that the last start lacks, or null. */
+  private @Nullable String lacking() {
+    Problem problem = members.problem();
+    return problem == null ? null : problem.message().replaceAll(".*: | \\(.*", "");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "auth.enabled, '', auth.enabled",
+    "tls.enabled, --tls.peer-enabled=true, tls.enabled",
+    "tls.enable_mtls, --tls, tls.enable_mtls",
+    "tls.enable_mtls, --tls --tls.enable-mtls=false,",
+    "tls.crl_file, --tls --tls.enable-mtls, tls.crl_file",
+    "tls.peer_names, --tls, tls.peer_names",
+    "tls.of_a_later_version, --tls,"
+  })
+  void aNewMemberMustNotOmitASettingOfAnother(String theirs, String flags, @Nullable String missing)
+      throws IOException {
+    reported.put("n2", List.of(theirs));
+    start(flags);
+    assertEquals(missing, lacking());
+  }
+
+  @Test
+  void aMemberLacksTheSettingUntilItIsGiven() throws IOException {
+    reported.put("n2", List.of("tls.enable_mtls"));
+    start("--tls");
+    reported.clear();
+    start("--tls");
+    assertEquals("tls.enable_mtls", lacking());
+    start("--tls --tls.enable-mtls=false");
+    assertNull(lacking());
+    assertFalse(members.isPending());
+  }
+
+  @Test
+  void aNewMemberWaitsForItsLogAndAMajorityEvenAfterARestart() throws IOException {
+    when(readGate.hasCaughtUp()).thenReturn(false);
+    start("");
+    assertTrue(members.isPending());
+    when(readGate.hasCaughtUp()).thenReturn(true);
+    reported.keySet().retainAll(List.of("n1"));
+    start("");
+    assertTrue(members.isPending());
+    reported.put("n2", List.of());
+    assertFalse(members.isPending());
+  }
+
+  @Test
+  void eachMemberIsComparedOnceEvenIfItStartsLate() throws IOException {
+    reported.remove("n3");
+    start("--tls");
+    reported.put("n2", List.of("tls.enable_mtls")); // a rolling restart
+    SecurityGuard guard = start("--tls");
+    assertNull(lacking());
+    reported.put("n3", List.of("tls.enable_mtls"));
+    guard.tick(() -> false);
+    assertEquals("tls.enable_mtls", lacking());
+  }
+
+  @Test
+  void aFolderOfAnEarlierVersionIsNotCompared() throws IOException {
+    Files.writeString(data.resolve("member.properties"), "");
+    reported.put("n2", List.of("tls.enable_mtls"));
+    start("--tls");
+    assertFalse(members.isPending());
+    assertNull(lacking());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--auth, --auth", "--auth, --auth=false", "--tls --tls.enable-mtls, --tls=false"})
+  void aStandaloneServerThatLacksASettingListensOnLoopbackUntilItIsGiven(String before, String cure)
+      throws IOException {
+    String alone = "--raft.enabled=false ";
+    HostPort everywhere = new HostPort("", 8080);
+    assertEquals(everywhere, start(alone + before).narrow(everywhere));
+    assertEquals("127.0.0.1:8080", start(alone).narrow(everywhere).toString());
+    assertEquals("127.0.0.1:8080", start(alone).narrow(everywhere).toString());
+    assertEquals(everywhere, start(alone + cure).narrow(everywhere));
   }
 }

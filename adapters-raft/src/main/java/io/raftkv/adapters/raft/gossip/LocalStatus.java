@@ -71,7 +71,8 @@ public final class LocalStatus {
         samples,
         clock.millis(),
         info == null || logIsBusy ? -1 : info.lastTerm(), // the end is not up to date then
-        network.condition());
+        network.condition(),
+        securitySettings());
   }
 
   /**
@@ -97,6 +98,13 @@ public final class LocalStatus {
         "",
         List.of(),
         clock.millis(),
-        -1);
+        -1,
+        null,
+        securitySettings());
+  }
+
+  /** Returns none for a shard, since nodes compare them only in the first group. */
+  private List<String> securitySettings() {
+    return identity.isInFirstGroup() ? network.options().securitySettings() : List.of();
   }
 }

@@ -209,6 +209,19 @@ public final class RaftClusterAdmin implements Cluster {
     return toMembers(members, own);
   }
 
+  @Override
+  public Map<String, List<String>> securitySettings() {
+    Map<String, List<String>> settings = new HashMap<>();
+    for (String name : current.members().all().keySet()) {
+      PeerStatus report = reports.last(name);
+      if (report != null) {
+        settings.put(name, report.securitySettings());
+      }
+    }
+    settings.put(identity.nodeId(), network.options().securitySettings());
+    return settings;
+  }
+
   /**
    * Returns the members in their order.
    *

@@ -173,15 +173,15 @@ final class PeerMessageReader {
             text(),
             samples(),
             in.getLong(),
-            in.hasRemaining() ? in.getLong() : -1, // the first version lacks it
-            in.hasRemaining() && in.get() != 0 ? condition() : null); // older versions lack it
-    if (in.hasRemaining()) {
-      report = report.with(report.clients().with(addresses()));
+            in.hasRemaining() ? in.getLong() : -1); // the first version lacks it
+    // Older versions end before one of these fields.
+    NodeCondition condition = in.hasRemaining() && in.get() != 0 ? condition() : null;
+    Map<String, String> others = in.hasRemaining() ? addresses() : Map.of();
+    if (condition != null && in.hasRemaining()) {
+      condition = condition.with(LeaderPreference.ofCode(text()));
     }
-    NodeCondition condition = report.condition();
-    return condition != null && in.hasRemaining()
-        ? report.with(condition.with(LeaderPreference.ofCode(text())))
-        : report;
+    return report.with(
+        report.clients().with(others), condition, in.hasRemaining() ? texts() : List.of());
   }
 
   /** Reads the addresses of further APIs: names and addresses by turns. */

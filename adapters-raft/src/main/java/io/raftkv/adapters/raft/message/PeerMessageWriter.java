@@ -327,8 +327,9 @@ final class PeerMessageWriter {
             });
     texts(others);
     if (condition != null) {
-      text(condition.leaderPreference().code()); // at the end, where older versions skip it
+      text(condition.leaderPreference().code());
     }
+    texts(report.securitySettings()); // at the end, where older versions skip it
   }
 
   private void condition(NodeCondition condition) throws IOException {

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *     it
  * @param condition the condition of the node's store, disk and backups; null if it is not known, or
  *     if the node's version does not report it
+ * @param securitySettings the names of the security settings in force; empty if the node's version
+ *     does not report them
  */
 public record PeerStatus(
     String nodeId,
@@ -48,13 +50,15 @@ public record PeerStatus(
     List<Sample> samples,
     long clockMillis,
     long lastLogTerm,
-    @Nullable NodeCondition condition) {
+    @Nullable NodeCondition condition,
+    List<String> securitySettings) {
   public PeerStatus {
     members = List.copyOf(members);
     samples = List.copyOf(samples);
+    securitySettings = List.copyOf(securitySettings);
   }
 
-  /** Creates the report of a node that does not report its condition. */
+  /** Creates the report of a node that reports neither its condition nor its settings. */
   public PeerStatus(
       String nodeId,
       Release release,
@@ -93,35 +97,18 @@ public record PeerStatus(
         samples,
         clockMillis,
         lastLogTerm,
-        null);
+        null,
+        List.of());
   }
 
   /** Returns the same report with this condition. */
   public PeerStatus with(@Nullable NodeCondition known) {
-    return new PeerStatus(
-        nodeId,
-        release,
-        clusterId,
-        incarnation,
-        joined,
-        address,
-        clients,
-        role,
-        term,
-        lastLogIndex,
-        commitIndex,
-        appliedIndex,
-        configurationIndex,
-        members,
-        unavailableReason,
-        samples,
-        clockMillis,
-        lastLogTerm,
-        known);
+    return with(clients, known, securitySettings);
   }
 
-  /** Returns the same report with these addresses for clients. */
-  PeerStatus with(AdvertisedAddresses known) {
+  /** Returns the same report with the fields that later versions have added. */
+  PeerStatus with(
+      AdvertisedAddresses addresses, @Nullable NodeCondition known, List<String> settings) {
     return new PeerStatus(
         nodeId,
         release,
@@ -129,7 +116,7 @@ public record PeerStatus(
         incarnation,
         joined,
         address,
-        known,
+        addresses,
         role,
         term,
         lastLogIndex,
@@ -141,7 +128,8 @@ public record PeerStatus(
         samples,
         clockMillis,
         lastLogTerm,
-        condition);
+        known,
+        settings);
   }
 
   /** The hash of the state after an entry. */

@@ -12,14 +12,18 @@ import org.jspecify.annotations.Nullable;
  * @param address the address at which peers reach the node, {@code host:port}
  * @param listenAt the unresolved addresses to listen on; an empty host means all interfaces
  * @param tls the TLS settings between nodes; null for unencrypted connections
+ * @param securitySettings the names of the security settings in force, for the other nodes
  */
 public record NetworkOptions(
     String nodeId,
     String version,
     String address,
     List<InetSocketAddress> listenAt,
-    @Nullable PeerTls tls) {
-  /** Creates the settings of a node that listens on one address. */
+    @Nullable PeerTls tls,
+    List<String> securitySettings) {
+  /**
+   * Creates the settings of a node that listens on one address, and reports no security settings.
+   */
   public NetworkOptions(
       String nodeId,
       String version,
@@ -28,6 +32,11 @@ public record NetworkOptions(
       int port,
       @Nullable PeerTls tls) {
     this(
-        nodeId, version, address, List.of(InetSocketAddress.createUnresolved(bindHost, port)), tls);
+        nodeId,
+        version,
+        address,
+        List.of(InetSocketAddress.createUnresolved(bindHost, port)),
+        tls,
+        List.of());
   }
 }

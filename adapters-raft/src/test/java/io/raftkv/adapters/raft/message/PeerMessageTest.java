@@ -106,6 +106,9 @@ final class PeerMessageTest {
           new PeerMessage.AccessChanged(),
           new PeerMessage.Report(REPORT),
           new PeerMessage.Report(CONDITION),
+          new PeerMessage.Report(REPORT.with(REPORT.clients(), null, List.of("tls.enabled"))),
+          new PeerMessage.Report(
+              CONDITION.with(REPORT.clients(), CONDITION.condition(), List.of("a", "b"))),
           new PeerMessage.ReportReply(NOBODY, "other_cluster: no"),
           new PeerMessage.Prepare(ID, "n4", 7, 2),
           new PeerMessage.Introduction(new Timeline(ID, Map.of("n1", ID))),
@@ -185,12 +188,13 @@ final class PeerMessageTest {
   }
 
   /**
-   * Older versions wrote no addresses of further APIs, or not even whether there is a condition.
+   * Older versions end before the security settings, the addresses of further APIs, or the
+   * condition.
    */
   @Test
   void reportOfAnOlderVersionIsRead() throws MalformedBytesException {
     byte[] report = new PeerMessage.Report(REPORT).toBytes();
-    for (int missing : new int[] {Integer.BYTES, Integer.BYTES + 1}) {
+    for (int missing : new int[] {Integer.BYTES, 2 * Integer.BYTES, 2 * Integer.BYTES + 1}) {
       int length = report.length - missing;
       ByteBuffer older = ByteBuffer.allocate(length).put(report, 0, length);
       older.putInt(2, older.getInt(2) - missing);
@@ -213,7 +217,7 @@ final class PeerMessageTest {
     byte[] bytes = report.toBytes();
     assertEquals(report, PeerMessage.of(bytes));
 
-    int missing = Integer.BYTES + "avoid".length();
+    int missing = Integer.BYTES + Integer.BYTES + "avoid".length();
     ByteBuffer older = ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length - missing));
     older.putInt(2, older.getInt(2) - missing);
     assertEquals(new PeerMessage.Report(CONDITION), PeerMessage.of(older.array()));

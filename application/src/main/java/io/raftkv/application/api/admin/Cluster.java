@@ -73,6 +73,14 @@ public interface Cluster {
   }
 
   /**
+   * Returns the names of the security settings in force, for this node and each member that has
+   * reported since this node's start. Members of earlier versions report none.
+   */
+  default Map<String, List<String>> securitySettings() {
+    return Map.of();
+  }
+
+  /**
    * Adds the node as a voter or learner. If the node has that role already, the reply is {@code
    * Done} and nothing changes.
    */

@@ -27,6 +27,14 @@ public final class SecuritySettings {
         .toList();
   }
 
+  /** Returns the settings that other members must not omit. Optional credentials do not count. */
+  public static List<String> mandatory(Configuration configuration) {
+    boolean allowsAnonymous = TransitionSettings.allowsAnonymous(configuration);
+    return inForce(configuration).stream()
+        .filter(name -> !(allowsAnonymous && name.equals(Settings.AUTH_ENABLED.name())))
+        .toList();
+  }
+
   /** Returns advice for each of these settings that is left out, instead of being switched off. */
   public static List<String> missing(Configuration configuration, Collection<String> names) {
     return applicable(configuration)

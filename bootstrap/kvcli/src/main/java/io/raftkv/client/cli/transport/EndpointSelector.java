@@ -25,7 +25,14 @@ final class EndpointSelector {
 
   /** The codes of servers that do not serve before somebody repairs them. */
   private static final Set<String> OUT_OF_USE_CODES =
-      Set.of("joining", "removed", "diverged", "outdated", "log_failed", "draining");
+      Set.of(
+          "joining",
+          "removed",
+          "diverged",
+          "outdated",
+          "log_failed",
+          "draining",
+          "setting_missing");
 
   private final Function<URI, CompletableFuture<HttpResponse<byte[]>>> probe;
   private final Duration timeout;

@@ -26,6 +26,7 @@ public record HttpReply(int status, HttpHeaders headers, Body body) {
           "removed",
           "diverged",
           "standby",
+          "setting_missing",
           "outdated");
 
   static HttpReply of(HttpResponse<byte[]> response) {

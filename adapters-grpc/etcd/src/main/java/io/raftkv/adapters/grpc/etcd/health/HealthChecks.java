@@ -14,7 +14,14 @@ import org.jspecify.annotations.Nullable;
 public final class HealthChecks {
   /** The reasons for which a node that has once caught up should get no serializable reads. */
   private static final Set<String> UNREADABLE =
-      Set.of("recovering", "joining", "draining", "removed", "diverged", "outdated");
+      Set.of(
+          "recovering",
+          "joining",
+          "draining",
+          "removed",
+          "diverged",
+          "outdated",
+          "setting_missing");
 
   private static final Set<String> FULL = Set.of("store_full", "disk_full");
 

@@ -1,0 +1,161 @@
+package io.raftkv.bootstrap.node;
+
+import io.raftkv.application.admission.SecurityGate;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.SecuritySettings;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the security settings of a member that has a new folder with those of the other members.
+ * The node serves keys once a majority has reported, unless it omits a setting of some member.
+ *
+ * <p>Each member is compared only once, so that it can switch a setting on later. {@link
+ * SecurityGuard} stores the progress. Thread-safe.
+ */
+@Singleton
+public final class MemberSecurity implements SecurityGate {
+  private static final Logger LOG = LogManager.getLogger(MemberSecurity.class);
+
+  /** The line of a folder that has not had the reports of a majority. */
+  static final String PENDING = "members-pending";
+
+  private static final String AWAITED = "awaited-member ";
+  private static final String EXPECTED = "expected-setting ";
+
+  private final Configuration configuration;
+  private final Cluster cluster;
+  private final ReadGate readGate;
+
+  /** The members that had not reported when a majority had. Guarded by this. */
+  private final Set<String> awaited = new TreeSet<>();
+
+  /** The settings of the members that were compared. Guarded by this. */
+  private final Set<String> expected = new TreeSet<>();
+
+  private volatile boolean isPending;
+  private volatile @Nullable Problem problem;
+
+  @Inject
+  MemberSecurity(Configuration configuration, Cluster cluster, ReadGate readGate) {
+    this.configuration = configuration;
+    this.cluster = cluster;
+    this.readGate = readGate;
+  }
+
+  /** Continues with the {@link #lines} of the last run. Call this before the node listens. */
+  synchronized void resume(List<String> lines) {
+    isPending = lines.contains(PENDING);
+    for (String line : lines) {
+      if (line.startsWith(AWAITED)) {
+        awaited.add(line.substring(AWAITED.length()));
+      } else if (line.startsWith(EXPECTED)) {
+        expected.add(line.substring(EXPECTED.length()));
+      }
+    }
+    findMissing();
+  }
+
+  /** Returns what the next run must know. */
+  synchronized List<String> lines() {
+    List<String> lines = new ArrayList<>(isPending ? List.of(PENDING) : List.of());
+    awaited.forEach(member -> lines.add(AWAITED + member));
+    if (problem != null) {
+      expected.forEach(setting -> lines.add(EXPECTED + setting));
+    }
+    return lines;
+  }
+
+  /** Compares the reports that have arrived. */
+  synchronized void compare() {
+    if (!isPending && awaited.isEmpty()) {
+      return;
+    }
+    boolean knowsMembers = readGate.hasCaughtUp(); // the log may still hold changes of members
+    List<Cluster.Member> members = cluster.lastReported();
+    Map<String, List<String>> reported = cluster.securitySettings();
+    reported.forEach(
+        (member, settings) -> {
+          if (isPending || awaited.remove(member)) {
+            expected.addAll(settings);
+          }
+        });
+    findMissing();
+    if (!knowsMembers || members.isEmpty()) {
+      return;
+    }
+    List<Cluster.Member> silent =
+        members.stream().filter(member -> !reported.containsKey(member.id())).toList();
+    List<String> names = silent.stream().map(Cluster.Member::id).toList();
+    awaited.retainAll(names); // the others were removed
+    if (isPending && 2 * voters(silent) < voters(members)) {
+      awaited.addAll(names);
+      isPending = false;
+    }
+  }
+
+  private static long voters(List<Cluster.Member> members) {
+    return members.stream().filter(Cluster.Member::voter).count();
+  }
+
+  private void findMissing() {
+    List<String> missing = SecuritySettings.missing(configuration, expected);
+    if (missing.isEmpty()) {
+      return;
+    }
+    Problem found =
+        new Problem(
+            Problem.Kind.UNAVAILABLE,
+            "setting_missing",
+            "this node serves no keys, because it lacks security settings of other members;"
+                + " restart it with them, or switch them off: "
+                + String.join(", ", missing));
+    if (!found.equals(problem)) {
+      problem = found;
+      LOG.error("{}", found.message());
+    }
+  }
+
+  @Override
+  public boolean isPending() {
+    if (isPending) {
+      compare();
+    }
+    return isPending && problem == null;
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Refusal> whenKnown() {
+    return readGate
+        .whenCaughtUp()
+        .thenCompose(
+            reached ->
+                reached.refusal() != null || !isPending()
+                    ? CompletableFuture.<@Nullable Refusal>completedFuture(reached.refusal())
+                    : askMembers());
+  }
+
+  private CompletableFuture<@Nullable Refusal> askMembers() {
+    return cluster
+        .members()
+        .<@Nullable Refusal>thenApply(_ -> isPending() ? Refusal.RECOVERING : null);
+  }
+
+  @Override
+  public @Nullable Problem problem() {
+    return problem;
+  }
+}
