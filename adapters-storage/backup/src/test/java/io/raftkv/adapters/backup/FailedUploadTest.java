@@ -7,6 +7,9 @@ import static org.mockito.ArgumentMatchers.argThat;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.inOrder;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 import static org.mockito.Mockito.when;
 
@@ -15,18 +18,23 @@ import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.mockito.Answers;
 import org.mockito.InOrder;
 import org.mockito.Mock;
 import org.mockito.junit.jupiter.MockitoExtension;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.AbortMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.AbortMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 
@@ -111,6 +119,23 @@ final class FailedUploadTest {
     order.verify(s3).completeMultipartUpload(any(CompleteMultipartUploadRequest.class));
     order.verify(s3).abortMultipartUpload(ABORT);
     order.verifyNoMoreInteractions();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"503, SlowDown", "400, RequestTimeout"})
+  void theCompletionIsRepeatedAfterATransientError(int status, String code) throws IOException {
+    acceptParts();
+    doThrow(
+            S3Exception.builder()
+                .statusCode(status)
+                .awsErrorDetails(AwsErrorDetails.builder().errorCode(code).build())
+                .build())
+        .doReturn(CompleteMultipartUploadResponse.builder().build())
+        .when(s3)
+        .completeMultipartUpload(any(CompleteMultipartUploadRequest.class));
+    store.write("a", out -> out.write(new byte[2 * PART_BYTES]));
+    verify(s3, times(2)).completeMultipartUpload(any(CompleteMultipartUploadRequest.class));
+    verify(s3, never()).abortMultipartUpload(ABORT);
   }
 
   @Test
