@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -44,6 +45,14 @@ public final class MembershipChanger {
   private static final Logger LOG = LogManager.getLogger(MembershipChanger.class);
   private static final Duration PREPARE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
+
+  /** The time in which a new leader must get the committed entries. Writes wait about as long. */
+  private static final Duration TRANSFER_LAG_MAX = Duration.ofSeconds(1);
+
+  /** The time that a leader gives the best successor, before it takes one with a longer log. */
+  private static final Duration SUCCESSOR_LAG_MAX = Duration.ofMillis(300);
+
+  private static final Duration LAG_PERIOD = Duration.ofMillis(2);
 
   /** The most committed entries that a learner may not have applied at its promotion. */
   private static final long PROMOTION_LAG_MAX = 100;
@@ -477,6 +486,40 @@ public final class MembershipChanger {
     if (nodeId.equals(identity.nodeId())) {
       return new ChangeReply.Done(nodeId);
     }
+    // Ratis takes no writes while the new leader catches up, so that must be nearly done.
+    for (long left = TRANSFER_TIMEOUT.dividedBy(TRANSFER_LAG_MAX); left > 0; left--) {
+      if (awaitFollower(replica, nodeId, TRANSFER_LAG_MAX).contains(nodeId) || !replica.leads()) {
+        return handOver(replica, nodeId);
+      }
+    }
+    return new ChangeReply.Refused(
+        "not_transferred", nodeId + " lacks entries of the log; retry when it has caught up");
+  }
+
+  /**
+   * Waits until the follower has the entries that are committed now, or until the timeout. Returns
+   * all followers that have them.
+   */
+  private List<String> awaitFollower(Replica replica, String nodeId, Duration timeout) {
+    ReplicaInfo info = current.info();
+    long committed = info == null ? 0 : info.commitIndex();
+    long began = System.nanoTime();
+    while (true) {
+      List<String> complete =
+          replica.followerIndexes().entrySet().stream()
+              .filter(follower -> follower.getValue() >= committed)
+              .map(Map.Entry::getKey)
+              .toList();
+      if (complete.contains(nodeId)
+          || !replica.leads()
+          || System.nanoTime() - began > timeout.toNanos()) {
+        return complete;
+      }
+      LockSupport.parkNanos(LAG_PERIOD.toNanos());
+    }
+  }
+
+  private static @Nullable ChangeReply handOver(Replica replica, String nodeId) {
     return switch (replica.transfer(nodeId, TRANSFER_TIMEOUT).join()) {
       case AdminResult.Done _ -> new ChangeReply.Done(nodeId);
       case AdminResult.NotLeader _ -> null;
@@ -494,9 +537,17 @@ public final class MembershipChanger {
             .filter(Objects::nonNull)
             .toList();
     String best = TransferTarget.among(others);
-    return best == null
-        ? new ChangeReply.Refused(
-            "no_successor", "no other member that could lead answers; bring one back first")
-        : transfer(replica, members, best);
+    if (best == null) {
+      return new ChangeReply.Refused(
+          "no_successor", "no other member that could lead answers; bring one back first");
+    }
+    // The reports are up to seconds old, and a few entries may be many bytes.
+    List<String> complete = awaitFollower(replica, best, SUCCESSOR_LAG_MAX);
+    String next =
+        complete.contains(best)
+            ? best
+            : TransferTarget.among(
+                others.stream().filter(report -> complete.contains(report.nodeId())).toList());
+    return next == null ? transfer(replica, members, best) : handOver(replica, next);
   }
 }
