@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class SharedLimit {
   private final long bytesMax;
-  private long total; // guarded by this
+  private volatile long total; // written under the lock of this
   private int users; // the shares that are not empty; guarded by this
 
   public SharedLimit(long bytesMax) {
@@ -35,12 +35,14 @@ public final class SharedLimit {
     public void set(long next) {
       synchronized (SharedLimit.this) {
         users += Long.signum(next) - Long.signum(bytes);
-        total += next - bytes;
+        long sum = total + next - bytes;
+        total = sum;
         bytes = next;
       }
     }
 
-    private void add(long more) {
+    /** Counts more bytes, or fewer if the number is negative. */
+    public void add(long more) {
       synchronized (SharedLimit.this) {
         set(bytes + more);
       }
@@ -48,6 +50,9 @@ public final class SharedLimit {
 
     /** Returns whether this group must take no more. */
     public boolean isExceeded() {
+      if (total <= bytesMax) {
+        return false; // the usual case takes no lock
+      }
       synchronized (SharedLimit.this) {
         return total > bytesMax && bytes > (total / 2 > bytesMax ? 0 : equalBytes());
       }

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.link;
 
 import io.raftkv.adapters.raft.options.PeerObserver;
+import io.raftkv.application.budget.SharedLimit;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -49,6 +50,7 @@ final class NonBlockingSocket implements Closeable {
   private final ByteBuffer outgoing = ByteBuffer.allocateDirect(BUFFER_BYTES); // guarded by lock
   private final Deque<ByteBuffer> unsent = new ArrayDeque<>(); // guarded by lock
   private long unsentBytes; // guarded by lock
+  private SharedLimit.@Nullable Share share; // counts the unsent bytes; guarded by lock
   private volatile boolean hasUnsent;
   private volatile PeerObserver observer = PeerObserver.NONE;
 
@@ -68,6 +70,22 @@ final class NonBlockingSocket implements Closeable {
   /** Sets the observer of all further frames. */
   void observe(PeerObserver next) {
     observer = next;
+  }
+
+  /** Counts the unsent bytes in this share, until the socket is closed. */
+  void countIn(SharedLimit.Share counter) {
+    synchronized (lock) {
+      share = counter;
+      counter.add(unsentBytes);
+    }
+  }
+
+  /** Counts more or fewer unsent bytes. The caller holds the lock. */
+  private void addUnsent(long bytes) {
+    unsentBytes += bytes;
+    if (share != null) {
+      share.add(bytes);
+    }
   }
 
   /** Does the TLS handshake, if there is one. Blocks. Called once, before anything else. */
@@ -214,7 +232,7 @@ final class NonBlockingSocket implements Closeable {
       write(bytes);
     }
     if (bytes.hasRemaining()) {
-      unsentBytes += bytes.remaining();
+      addUnsent(bytes.remaining());
       if (unsentBytes > UNSENT_BYTES_MAX) {
         close();
         throw new IOException("the other node takes nothing any more");
@@ -259,7 +277,7 @@ final class NonBlockingSocket implements Closeable {
   private void sendRest() throws IOException {
     synchronized (lock) {
       for (ByteBuffer first = unsent.peek(); first != null; first = unsent.peek()) {
-        unsentBytes -= write(first);
+        addUnsent(-write(first));
         if (first.hasRemaining()) {
           return;
         }
@@ -294,6 +312,11 @@ final class NonBlockingSocket implements Closeable {
   public void close() throws IOException {
     try (selector) {
       channel.close();
+    } finally {
+      synchronized (lock) {
+        unsent.clear();
+        addUnsent(-unsentBytes);
+      }
     }
   }
 }

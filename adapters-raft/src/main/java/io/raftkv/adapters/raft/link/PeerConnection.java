@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.link;
 
 import io.raftkv.adapters.raft.options.PeerObserver;
+import io.raftkv.application.budget.SharedLimit;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -11,8 +12,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,6 +51,7 @@ public final class PeerConnection implements AutoCloseable {
   private final int port;
   private final @Nullable ConnectionSecurity security;
   private final PeerThreads threads;
+  private final SharedLimit.Share unsent;
   private final AtomicLong ids = new AtomicLong();
   private final AtomicBoolean callsPlain =
       new AtomicBoolean(); // so that each change is logged once
@@ -65,9 +67,14 @@ public final class PeerConnection implements AutoCloseable {
    *
    * @param address the other node's {@code host:port}
    * @param security the encryption; null for none
+   * @param unsent counts the bytes that wait for the network
    */
   public PeerConnection(
-      String address, @Nullable ConnectionSecurity security, PeerThreads threads) {
+      String address,
+      @Nullable ConnectionSecurity security,
+      PeerThreads threads,
+      SharedLimit.Share unsent) {
+    this.unsent = unsent;
     this.address = address;
     int colon = address.lastIndexOf(':');
     host = address.substring(0, colon).replaceAll("[\\[\\]]", "");
@@ -87,8 +94,8 @@ public final class PeerConnection implements AutoCloseable {
    */
   public CompletableFuture<byte[]> sendRequest(byte kind, Payload request, Duration deadline) {
     long until = System.nanoTime() + deadline.toNanos();
-    PendingRequest pending = new PendingRequest(ids.incrementAndGet(), kind, request, until);
-    open().send(pending);
+    PendingRequest pending = new PendingRequest(ids.incrementAndGet(), kind, until);
+    open().send(pending, request);
     return pending.response;
   }
 
@@ -99,10 +106,9 @@ public final class PeerConnection implements AutoCloseable {
    *     response, however soon that comes; only if there is no connection, by the caller
    */
   public void sendRequest(byte kind, Payload request, BiConsumer<byte[], Throwable> callback) {
-    PendingRequest pending =
-        new PendingRequest(ids.incrementAndGet(), kind, request, Long.MAX_VALUE);
+    PendingRequest pending = new PendingRequest(ids.incrementAndGet(), kind, Long.MAX_VALUE);
     var _ = pending.response.whenComplete(callback);
-    open().send(pending);
+    open().send(pending, request);
   }
 
   /**
@@ -154,6 +160,11 @@ public final class PeerConnection implements AutoCloseable {
   public boolean isFlowing() {
     Connection present = connection;
     return present != null && present.isFlowing();
+  }
+
+  /** Returns the bytes that wait for the network, as a share of this node's limit. */
+  public SharedLimit.Share unsent() {
+    return unsent;
   }
 
   private Connection open() {
@@ -285,19 +296,21 @@ public final class PeerConnection implements AutoCloseable {
     }
   }
 
-  /** A request without a response yet. */
+  /** A request without a response yet. It does not hold its payload, which may be large. */
   private record PendingRequest(
-      long id, byte kind, Payload payload, long until, CompletableFuture<byte[]> response) {
-    PendingRequest(long id, byte kind, Payload payload, long until) {
-      this(id, kind, payload, until, new CompletableFuture<>());
+      long id, byte kind, long until, CompletableFuture<byte[]> response) {
+    PendingRequest(long id, byte kind, long until) {
+      this(id, kind, until, new CompletableFuture<>());
     }
   }
+
+  /** A request that waits for the greeting. */
+  private record EarlyRequest(PendingRequest request, Payload payload) {}
 
   /** One connection, from the attempt to open it to its end. */
   private final class Connection implements FrameLoop.Receiver {
     private final Map<Long, PendingRequest> open = new ConcurrentHashMap<>();
-    private final List<PendingRequest> early =
-        new ArrayList<>(); // before the greeting; guarded by this
+    private final Deque<EarlyRequest> early = new ArrayDeque<>(); // guarded by this
     private volatile @Nullable FrameLoop loop;
     private volatile @Nullable NonBlockingSocket socket;
     private volatile @Nullable IOException end;
@@ -320,11 +333,11 @@ public final class PeerConnection implements AutoCloseable {
         if (closed) {
           throw new IOException("this node stops"); // close() found no loop to end
         }
+        greeted.countIn(unsent);
         synchronized (this) {
-          for (PendingRequest request : early) {
-            write(greeted, request);
+          for (EarlyRequest next = pollEarly(); next != null; next = pollEarly()) {
+            write(greeted, next.request(), next.payload());
           }
-          early.clear();
           socket = greeted;
         }
         reading.run();
@@ -337,14 +350,24 @@ public final class PeerConnection implements AutoCloseable {
       }
     }
 
-    void send(PendingRequest request) {
+    /** Removes the oldest request that waits. The caller holds the lock. */
+    private @Nullable EarlyRequest pollEarly() {
+      EarlyRequest next = early.poll();
+      if (next != null) {
+        unsent.add(-next.payload().size());
+      }
+      return next;
+    }
+
+    void send(PendingRequest request, Payload payload) {
       open.put(request.id(), request);
       NonBlockingSocket connected = socket;
       if (connected == null) {
         synchronized (this) {
           connected = socket;
           if (connected == null && end == null) {
-            early.add(request);
+            early.add(new EarlyRequest(request, payload));
+            unsent.add(payload.size());
             return;
           }
         }
@@ -355,7 +378,7 @@ public final class PeerConnection implements AutoCloseable {
         return;
       }
       try {
-        write(connected, request);
+        write(connected, request, payload);
       } catch (IOException e) {
         close(); // the reading thread fails the request
       }
@@ -364,7 +387,8 @@ public final class PeerConnection implements AutoCloseable {
       }
     }
 
-    private void write(NonBlockingSocket to, PendingRequest request) throws IOException {
+    private void write(NonBlockingSocket to, PendingRequest request, Payload payload)
+        throws IOException {
       if (!introduction.get().equals(introduced)) {
         synchronized (this) {
           Payload latest = introduction.get();
@@ -372,7 +396,7 @@ public final class PeerConnection implements AutoCloseable {
           introduced = latest;
         }
       }
-      to.send(request.kind(), request.id(), request.payload());
+      to.send(request.kind(), request.id(), payload);
     }
 
     private void fail(PendingRequest request, @Nullable IOException why) {
@@ -408,6 +432,7 @@ public final class PeerConnection implements AutoCloseable {
     public void ended(IOException why) {
       synchronized (this) {
         end = why;
+        early.forEach(dropped -> unsent.add(-dropped.payload().size()));
         early.clear();
       }
       Runnable action = onLoss;

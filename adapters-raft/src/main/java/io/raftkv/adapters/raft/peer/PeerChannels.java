@@ -8,6 +8,7 @@ import io.raftkv.adapters.raft.rpc.FramedChannel;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import io.raftkv.adapters.raft.rpc.TimelineCheck;
+import io.raftkv.application.budget.SharedLimit;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerChannels implements AutoCloseable {
   private final Map<String, Opened> channels = new ConcurrentHashMap<>();
+
+  /** The bytes that wait for the network. Each connection has a share. */
+  private final SharedLimit unsent = new SharedLimit(Runtime.getRuntime().maxMemory() / 16);
+
   private final @Nullable PeerSecurity security;
   private final PeerThreads threads;
   private final TimelineCheck timelines;
@@ -69,7 +74,7 @@ public final class PeerChannels implements AutoCloseable {
   }
 
   private Opened open(String address) {
-    PeerConnection connection = new PeerConnection(address, security, threads);
+    PeerConnection connection = new PeerConnection(address, security, threads, unsent.newShare());
     connection.introduce(timelines::introduction);
     connection.onLoss(() -> lost.accept(address));
     return new Opened(connection, grpc.withFallback(new FramedChannel(connection), address));

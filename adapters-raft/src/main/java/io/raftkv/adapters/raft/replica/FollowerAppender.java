@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.adapters.raft.log.StoredEntries;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
+import io.raftkv.application.budget.SharedLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,6 +70,9 @@ final class FollowerAppender extends LogAppenderBase {
 
   /** The first pause between two checks whether the follower has installed its snapshot. */
   private static final long INSTALLING_MILLIS = 20;
+
+  /** The pause between two checks whether the connection has room for entries again. */
+  private static final long ROOM_MILLIS = 50;
 
   private static final long NO_CALL = -1;
 
@@ -199,9 +203,7 @@ final class FollowerAppender extends LogAppenderBase {
         forgetOverdueRequests();
         if (shouldSendAppendEntries() || lacksCommit()) {
           boolean onlyHeartbeat = notifyIfSnapshotNeeded();
-          synchronized (lock) {
-            var _ = send(onlyHeartbeat || isFull() || !hasAppendEntries());
-          }
+          sendNext(onlyHeartbeat);
         }
         getLeaderState().checkHealth(getFollower());
         pause();
@@ -216,6 +218,30 @@ final class FollowerAppender extends LogAppenderBase {
     }
   }
 
+  /**
+   * Sends entries or a heartbeat. The entries count as unsent while they are read, since the
+   * appenders of all groups may read from disk at once.
+   */
+  private void sendNext(boolean onlyHeartbeat) throws IOException {
+    synchronized (lock) {
+      SharedLimit.Share unsent = connect().unsent();
+      boolean heartbeat = onlyHeartbeat || isFull() || !hasAppendEntries();
+      if (heartbeat && lacksRoom() && openHeartbeat != NO_CALL && getHeartbeatWaitTimeMs() > 0) {
+        return; // a heartbeat for each new entry would also fill the heap
+      }
+      if (heartbeat || unsent == null) {
+        var _ = send(heartbeat);
+        return;
+      }
+      unsent.add(requestBytes);
+      try {
+        var _ = send(false);
+      } finally {
+        unsent.add(-requestBytes);
+      }
+    }
+  }
+
   /** Returns whether the follower may not know of the last commit, and no entry tells it now. */
   private boolean lacksCommit() {
     return hasNewsOfCommit()
@@ -223,20 +249,36 @@ final class FollowerAppender extends LogAppenderBase {
         && !hasPendingDataRequests(); // else it could not use the news
   }
 
-  /** Returns whether no more entries may be sent before a response. The caller holds the lock. */
+  /** Returns whether no more entries may be sent now. The caller holds the lock. */
   private boolean isFull() {
     return entriesUnderWay >= REQUESTS_MAX
         || bytesUnderWay >= BYTES_MAX
+        || lacksRoom()
         || (entriesUnderWay > 0 && (!keepsUp || channel == null || !channel.isFlowing()));
   }
 
-  /** Sends a request, if there is something to send. The caller holds the lock. */
-  private boolean send(boolean heartbeat) throws IOException {
+  /**
+   * Returns whether too many bytes of all groups wait for the follower's node. The caller holds the
+   * lock.
+   */
+  private boolean lacksRoom() {
+    SharedLimit.Share unsent = channel == null ? null : channel.unsent();
+    return unsent != null && unsent.isExceeded();
+  }
+
+  /** Returns the channel to the follower's present address. The caller holds the lock. */
+  private PeerChannel connect() throws IOException {
     PeerChannel present = transport.channel(getFollowerId());
     if (!present.equals(channel)) { // it has another address
       forgetRequests();
       channel = present;
     }
+    return present;
+  }
+
+  /** Sends a request, if there is something to send. The caller holds the lock. */
+  private boolean send(boolean heartbeat) throws IOException {
+    PeerChannel present = connect();
     long callId = callIds.getAndIncrement();
     long next = getFollower().getNextIndex();
     AppendEntriesRequestProto request;
@@ -384,11 +426,13 @@ final class FollowerAppender extends LogAppenderBase {
     }
     sleeping = true; // before the check of what is to be sent, so that nothing is missed
     boolean isIdle;
+    boolean awaitsRoom;
     synchronized (lock) {
       isIdle = isFull() || !shouldSendAppendEntries();
+      awaitsRoom = entriesUnderWay == 0 && hasAppendEntries(); // no response will wake the thread
     }
     if (isIdle && !awaitsCommit()) {
-      awaitWakeUp(getHeartbeatWaitTimeMs());
+      awaitWakeUp(Math.min(getHeartbeatWaitTimeMs(), awaitsRoom ? ROOM_MILLIS : Long.MAX_VALUE));
     }
     sleeping = false;
   }

@@ -4,6 +4,7 @@ import io.raftkv.adapters.raft.link.Payload;
 import io.raftkv.adapters.raft.link.PeerConnection;
 import io.raftkv.adapters.raft.link.ResponseStream;
 import io.raftkv.adapters.raft.message.MessageKinds;
+import io.raftkv.application.budget.SharedLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -105,5 +106,10 @@ public final class FramedChannel implements PeerChannel {
   @Override
   public boolean isFlowing() {
     return connection.isFlowing();
+  }
+
+  @Override
+  public SharedLimit.Share unsent() {
+    return connection.unsent();
   }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.rpc;
 
+import io.raftkv.application.budget.SharedLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends Raft's messages and RaftKV's own to one other node. No call waits for the network. Answers
@@ -52,4 +54,9 @@ public interface PeerChannel {
 
   /** Returns whether the node takes what is sent to it. */
   boolean isFlowing();
+
+  /** Returns the bytes that wait for the network; null if this channel does not count them. */
+  default SharedLimit.@Nullable Share unsent() {
+    return null;
+  }
 }

@@ -1,9 +1,11 @@
 package io.raftkv.adapters.raft.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.testkit.fuzz.Allocations;
 import java.io.InterruptedIOException;
 import java.net.StandardProtocolFamily;
@@ -64,5 +66,21 @@ final class NonBlockingSocketTest {
         assertTrue(Thread.interrupted());
       }
     }
+  }
+
+  @Test
+  void unsentBytesCountUntilTheSocketIsClosed(@TempDir Path folder) throws Exception {
+    var address = UnixDomainSocketAddress.of(folder.resolve("s"));
+    SharedLimit.Share share = new SharedLimit(0).newShare();
+    try (var _ = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address);
+        var socket = new NonBlockingSocket(SocketChannel.open(address), null)) {
+      socket.countIn(share);
+      while (socket.isFlowing()) {
+        assertFalse(share.isExceeded());
+        socket.send(Frame.PING, 0, Payload.of(new byte[10_000]));
+      }
+      assertTrue(share.isExceeded());
+    }
+    assertFalse(share.isExceeded());
   }
 }

@@ -12,6 +12,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.application.admission.ConnectionLimit;
+import io.raftkv.application.budget.SharedLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -38,6 +39,7 @@ final class PeerConnectionTest {
 
   private final PeerThreads threads = new PeerThreads();
   private final CountDownLatch diskIsBack = new CountDownLatch(1);
+  private final SharedLimit.Share unsent = new SharedLimit(1_000).newShare();
   private final PeerListener port;
   private final PeerConnection peerConnection;
 
@@ -50,7 +52,7 @@ final class PeerConnectionTest {
             threads,
             this::response,
             (connection, first, tls, ended) -> connection.close());
-    peerConnection = new PeerConnection("127.0.0.1:" + port.number(), null, threads);
+    peerConnection = new PeerConnection("127.0.0.1:" + port.number(), null, threads, unsent);
   }
 
   private void response(Frame request, ResponseSink responses) {
@@ -111,7 +113,8 @@ final class PeerConnectionTest {
           throw new IOException("ends the connection");
         };
     try (PeerListener busy = PeerListener.open(anyPort, full, null, threads, ending, mock());
-        PeerConnection caller = new PeerConnection("127.0.0.1:" + busy.number(), null, threads)) {
+        PeerConnection caller =
+            new PeerConnection("127.0.0.1:" + busy.number(), null, threads, unsent)) {
       caller.onLoss(lost::countDown);
       var _ = caller.sendRequest(ECHO, Payload.NONE, TIMEOUT);
 
@@ -200,7 +203,7 @@ final class PeerConnectionTest {
   void olderNodeIsRecognized() throws Exception {
     try (ServerSocket older = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         PeerConnection toOlder =
-            new PeerConnection("127.0.0.1:" + older.getLocalPort(), null, threads)) {
+            new PeerConnection("127.0.0.1:" + older.getLocalPort(), null, threads, unsent)) {
       CompletableFuture<byte[]> response = toOlder.sendRequest(ECHO, Payload.NONE, TIMEOUT);
       try (Socket connection = older.accept();
           InputStream in = connection.getInputStream();
@@ -212,5 +215,26 @@ final class PeerConnectionTest {
           LegacyPeerException.class,
           assertThrows(CompletionException.class, response::join).getCause());
     }
+  }
+
+  @Test
+  void requestsForAStoppedNodeCountUntilTheConnectionEnds() throws Exception {
+    try (ServerSocket stopped = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        PeerConnection caller =
+            new PeerConnection("127.0.0.1:" + stopped.getLocalPort(), null, threads, unsent)) {
+      CompletableFuture<byte[]> response =
+          caller.sendRequest(ECHO, Payload.of(new byte[2_000]), TIMEOUT);
+      assertTrue(unsent.isExceeded());
+      stopped.accept().close();
+      assertThrows(CompletionException.class, response::join);
+      assertFalse(unsent.isExceeded());
+    }
+  }
+
+  @Test
+  void requestsThatWereSentCountNoLonger() {
+    var _ = sendRequest(ECHO, new byte[16 << 20]).join();
+    var _ = sendRequest(ECHO, new byte[1]).join();
+    assertFalse(unsent.isExceeded());
   }
 }

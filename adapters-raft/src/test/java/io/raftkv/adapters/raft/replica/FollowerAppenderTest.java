@@ -3,9 +3,11 @@ package io.raftkv.adapters.raft.replica;
 import static java.lang.Thread.State.BLOCKED;
 import static java.lang.Thread.State.TERMINATED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyBoolean;
 import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.doCallRealMethod;
@@ -18,6 +20,7 @@ import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.log.StoredEntries;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
+import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.testkit.keys.InvertingCipher;
 import java.io.IOException;
 import java.time.Duration;
@@ -130,6 +133,31 @@ final class FollowerAppenderTest {
     assertEquals(3, sent.size());
     responses.get(1).accept(reply, null);
     assertEquals(4, sent.size());
+  }
+
+  @Test
+  void aStalledNodeGetsOnlyHeartbeatsUntilItHasRoom() throws Exception {
+    SharedLimit.Share own = new SharedLimit(100).newShare();
+    when(channel.unsent()).thenReturn(own);
+    doReturn(null).when(sender).newAppendEntriesRequest(anyLong(), eq(true));
+    own.set(101); // of other groups
+    runOnce();
+    verify(sender).newAppendEntriesRequest(anyLong(), eq(true));
+    assertEquals(List.of(), sent);
+
+    own.set(0);
+    runOnce();
+    assertEquals(List.of(ENTRY), sent);
+    assertFalse(own.isExceeded());
+  }
+
+  @Test
+  void aStalledNodeHoldsUpNoEntriesForAnother() throws Exception {
+    SharedLimit limit = new SharedLimit(100);
+    limit.newShare().set(1_000);
+    when(channel.unsent()).thenReturn(limit.newShare());
+    runOnce();
+    assertEquals(List.of(ENTRY), sent);
   }
 
   private void commitWithoutFollower() throws IOException {

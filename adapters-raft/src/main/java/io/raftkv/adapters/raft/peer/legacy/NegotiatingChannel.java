@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.peer.legacy;
 
 import io.raftkv.adapters.raft.link.LegacyPeerException;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
+import io.raftkv.application.budget.SharedLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A channel to a node of any version, which falls back from the framed protocol to gRPC. A node of
@@ -97,11 +99,11 @@ final class NegotiatingChannel implements PeerChannel {
     frames.append(
         request,
         (reply, error) -> {
-          if (error != null && isOfOlderNode(error)) {
-            grpc.append(request, callback);
-          } else {
-            callback.accept(reply, error);
+          if (error != null) {
+            // The leader sends the entries again. Keeping them for that would fill the heap.
+            var _ = isOfOlderNode(error);
           }
+          callback.accept(reply, error);
         });
   }
 
@@ -114,5 +116,10 @@ final class NegotiatingChannel implements PeerChannel {
   @Override
   public boolean isFlowing() {
     return (speaksGrpc() ? grpc : frames).isFlowing();
+  }
+
+  @Override
+  public SharedLimit.@Nullable Share unsent() {
+    return frames.unsent();
   }
 }
