@@ -198,7 +198,7 @@ public final class RoleService implements Roles {
         ? CompletableFuture.completedFuture(
             new AccountReply.Invalid<>(
                 "demanded_by_configuration",
-                "the configuration demands credentials; only a start without auth.enabled ends"
+                "the configuration demands credentials; only a start with auth.enabled=false ends"
                     + " that"))
         : authStore.change(
             caller,

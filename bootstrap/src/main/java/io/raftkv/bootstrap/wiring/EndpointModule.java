@@ -58,6 +58,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The wiring of HTTP, gRPC, TLS and metrics. */
@@ -151,18 +152,24 @@ interface EndpointModule {
         registry, TransitionSettings.allowsPlain(configuration), System::nanoTime);
   }
 
+  /** Provides what turns a configured address for clients into the one to listen on. */
+  @Provides
+  static UnaryOperator<HostPort> narrow(SecurityGuard security) {
+    return security::narrow;
+  }
+
   /** Provides the options of HTTP; empty if HTTP is disabled. */
   @Provides
   static Optional<HttpOptions> httpOptions(
       Configuration configuration,
       ConnectionBudget connections,
       EdgeOptions edge,
-      SecurityGuard security,
+      UnaryOperator<HostPort> narrow,
       Optional<NodeTls> tls) {
     if (!configuration.value(EtcdSettings.ENABLE_HTTP)) {
       return Optional.empty();
     }
-    HostPort address = security.narrow(configuration.value(Settings.HTTP_ADDR));
+    HostPort address = narrow.apply(configuration.value(Settings.HTTP_ADDR));
     int maxRequestBytes = Math.toIntExact(configuration.value(Settings.MAX_REQUEST_SIZE));
     return Optional.of(
         new HttpOptions(
@@ -189,12 +196,12 @@ interface EndpointModule {
   static Optional<GrpcOptions> grpcOptions(
       Configuration configuration,
       ConnectionBudget connections,
-      SecurityGuard security,
+      UnaryOperator<HostPort> narrow,
       Optional<NodeTls> tls) {
     if (!configuration.value(Settings.ENABLE_GRPC)) {
       return Optional.empty();
     }
-    HostPort address = security.narrow(configuration.value(Settings.GRPC_ADDR));
+    HostPort address = narrow.apply(configuration.value(Settings.GRPC_ADDR));
     return Optional.of(
         new GrpcOptions(
             address.host(),
@@ -210,7 +217,7 @@ interface EndpointModule {
   static Optional<EtcdOptions> etcdOptions(
       Configuration configuration,
       ConnectionBudget connections,
-      SecurityGuard security,
+      UnaryOperator<HostPort> narrow,
       Optional<NodeTls> tls) {
     if (!EtcdSettings.isEnabled(configuration)) {
       return Optional.empty();
@@ -218,8 +225,8 @@ interface EndpointModule {
     ServerTls serverTls = serverTls(configuration, tls);
     return Optional.of(
         new EtcdOptions(
-            etcdPorts(EtcdSettings.clientUrls(configuration), security, serverTls),
-            etcdPorts(configuration.value(EtcdSettings.METRICS_URLS), security, serverTls),
+            etcdPorts(EtcdSettings.clientUrls(configuration), narrow, serverTls),
+            etcdPorts(configuration.value(EtcdSettings.METRICS_URLS), narrow, serverTls),
             connections.grpc(),
             Math.toIntExact(configuration.value(EtcdSettings.MAX_REQUEST_BYTES)),
             configuration.value(Settings.METRICS_ENABLED)
@@ -234,10 +241,10 @@ interface EndpointModule {
 
   /** Returns a port for each address. An address that is given with both schemes serves both. */
   private static List<EtcdOptions.Port> etcdPorts(
-      List<ListenUrl> given, SecurityGuard security, @Nullable ServerTls tls) {
+      List<ListenUrl> given, UnaryOperator<HostPort> narrow, @Nullable ServerTls tls) {
     List<ListenUrl> urls =
         given.stream()
-            .map(url -> new ListenUrl(url.hasTls(), security.narrow(url.address())))
+            .map(url -> new ListenUrl(url.hasTls(), narrow.apply(url.address())))
             .toList();
     return urls.stream()
         .map(ListenUrl::address)

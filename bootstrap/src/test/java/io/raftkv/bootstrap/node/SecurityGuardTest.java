@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.when;
 
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.log.ReadGate;
@@ -21,12 +19,15 @@ import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,23 +37,32 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class SecurityGuardTest {
   private final ErasableGroup live = new ErasableGroup();
-  private final Cluster cluster = mock();
-  private final ReadGate readGate = mock();
-  private final Map<String, List<String>> reported = new HashMap<>();
-  private MemberSecurity members = mock(); // of the last start
+  private final Map<String, List<String>> reported =
+      new HashMap<>(Map.of("n1", List.of(), "n2", List.of(), "n3", List.of()));
+  private ReadGate readGate = live.group.readGate();
+  private @Nullable MemberSecurity members; // of the last start
   @TempDir private Path data;
 
   @BeforeEach
-  void joinTwoOpenMembers() {
-    List<String> names = List.of("n1", "n2", "n3");
-    names.forEach(name -> reported.put(name, List.of()));
-    when(cluster.lastReported())
-        .thenReturn(
-            names.stream()
-                .map(name -> new Cluster.Member(name, "", true, "", null, null, 0, 0, 0, null))
-                .toList());
-    when(cluster.securitySettings()).thenReturn(reported);
-    when(readGate.hasCaughtUp()).thenReturn(true);
+  void catchUp() {
+    var _ = readGate.whenCaughtUp().join();
+  }
+
+  /** Returns a cluster of three voters, which knows only the members and their reports. */
+  private Cluster cluster() {
+    List<Cluster.Member> voters =
+        Stream.of("n1", "n2", "n3")
+            .map(name -> new Cluster.Member(name, "", true, "", null, null, 0, 0, 0, null))
+            .toList();
+    return (Cluster)
+        Proxy.newProxyInstance(
+            Cluster.class.getClassLoader(),
+            new Class<?>[] {Cluster.class},
+            (_, method, _) -> method.getName().equals("lastReported") ? voters : reported);
+  }
+
+  private MemberSecurity members() {
+    return Objects.requireNonNull(members);
   }
 
   private SecurityGuard guard(String flags) {
@@ -62,7 +72,7 @@ final class SecurityGuardTest {
         ConfigSource.load(all, Map.of("RAFTKV_STORAGE__DATA_DIR", data.toString()), false, "1");
     Configuration configuration =
         assertInstanceOf(ConfigOutcome.Run.class, outcome).configuration();
-    members = new MemberSecurity(configuration, cluster, readGate);
+    members = new MemberSecurity(configuration, cluster(), readGate);
     return new SecurityGuard(configuration, live.group.stateMachine(), members);
   }
 
@@ -157,7 +167,7 @@ final class SecurityGuardTest {
 
   /** Returns the first setting that the last start lacks, or null. */
   private @Nullable String lacking() {
-    Problem problem = members.problem();
+    Problem problem = members().problem();
     return problem == null ? null : problem.message().replaceAll(".*: | \\(.*", "");
   }
 
@@ -187,20 +197,20 @@ final class SecurityGuardTest {
     assertEquals("tls.enable_mtls", lacking());
     start("--tls --tls.enable-mtls=false");
     assertNull(lacking());
-    assertFalse(members.isPending());
+    assertFalse(members().isPending());
   }
 
   @Test
   void aNewMemberWaitsForItsLogAndAMajorityEvenAfterARestart() throws IOException {
-    when(readGate.hasCaughtUp()).thenReturn(false);
+    readGate = new ReadGate(live.group.replication().barrier());
     start("");
-    assertTrue(members.isPending());
-    when(readGate.hasCaughtUp()).thenReturn(true);
+    assertTrue(members().isPending());
+    catchUp();
     reported.keySet().retainAll(List.of("n1"));
     start("");
-    assertTrue(members.isPending());
+    assertTrue(members().isPending());
     reported.put("n2", List.of());
-    assertFalse(members.isPending());
+    assertFalse(members().isPending());
   }
 
   @Test
@@ -220,7 +230,7 @@ final class SecurityGuardTest {
     Files.writeString(data.resolve("member.properties"), "");
     reported.put("n2", List.of("tls.enable_mtls"));
     start("--tls");
-    assertFalse(members.isPending());
+    assertFalse(members().isPending());
     assertNull(lacking());
   }
 

@@ -16,6 +16,7 @@ import io.raftkv.bootstrap.config.ConnectionBudget;
 import io.raftkv.bootstrap.node.AdvertisedHosts;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,7 @@ final class EndpointModuleTest {
             configuration,
             ConnectionBudget.of(configuration, Long.MAX_VALUE),
             EdgeModule.edge(configuration),
+            UnaryOperator.identity(),
             Optional.empty())
         .orElseThrow();
   }

@@ -205,7 +205,7 @@ final class PeerMessageTest {
   @Test
   void addressesOfFurtherApisAreReported() throws MalformedBytesException {
     AdvertisedAddresses clients = REPORT.clients().with(Map.of("other", "[::1]:1234"));
-    PeerMessage.Report report = new PeerMessage.Report(REPORT.with(clients));
+    PeerMessage.Report report = new PeerMessage.Report(REPORT.with(clients, null, List.of()));
     assertEquals(report, PeerMessage.of(report.toBytes()));
   }
 

@@ -8,7 +8,7 @@ import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.ClusterProcesses;
 import io.raftkv.system.harness.ClusterTls;
 import io.raftkv.system.harness.Clusters;
-import io.raftkv.system.harness.Loopback;
+import io.raftkv.system.network.Loopback;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -201,7 +201,7 @@ final class AuthTest {
         as(AuthGrpc.newBlockingStub(served.channel), login("admin", AccessUseCases.ADMIN_PASSWORD));
     var _ = admin.authEnable(AuthEnableRequest.getDefaultInstance());
     String error = error(() -> admin.authDisable(AuthDisableRequest.getDefaultInstance()));
-    assertEquals(true, error.contains("only a start without auth.enabled ends that"), error);
+    assertEquals(true, error.contains("only a start with auth.enabled=false ends that"), error);
   }
 
   @Test
