@@ -10,6 +10,7 @@ import io.raftkv.application.shard.routing.RetryBudget;
 import io.raftkv.application.shard.routing.ShardStatsCollector;
 import io.raftkv.domain.shard.Shard;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -105,6 +106,11 @@ public final class ShardedCluster implements Cluster {
   @Override
   public List<Member> lastReported() {
     return first.lastReported();
+  }
+
+  @Override
+  public Map<String, List<String>> securitySettings() {
+    return first.securitySettings();
   }
 
   @Override
