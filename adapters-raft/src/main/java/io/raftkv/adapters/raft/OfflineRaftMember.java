@@ -21,7 +21,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,10 +59,7 @@ public final class OfflineRaftMember implements OfflineMember {
         : new Identity(member.nodeId(), member.clusterId().toString(), member.removed());
   }
 
-  /**
-   * Returns whether the identity is damaged, or one of identity and log exists without the other.
-   * The node can then only join as a new member.
-   */
+  @Override
   public boolean hasLostMembership() {
     Member member;
     try {
@@ -160,20 +159,31 @@ public final class OfflineRaftMember implements OfflineMember {
           + aside(member)
           + " by a recovery that was interrupted; run raftkv recover --force-new-cluster again";
     }
-    if (!vote.exists()) {
+    if (!vote.exists() && !ConfigurationFile.hasPeers(log)) {
       return member.pending() ? null : "the log of this node is missing in " + log;
     }
-    return vote.rejectionReason(
-        switch (new LogScan(log).run()) {
-          case LogScan.Result.Sound sound -> sound.lastTerm();
-          case LogScan.Result.Torn torn -> torn.lastTerm();
-          case LogScan.Result.Damaged _ -> 0; // read() reports the damage
-        });
+    String lostVote = lostVote(log);
+    return lostVote != null && ConfigurationFile.hasPeers(log)
+        ? lostVote + "; but if all other members run, the start repairs that"
+        : lostVote;
+  }
+
+  private static @Nullable String lostVote(Path log) throws IOException {
+    return new VoteFile(log).rejectionReason(new LogScan(log).lastEntry(0).term());
+  }
+
+  @Override
+  public List<String> damagedFiles() throws IOException {
+    Member member = member();
+    Path log = presentLog(member);
+    return member.pending()
+        ? List.of()
+        : Stream.of(lostVote(log), ConfigurationFile.damage(log)).filter(Objects::nonNull).toList();
   }
 
   @Override
   public @Nullable String incompleteLogReason(long end) throws IOException {
-    return LoneLog.incompleteReason(presentLog(member()), end);
+    return LoneLog.incompleteReason(member(), presentLog(member()), end);
   }
 
   @Override

@@ -208,8 +208,13 @@ final class OfflineRaftMemberTest {
     file.write(MEMBER);
     Files.writeString(log.resolve("raft-meta"), "");
     assertTrue(String.valueOf(node.rejectionReason()).contains("raft-meta is empty"));
+    Files.writeString(log.resolve("raft-meta.conf"), "damaged");
+    assertEquals(2, node.damagedFiles().size());
+    assertFalse(node.hasLostMembership());
+    Files.delete(log.resolve("raft-meta.conf"));
     Files.delete(log.resolve("raft-meta"));
     assertTrue(String.valueOf(node.rejectionReason()).contains("the log of this node is missing"));
+    assertTrue(node.hasLostMembership());
     Files.delete(open);
     Files.delete(log);
     assertEquals(new OfflineMember.Log.Missing(log.toString()), node.read(0, entry -> {}));

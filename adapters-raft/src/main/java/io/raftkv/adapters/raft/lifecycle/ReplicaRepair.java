@@ -122,7 +122,9 @@ final class ReplicaRepair {
     silent.remove(member.nodeId());
     silent.removeAll(reports.keySet());
     if (needsAll && !silent.isEmpty()) {
-      return "the repair needs all other members; start " + String.join(", ", silent) + " first";
+      return "the repair needs all other members; start "
+          + String.join(", ", silent)
+          + " first. If a majority is damaged, see raftkv recover --force-new-cluster";
     }
     return endOf(newest).isBefore(needed)
         ? "no member that answers has " + needed + "; start the others first"

@@ -186,7 +186,7 @@ final class StartCheck {
         snapshot != null && covered > last.index()
             ? new LogPosition(snapshot.appliedTerm(), covered)
             : last;
-    String incomplete = LoneLog.incompleteReason(log, end.index());
+    String incomplete = LoneLog.incompleteReason(member, log, end.index());
     if (incomplete != null) {
       return new Decision.Refused(incomplete);
     }
@@ -220,7 +220,7 @@ final class StartCheck {
     DroppedLog dropped = new DroppedLog(log);
     if (required.equals(LogPosition.NONE)) {
       dropped.unmark();
-    } else if (end.index() < 0 && ConfigurationFile.hasPeers(log)) {
+    } else if (mayHaveLostMembers(member, log, end)) {
       dropped.mark();
     }
     long bytes = torn == null ? 0 : Files.size(torn.file()) - torn.length();
@@ -254,6 +254,13 @@ final class StartCheck {
         end,
         required,
         lacksMembers(member, log, end, snapshot) ? initialMembers(options.startMode()) : Map.of());
+  }
+
+  /** Returns whether a log that has lost its end may name fewer members than the node has known. */
+  private static boolean mayHaveLostMembers(Member member, Path log, LogPosition end) {
+    Map<String, String> stored = ConfigurationFile.members(log);
+    return (end.index() < 0 && stored.size() > 1)
+        || !stored.keySet().containsAll(member.peers().keySet());
   }
 
   /** Returns whether only the settings may name the members. Entries of the log override them. */

@@ -7,10 +7,21 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.jspecify.annotations.Nullable;
 
 /** The file in which Ratis stores the last change of members that the node has applied. */
 public final class ConfigurationFile {
+  private static final String NAME = "raft-meta.conf";
+
   private ConfigurationFile() {}
+
+  /** Returns why the file cannot be read; null if it can, or if the node has not written it. */
+  public static @Nullable String damage(Path log) {
+    Path file = log.resolve(NAME);
+    return Files.exists(file) && members(log).isEmpty()
+        ? file + " is damaged: it names no members"
+        : null;
+  }
 
   /** Returns whether the group of this log is known to have other members. */
   public static boolean hasPeers(Path log) {
@@ -22,8 +33,7 @@ public final class ConfigurationFile {
     Map<String, String> addresses = new TreeMap<>();
     try {
       var members =
-          LogEntryProto.parseFrom(Files.readAllBytes(log.resolve("raft-meta.conf")))
-              .getConfigurationEntry();
+          LogEntryProto.parseFrom(Files.readAllBytes(log.resolve(NAME))).getConfigurationEntry();
       Stream.concat(members.getPeersList().stream(), members.getListenersList().stream())
           .forEach(member -> addresses.put(member.getId().toStringUtf8(), member.getAddress()));
       return addresses;

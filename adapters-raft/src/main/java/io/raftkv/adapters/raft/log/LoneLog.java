@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.log;
 
+import io.raftkv.adapters.raft.member.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -9,17 +10,20 @@ public final class LoneLog {
   private LoneLog() {}
 
   /**
-   * Returns why the only member of a group must not go on with a log whose end may exist elsewhere:
-   * its last segment is missing, or the folder is an unfinished copy. Returns null for other logs.
+   * Returns why the only member of a group must not go on with a log that has lost its end; null if
+   * it may. Only the last entry may be lost, to damage: more entries, or those of a copy, may exist
+   * elsewhere.
    *
    * @param end the last entry that the node has, in its log or in a snapshot
    */
-  public static @Nullable String incompleteReason(Path log, long end) throws IOException {
-    FlushMark.Content mark =
-        ConfigurationFile.members(log).size() == 1 ? FlushMark.read(FlushMark.group(log)) : null;
-    if (mark == null
-        || mark.flushed().index() <= end
-        || (!mark.copied() && LogSegment.list(log).stream().anyMatch(LogSegment::open))) {
+  public static @Nullable String incompleteReason(Member member, Path log, long end)
+      throws IOException {
+    int members = ConfigurationFile.members(log).size();
+    boolean isAlone =
+        member.peers().isEmpty()
+            && (members == 1 || (members == 0 && !member.incarnation().wasAdmitted()));
+    FlushMark.Content mark = isAlone ? FlushMark.read(FlushMark.group(log)) : null;
+    if (mark == null || mark.flushed().index() <= end + (mark.copied() ? 0 : 1)) {
       return null;
     }
     return log

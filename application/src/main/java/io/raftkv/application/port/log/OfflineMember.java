@@ -103,6 +103,19 @@ public interface OfflineMember {
     return null;
   }
 
+  /** Returns a line for each damaged or missing file beside the log, such as the node's vote. */
+  default List<String> damagedFiles() throws IOException {
+    return List.of();
+  }
+
+  /**
+   * Returns whether the identity is damaged, or one of identity and log exists without the other.
+   * The node can then only join as a new member.
+   */
+  default boolean hasLostMembership() {
+    return false;
+  }
+
   /** Returns whether the group is known to have other members. */
   default boolean hasPeers() throws IOException {
     return false;

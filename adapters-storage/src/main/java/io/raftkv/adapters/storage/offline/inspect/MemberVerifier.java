@@ -94,6 +94,7 @@ public final class MemberVerifier {
       }
     }
     damage.addAll(DamagedValues.of(stored, snapshots));
+    damage.addAll(member.damagedFiles());
     OfflineMember.Log log = member.read(covered, entry -> {});
     String refusal = member.rejectionReason();
     if (refusal == null) {

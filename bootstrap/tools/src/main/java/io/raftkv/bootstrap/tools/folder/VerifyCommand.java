@@ -102,6 +102,12 @@ public final class VerifyCommand implements Callable<Integer> {
         // A shard without a member was just restored, or has never been used.
         if (group.shard() == 0 || !InitialMembersFile.of(group.data()).isEmpty()) {
           alone(group);
+        } else if (group.member().hasLostMembership()) {
+          String damage =
+              group.data()
+                  + " is damaged: member.properties is missing; a started node gets this shard from the others";
+          tools.print(group.title(List.of(Quoted.line(damage))));
+          yield List.of(new ToolException(ToolException.FAILED, damage));
         }
         yield List.of();
       }
