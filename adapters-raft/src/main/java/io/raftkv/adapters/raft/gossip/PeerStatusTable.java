@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.gossip;
 
 import io.raftkv.adapters.raft.message.PeerStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,11 @@ public final class PeerStatusTable {
     return last == null || System.nanoTime() - last.atNanos() > age.toNanos()
         ? null
         : last.report();
+  }
+
+  /** Returns the last report of each node, however old. */
+  public List<PeerStatus> all() {
+    return received.values().stream().map(Received::report).toList();
   }
 
   /**

@@ -75,6 +75,9 @@ public final class StatusGossip {
   /** The nodes that are about to become members. The leader must not take them for removed ones. */
   private final Set<String> newcomers = ConcurrentHashMap.newKeySet();
 
+  /** The last entry that named this node as the only member while it led. */
+  private volatile long ledAloneAt = Long.MIN_VALUE;
+
   public StatusGossip(
       LocalIdentity identity,
       JoinState joinState,
@@ -119,6 +122,7 @@ public final class StatusGossip {
             });
     forgetFormerMembers();
     ReplicaInfo info = current.info();
+    noteLeadingAlone(info); // the leader of the others may depose this node before it reports
     if (info != null && info.leads() && !identity.hasJoined()) {
       threads.work(() -> changeMember(Member::markedJoined));
     }
@@ -248,7 +252,9 @@ public final class StatusGossip {
   public PeerMessage handleReport(PeerStatus report, Caller caller) {
     reports.reachability().called(report.nodeId());
     if (isExpectedBy(report)) {
-      threads.work(this::abandonOwnCluster);
+      threads.work(() -> abandonOwnCluster("the data are lost"));
+    } else if (!caller.isForeign() && showsOldCopy(report)) {
+      threads.work(() -> abandonOwnCluster("its folder is a copy from before the others joined"));
     }
     if (identity.member() == null && isExpectedByUnlisted(report)) {
       joinState.setExpectedBy(report.nodeId());
@@ -405,13 +411,35 @@ public final class StatusGossip {
         && !first.members().containsKey(report.nodeId());
   }
 
-  private void abandonOwnCluster() {
+  /**
+   * Returns whether this node has led alone, although its cluster has committed later members. Any
+   * change of the members would have passed through this node's log, so the log has lost its end.
+   */
+  private boolean showsOldCopy(PeerStatus report) {
+    ReplicaInfo info = current.info();
+    noteLeadingAlone(info);
+    return identity.isInFirstGroup()
+        && info != null
+        && info.members().index() == ledAloneAt
+        && Objects.equals(report.clusterId(), identity.clusterId())
+        && RemovalCheck.isNewer(report, info)
+        && report.commitIndex() >= report.configurationIndex();
+  }
+
+  private void noteLeadingAlone(@Nullable ReplicaInfo info) {
+    if (info != null && info.leaderReady() && info.members().replicas().size() == 1) {
+      ledAloneAt = info.members().index();
+    }
+  }
+
+  private void abandonOwnCluster(String cause) {
     changeMember(Member::markedRemoved);
     serving.stop(
         Refusal.REMOVED,
-        "another cluster expects this node to have data, but the data are lost, and the node has"
-            + " created a new cluster instead; remove the node from the old cluster, move its"
-            + " folders away and start it with raft.join_addr");
+        "another cluster expects this node to have data, but "
+            + cause
+            + ", and the node has led a cluster of its own instead; remove the node from the old"
+            + " cluster, move its folders away and start it with raft.join_addr");
   }
 
   /** Logs, once, that the node has lost its data but claims to belong to a cluster. */
@@ -458,6 +486,9 @@ public final class StatusGossip {
     List<String> former = new ArrayList<>(member.peers().keySet());
     former.removeAll(info.members().replicas());
     former.removeAll(newcomers);
+    reports.all().stream() // this node may be catching up, or be an old copy
+        .filter(report -> RemovalCheck.isNewer(report, info))
+        .forEach(report -> former.remove(report.nodeId()));
     if (!former.isEmpty() && info.commitIndex() >= info.members().index()) {
       threads.work(
           () ->

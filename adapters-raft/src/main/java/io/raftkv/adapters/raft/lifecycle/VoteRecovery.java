@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class VoteRecovery {
   private static final Logger LOG = LogManager.getLogger(VoteRecovery.class);
 
+  /** The checks in which a copy of a lone member waits for calls of members that joined later. */
+  private static final int CHECKS_ALONE = 2;
+
   private final LocalIdentity identity;
   private final ServingState serving;
   private final CurrentReplica current;
@@ -39,6 +42,7 @@ public final class VoteRecovery {
   private final ReplicaSupervisor supervisor;
   private List<String> lastSilent = List.of();
   private boolean logged;
+  private int checksAlone;
 
   public VoteRecovery(
       LocalIdentity identity,
@@ -74,7 +78,15 @@ public final class VoteRecovery {
     replica.pauseElections();
     LogPosition end = new LogPosition(info.lastTerm(), info.lastIndex());
     Set<String> others = info.members().voters();
+    for (PeerStatus report : reports.all()) { // the lost entries may have added members
+      if (report.configurationIndex() > info.members().index()) {
+        others.addAll(report.members());
+      }
+    }
     others.remove(identity.nodeId());
+    if (others.isEmpty() && limit.isUnknown() && ++checksAlone <= CHECKS_ALONE) {
+      return;
+    }
     LogPosition leaderLogEnd = limit.isUnknown() ? findLeaderLogEnd(info, others) : null;
     if (leaderLogEnd != null) {
       supervisor.setVoteLimit(leaderLogEnd);

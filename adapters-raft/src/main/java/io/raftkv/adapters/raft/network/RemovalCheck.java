@@ -86,11 +86,11 @@ public final class RemovalCheck {
   }
 
   /**
-   * Returns whether the reporting node knows members that a later leader has named. A deposed
-   * leader must not take such a node for a removed one.
+   * Returns whether the reporting node knows a later list of members. A leader that is deposed, or
+   * whose folder is an old copy, must not take such a node for a removed one.
    */
   public static boolean isNewer(PeerStatus report, ReplicaInfo own) {
-    return report.term() > own.term() && report.configurationIndex() > own.members().index();
+    return report.configurationIndex() > own.members().index();
   }
 
   /** Returns the report of a node without data, which the others answer and do not keep. */

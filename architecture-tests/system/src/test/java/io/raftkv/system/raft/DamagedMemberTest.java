@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.LogStart;
@@ -16,6 +18,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.system.harness.RaftFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -228,17 +231,86 @@ final class DamagedMemberTest {
     assertRefused(name, nodes.together(), "start " + absent + " first");
   }
 
-  /** The first entry names only the first member, which must not take itself for the cluster. */
-  @Test
-  void memberThatHasOnlyItsFirstEntryBackDoesNotLead() throws IOException {
-    nodes.named("n1");
+  /** Leaves three stopped members, and a copy of the first one from before the others joined. */
+  private Path growFromOneMember() throws IOException {
+    nodes.named("n1", "n2", "n3");
     nodes.start("n1", new StartMode.CreateAlone());
     put(1);
-    nodes.stop("n1");
-    Path mark = Files.createFile(files("n1", "flushed").getFirst().resolveSibling("log-dropped"));
-    RaftFiles.damageLastEntry(nodes.data("n1"));
+    Path copy = folder.resolve("copy");
+    RaftFiles.copy(nodes.data("n1"), copy);
+    put(5);
+    for (String name : List.of("n2", "n3")) {
+      nodes.start(name, new StartMode.Join());
+      var request = new Cluster.JoinRequest(name, nodes.address(name));
+      assertInstanceOf(
+          Cluster.ChangeReply.Done.class, nodes.get("n1").node().cluster().join(request).join());
+    }
+    TestNodes.await(
+        "all know each other",
+        () -> nodes.names().stream().allMatch(name -> knownPeers(name) == 2 && hasJoined(name)));
+    put(1);
+    nodes.close();
+    return copy;
+  }
+
+  private List<String> identity(String name) {
+    try {
+      return Files.readAllLines(nodes.data(name).resolve("member.properties"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private long knownPeers(String name) {
+    return identity(name).stream().filter(line -> line.startsWith("peer.")).count();
+  }
+
+  private boolean hasJoined(String name) {
+    return identity(name).contains("joined=true");
+  }
+
+  private void startJoinedMembers() throws IOException {
+    nodes.start("n2", new StartMode.Join());
+    nodes.start("n3", new StartMode.Join());
+  }
+
+  private void putBack(Path copy) throws IOException {
+    RaftFiles.remove(nodes.data("n1"));
+    RaftFiles.copy(copy, nodes.data("n1"));
+  }
+
+  @Test
+  void firstMemberWithoutItsLogAndItsListOfMembersDoesNotLeadAlone() throws IOException {
+    var _ = growFromOneMember();
+    remove("n1", SEGMENTS + "|raft-meta.conf");
     nodes.start("n1", new StartMode.CreateAlone()); // a lone member lifts its limit while it starts
-    assertTrue(Files.exists(mark));
+    assertEquals(1, files("n1", "log-dropped").size());
+    startJoinedMembers();
+    put(1);
+  }
+
+  @Test
+  void copyFromBeforeTheJoinsCatchesUpWithMembersThatRun() throws IOException {
+    putBack(growFromOneMember());
+    startJoinedMembers();
+    put(1);
+    nodes.start("n1", new StartMode.CreateAlone());
+    put(0);
+    nodes.stop("n2");
+    put(1);
+  }
+
+  @Test
+  void copyThatHasLedAloneStopsAndRemovesNobody() throws IOException {
+    putBack(growFromOneMember());
+    nodes.start("n1", new StartMode.CreateAlone());
+    put(new byte[1]);
+    revision--; // only the copy has this write
+    startJoinedMembers();
+    TestNodes.await(
+        "n1 stops", () -> nodes.get("n1").node().unavailableReason() == Refusal.REMOVED);
+    nodes.stop("n1");
+    put(1);
   }
 
   @Test
@@ -257,7 +329,9 @@ final class DamagedMemberTest {
     nodes.stop("n1");
     Path original = folder.resolve("original");
     RaftFiles.copy(nodes.data("n1"), original);
-    remove("n1", OPEN_SEGMENT);
+    Files.write(files("n1", OPEN_SEGMENT).getFirst(), new byte[0]);
+    assertRefused("n1", alone, "no other member has it");
+    remove("n1", OPEN_SEGMENT + "|raft-meta.conf");
     assertRefused("n1", alone, "no other member has it");
 
     RaftFiles.remove(nodes.data("n1"));
