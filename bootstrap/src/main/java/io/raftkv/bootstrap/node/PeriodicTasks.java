@@ -231,7 +231,7 @@ final class PeriodicTasks {
       every(CATCH_UP, keys, this::finishRewrite);
     }
     encryption.period().ifPresent(period -> every(period, keys, encryption::tick));
-    schedule.ifPresent(due -> every(BACKUPS, backups, () -> due.tick(status.status().notReady())));
+    schedule.ifPresent(due -> every(BACKUPS, backups, () -> due.tick(status.replicaNotReady())));
     archiver.ifPresent(own -> every(Archiver.PERIOD, archiving, own::run));
     archiver.ifPresent(own -> every(ArchiveCleaner.PERIOD, backups, own.newCleaner()::run));
     if (values.hasFiles()) {
@@ -300,7 +300,7 @@ final class PeriodicTasks {
         erasing,
         () -> {
           // Until the node is ready, an erasure would miss the shards that are not open yet.
-          if (status.status().notReady() == null) {
+          if (status.replicaNotReady() == null) {
             erasures.tick();
           }
         });
