@@ -124,7 +124,7 @@ final class ReplicaRepair {
     if (needsAll && !silent.isEmpty()) {
       return "the repair needs all other members; start "
           + String.join(", ", silent)
-          + " first. If a majority is damaged, see raftkv recover --force-new-cluster";
+          + " first. If a majority is damaged, see raftkv recover";
     }
     return endOf(newest).isBefore(needed)
         ? "no member that answers has " + needed + "; start the others first"

@@ -32,6 +32,6 @@ public final class LoneLog {
         + ", but this node had acknowledged entry "
         + mark.flushed().index()
         + ", and no other member has it; nothing was changed: bring the files back, or give up"
-        + " those writes with raftkv recover --force-new-cluster";
+        + " those writes with raftkv recover (--force-new-cluster, or --to-backup with shards)";
   }
 }

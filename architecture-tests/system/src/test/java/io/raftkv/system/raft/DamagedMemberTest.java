@@ -208,6 +208,18 @@ final class DamagedMemberTest {
   }
 
   @Test
+  void membersWithoutTheirListsVote() throws IOException {
+    formClusterWithPurgedLogs();
+    String leader = nodes.leader();
+    for (String name : List.of(stopFollower(), stopFollower())) {
+      remove(name, "raft-meta.conf");
+    }
+    nodes.stop(leader);
+    start("n1", "n2", "n3");
+    put(1);
+  }
+
+  @Test
   void nothingChangesUntilAMemberWithTheEntriesRuns() throws IOException {
     formCluster();
     String behind = stopFollower();

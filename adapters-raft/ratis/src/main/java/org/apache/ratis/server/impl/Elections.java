@@ -31,13 +31,13 @@ public final class Elections {
   }
 
   /**
-   * Lets a new replica vote that has missed the end of its own join. Ratis would wait for a leader,
-   * whose election may need this vote.
+   * Lets a replica vote that has missed the end of its own join, or has lost its list of members.
+   * Ratis would wait for a leader, whose election may need this vote.
    */
   public static void allowVotes(RaftServer.Division division) {
     if (division instanceof RaftServerImpl server && !server.isRunning()) {
       synchronized (server) {
-        if (server.getRaftConf().getLogEntryIndex() >= 0
+        if ((server.getRaftConf().getLogEntryIndex() >= 0 || hasLostMembers(server))
             && !abstains(server)
             && ((LifeCycle) LIFE_CYCLE.get(server))
                 .compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)) {
@@ -45,6 +45,12 @@ public final class Elections {
         }
       }
     }
+  }
+
+  /** Returns whether the replica has entries or a snapshot, but no list of members. */
+  static boolean hasLostMembers(RaftServerImpl server) {
+    return server.getRaftConf().getCurrentPeers().isEmpty()
+        && server.getState().getLastEntry() != null;
   }
 
   /** Makes a replica wait after its timeout while several others of this process stand. */

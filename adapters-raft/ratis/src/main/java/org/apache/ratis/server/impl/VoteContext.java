@@ -68,10 +68,9 @@ final class VoteContext {
   boolean decideVote(RaftPeer recognized, TermIndex candidateLastEntry) {
     int order = ServerState.compareLog(server.getState().getLastEntry(), candidateLastEntry);
     RaftConfigurationImpl members = server.getRaftConf();
+    boolean areMembers =
+        members.containsInConf(candidateId) && members.getPeer(server.getId()) != null;
     return recognized != null
-        && (order < 0
-            || (order == 0
-                && members.containsInConf(candidateId)
-                && members.getPeer(server.getId()) != null));
+        && (order < 0 || (order == 0 && (areMembers || Elections.hasLostMembers(server))));
   }
 }

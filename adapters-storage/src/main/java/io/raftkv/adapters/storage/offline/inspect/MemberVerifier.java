@@ -122,7 +122,7 @@ public final class MemberVerifier {
               + sound.last()
               + ", and this node had acknowledged entry "
               + sound.acknowledged()
-              + ": its end is damaged or lost, and the node gets it from the others");
+              + ": its end is damaged or lost, and the node gets it from the others, if there are any");
     }
     return new MemberReport(
         identity,

@@ -112,7 +112,7 @@ final class MemberVerifierTest {
     assertEquals(
         List.of(
             "the log ends with entry 9, and this node had acknowledged entry 11: its end is damaged"
-                + " or lost, and the node gets it from the others"),
+                + " or lost, and the node gets it from the others, if there are any"),
         report.damage());
     assertNull(report.refusal());
     assertEquals(

@@ -132,9 +132,9 @@ public final class VerifyCommand implements Callable<Integer> {
             + more(report.damage().size() - 1)
             + (report.refusal() == null
                 ? "; a server would still start with it"
-                : "; a server would not start with it alone. If it is also refused while the other"
-                    + " members run, remove the node from its cluster, and let it join with empty"
-                    + " folders"));
+                : "; a server would not start with it alone. Keep the files unless other members"
+                    + " serve; if it is refused even then, remove the node from its cluster, and let"
+                    + " it join with empty folders"));
   }
 
   /** Returns a line for each shard in the shard map that this node has no files of. */
