@@ -21,6 +21,9 @@ public record Changes(
     long atMillis,
     List<KeyChange> changes,
     @Nullable UUID author) {
+  /** The index of a revision that a tool has converted. Its time differs between the nodes. */
+  public static final long NO_ENTRY = 0;
+
   /** The approximate memory for a revision besides its changes, in bytes. */
   private static final int OVERHEAD_BYTES = 64;
 

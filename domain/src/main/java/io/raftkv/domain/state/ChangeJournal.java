@@ -305,10 +305,10 @@ final class ChangeJournal {
         List.of());
   }
 
-  /** Returns the time of a revision; 0 if the history lacks it. */
+  /** Returns the time of a revision; 0 if the history lacks it, or if replicas may differ. */
   private long millisOf(long ofRevision) {
     Changes changes = history.at(ofRevision);
-    return changes == null ? 0 : changes.atMillis();
+    return changes == null || changes.index() == Changes.NO_ENTRY ? 0 : changes.atMillis();
   }
 
   private static KeyWrite write(KeyChange change) {

@@ -17,6 +17,7 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.User;
+import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
@@ -141,6 +142,15 @@ final class ConvertTest {
                 of.version(),
                 of.value().size(),
                 of.lease());
+  }
+
+  /** Each node converts at a time of its own, which must not pass for another history. */
+  @Test
+  void thePositionOfAConvertedStoreHasNoTime() throws IOException {
+    StateMachine machine = convert("3.7", "timeless");
+    ChangeCursor end =
+        ChangeCursor.afterEntry(machine.view().revision(), machine.view().appliedIndex());
+    assertEquals(0, machine.withTimeAndHash(end).revisionMillis());
   }
 
   @Test

@@ -134,16 +134,16 @@ final class EtcdKeys implements OwnedKeys {
   }
 
   /**
-   * Returns the history, the newest revision first, as changes of one log entry. etcd records no
+   * Returns the history, the newest revision first, as changes without a log entry. etcd records no
    * times.
    */
-  List<Changes> history(long index, long atMillis) {
+  List<Changes> history(long atMillis) {
     return changes.descendingMap().entrySet().stream()
         .map(
             one ->
                 new Changes(
                     one.getKey(),
-                    index,
+                    Changes.NO_ENTRY,
                     0,
                     atMillis,
                     List.copyOf(one.getValue().values()).reversed()))

@@ -51,7 +51,7 @@ record EtcdState(StateSource state, List<Changes> history) {
     StateMetadata metadata =
         new StateMetadata(unmeasured, compacted, List.of(), leases, auth, List.of());
     return new EtcdState(
-        new MergedState(metadata, List.of(keys)), keys.history(index, System.currentTimeMillis()));
+        new MergedState(metadata, List.of(keys)), keys.history(System.currentTimeMillis()));
   }
 
   private static Lease lease(long id, long seconds) {
