@@ -2,6 +2,7 @@ package io.raftkv.application.shard;
 
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
@@ -16,6 +17,7 @@ import io.raftkv.application.shard.txn.TransactionCounts;
 import io.raftkv.application.store.WriteHold;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.standby.StandbyState;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -36,11 +38,20 @@ final class ShardedStore implements KeyValueStore {
     this.router = new WriteRouter(groups, context, counts);
   }
 
+  /** A demotion may have been interrupted before it reached the shards. */
+  private boolean isDemotedWithShards() {
+    return groups.first().stateMachine().role().is(StandbyState.Role.DEMOTED)
+        && !groups.map().live().isEmpty();
+  }
+
   @Override
   public <R> CompletableFuture<R> execute(KvRequest<R> request) {
     WriteHold hold = groups.first().store().hold();
     if (hold != null && request instanceof KvRequest.Write<R>) {
       return CompletableFuture.completedFuture(request.refused(hold.refusal()));
+    }
+    if (request instanceof KvRequest.Write<R> && isDemotedWithShards()) {
+      return CompletableFuture.completedFuture(request.refused(Refusal.NOT_PRIMARY));
     }
     return switch (request) {
       case KvRequest.Get get -> request.futureOf(get, readKey(get.key(), get));

@@ -11,8 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Standby;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.domain.access.Action;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
@@ -21,10 +25,12 @@ import io.raftkv.domain.key.Value;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
+import io.raftkv.simulation.model.SimulatedUser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -264,6 +270,29 @@ class ReturningSiteTest {
           fork.nodes().forEach(Node::start);
           settle();
           assertKeepsItsWrites(fork);
+        });
+  }
+
+  @Test
+  void aSiteWhoseDemotionHasNotReachedItsShardsTakesNoWrites() {
+    play(
+        () -> {
+          sites.split();
+          var _ = submit(sites.east, new Command.StandbyOp(new StandbyCommand.Demote(5)));
+          settle();
+          KvRequest.Put put = new KvRequest.Put(put("shard", 0), null);
+          assertEquals(
+              Optional.of(new WriteReply.Refused(Refusal.NOT_PRIMARY)),
+              sites
+                  .east
+                  .servers()
+                  .getFirst()
+                  .serve(
+                      SimulatedUser.ADMIN,
+                      Action.WRITE_KEYS,
+                      put::toString,
+                      granted -> granted.store().execute(put))
+                  .join());
         });
   }
 
