@@ -20,13 +20,9 @@ import java.util.stream.Stream;
 public final class RaftFiles {
   private RaftFiles() {}
 
-  /** Returns the segment to which the Raft log appends, if there is one. */
-  public static Optional<Path> openSegment(Path raftFolder) throws IOException {
-    try (Stream<Path> files = Files.walk(raftFolder)) {
-      return files
-          .filter(file -> file.getFileName().toString().startsWith("log_inprogress_"))
-          .max(Comparator.naturalOrder());
-    }
+  /** Returns the segment to which the Raft log appends, if the node has one yet. */
+  public static Optional<Path> openSegment(Path raftFolder) {
+    return named(raftFolder, "log_inprogress_.*").stream().max(Comparator.naturalOrder());
   }
 
   /**
