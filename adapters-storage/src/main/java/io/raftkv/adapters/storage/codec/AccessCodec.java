@@ -10,10 +10,7 @@ import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.key.KeyRange;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -248,14 +245,8 @@ final class AccessCodec {
   }
 
   private static AccessChange recordKeyUse(ByteBuffer in) {
-    int count = in.getInt();
-    if (count < 0 || count > in.remaining() / (ID_BYTES + 8)) {
-      throw new BufferUnderflowException();
-    }
-    List<AccessChange.Use> uses = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      uses.add(new AccessChange.Use(AuthStateCodec.id(in), in.getLong()));
-    }
-    return new AccessChange.RecordKeyUse(uses);
+    return new AccessChange.RecordKeyUse(
+        SequenceCodec.list(
+            in, ID_BYTES + 8, _ -> new AccessChange.Use(AuthStateCodec.id(in), in.getLong())));
   }
 }

@@ -257,7 +257,7 @@ public final class AuthStateCodec {
 
   static ApiKey apiKey(ByteBuffer in) {
     UUID id = id(in);
-    KeyDigest digest = KeyDigest.wrap(bytes(in, KeyDigest.BYTES));
+    KeyDigest digest = KeyDigest.wrap(SequenceCodec.bytes(in, KeyDigest.BYTES));
     return new ApiKey(
         id,
         digest,
@@ -286,7 +286,7 @@ public final class AuthStateCodec {
     int count = in.getShort() & 0xFFFF;
     Key root = null;
     if (count == ROOT) {
-      root = Key.wrap(bytes(in, in.getShort() & 0xFFFF));
+      root = Key.wrap(SequenceCodec.bytes(in, in.getShort() & 0xFFFF));
       count = in.getShort() & 0xFFFF;
     }
     if (count == ALL_KEYS) {
@@ -294,27 +294,18 @@ public final class AuthStateCodec {
     }
     List<Key> prefixes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      prefixes.add(Key.wrap(bytes(in, in.getShort() & 0xFFFF)));
+      prefixes.add(Key.wrap(SequenceCodec.bytes(in, in.getShort() & 0xFFFF)));
     }
     return new Scope(prefixes, root);
   }
 
   static String text(ByteBuffer in) {
-    byte[] bytes = bytes(in, in.get() & 0xFF);
+    byte[] bytes = SequenceCodec.bytes(in, in.get() & 0xFF);
     String text = new String(bytes, StandardCharsets.UTF_8);
     // With replacement characters the text could be too long to be written again.
     if (!Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))) {
       throw new IllegalArgumentException("a text that is not UTF-8");
     }
     return text;
-  }
-
-  private static byte[] bytes(ByteBuffer in, int length) {
-    if (length > in.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    byte[] bytes = new byte[length];
-    in.get(bytes);
-    return bytes;
   }
 }

@@ -78,13 +78,8 @@ public final class BatchEncoder {
           case Command.Authenticated authenticated ->
               AccessCodec.size(authenticated.authContext()) + size(authenticated.command());
           case Command.ChangeAccess access -> AccessCodec.size(access.change());
-          case Command.Expire expire -> {
-            int size = 4;
-            for (Command.ExpiredKey expired : expire.expired()) {
-              size = Math.addExact(size, KeyCodec.size(expired.key()) + 8);
-            }
-            yield size;
-          }
+          case Command.Expire expire ->
+              SequenceCodec.size(expire.expired(), expired -> KeyCodec.size(expired.key()) + 8);
           case Command.SetStoreId _ -> 8;
           case Command.ShardOp(var step) -> ShardCodec.size(step);
           case Command.TwoPhaseOp(var step) -> IntentCodec.size(step);
@@ -108,11 +103,7 @@ public final class BatchEncoder {
   }
 
   private static int size(List<Command.Change> changes) {
-    int size = 4;
-    for (Command.Change change : changes) {
-      size = Math.addExact(size, size(change));
-    }
-    return size;
+    return SequenceCodec.size(changes, BatchEncoder::size);
   }
 
   private static int size(Precondition precondition) {

@@ -10,7 +10,6 @@ import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.KeyWrite;
 import io.raftkv.domain.shard.RangeTransfer;
-import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.TransferredKey;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -19,9 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 
 /**
  * Encodes and decodes positions and batches of the change log. The package description specifies
@@ -88,7 +85,7 @@ public final class ChangeLogCodec implements ChangeCodec {
                 position(in),
                 in.getLong(),
                 constant(ENDS, in),
-                ShardCodec.list(
+                SequenceCodec.list(
                     in,
                     in.get(0) == PACKED_FORMAT
                         ? new PackedRecords()::read
@@ -116,14 +113,6 @@ public final class ChangeLogCodec implements ChangeCodec {
     }
   }
 
-  static <T> int size(List<T> list, ToIntFunction<T> element) {
-    int size = Integer.BYTES;
-    for (T one : list) {
-      size = Math.addExact(size, element.applyAsInt(one));
-    }
-    return size;
-  }
-
   static int size(ChangePosition position) {
     return 12
         + (8 + CURSOR_BYTES) * position.cursors().size()
@@ -135,10 +124,10 @@ public final class ChangeLogCodec implements ChangeCodec {
     return 17
         + CURSOR_BYTES
         + (record.author() == null ? 0 : 16)
-        + size(
+        + SequenceCodec.size(
             record.keys(),
             write -> 1 + ShardCodec.size(new TransferredKey(write.key(), write.content())))
-        + size(record.events(), ChangeLogCodec::size);
+        + SequenceCodec.size(record.events(), ChangeLogCodec::size);
   }
 
   static int size(ChangeEvent event) {
@@ -155,15 +144,10 @@ public final class ChangeLogCodec implements ChangeCodec {
         };
   }
 
-  static <T> void put(List<T> list, BiConsumer<T, ByteBuffer> element, ByteBuffer out) {
-    out.putInt(list.size());
-    list.forEach(one -> element.accept(one, out));
-  }
-
   static void put(ChangePosition position, ByteBuffer out) {
     out.putInt(position.cursors().size());
     position.cursors().forEach((group, cursor) -> put(cursor, out.putLong(group)));
-    put(position.moving(), ShardCodec::encode, out);
+    SequenceCodec.put(position.moving(), ShardCodec::encode, out);
     List<ChangePosition.Part> parts = partsAndHashes(position);
     out.putInt(parts.size());
     parts.forEach(part -> AuthStateCodec.put(part.transaction(), out.putLong(part.group())));
@@ -206,7 +190,7 @@ public final class ChangeLogCodec implements ChangeCodec {
           new TransferredKey(write.key(), write.content()),
           out.put((byte) KINDS.indexOf(write.kind())));
     }
-    put(record.events(), ChangeLogCodec::put, out);
+    SequenceCodec.put(record.events(), ChangeLogCodec::put, out);
   }
 
   static void put(ChangeEvent event, ByteBuffer out) {
@@ -218,10 +202,8 @@ public final class ChangeLogCodec implements ChangeCodec {
           AccessCodec.encode(change, out.put(ACCESS_CHANGED));
       case ChangeEvent.TokensEnded(long leastEpoch) -> out.put(TOKENS_ENDED).putLong(leastEpoch);
       case ChangeEvent.Compacted(long revision) -> out.put(COMPACTED).putLong(revision);
-      case ChangeEvent.KeptTogether(var keys) -> {
-        RangeCodec.encode(keys.range(), out.put(KEPT_TOGETHER));
-        out.putLong(keys.quotaBytes());
-      }
+      case ChangeEvent.KeptTogether(var keys) ->
+          ShardEntryCodec.noSplitRange(keys, out.put(KEPT_TOGETHER));
       case ChangeEvent.SplitAllowed(var range) -> RangeCodec.encode(range, out.put(SPLIT_ALLOWED));
       case ChangeEvent.Released(var transfer) -> ShardCodec.encode(transfer, out.put(RELEASED));
       case ChangeEvent.Acquired(var transfer) -> ShardCodec.encode(transfer, out.put(ACQUIRED));
@@ -247,12 +229,12 @@ public final class ChangeLogCodec implements ChangeCodec {
 
   static ChangePosition position(ByteBuffer in) {
     Map<Long, ChangeCursor> cursors = new HashMap<>();
-    ShardCodec.list(in, _ -> Map.entry(in.getLong(), cursor(in)))
+    SequenceCodec.list(in, _ -> Map.entry(in.getLong(), cursor(in)))
         .forEach(group -> cursors.put(group.getKey(), group.getValue()));
-    List<RangeTransfer> moving = ShardCodec.list(in, ShardCodec::transfer);
+    List<RangeTransfer> moving = SequenceCodec.list(in, ShardCodec::transfer);
     List<ChangePosition.Part> unresolved = new ArrayList<>();
     for (ChangePosition.Part part :
-        ShardCodec.list(in, _ -> new ChangePosition.Part(in.getLong(), AuthStateCodec.id(in)))) {
+        SequenceCodec.list(in, _ -> new ChangePosition.Part(in.getLong(), AuthStateCodec.id(in)))) {
       ChangeCursor hashed = cursors.get(~part.group());
       if (part.group() >= 0) {
         unresolved.add(part);
@@ -274,8 +256,8 @@ public final class ChangeLogCodec implements ChangeCodec {
         cursor(in),
         in.getLong(),
         in.get() == 0 ? null : AuthStateCodec.id(in),
-        ShardCodec.list(in, ChangeLogCodec::write),
-        ShardCodec.list(in, ChangeLogCodec::event));
+        SequenceCodec.list(in, ChangeLogCodec::write),
+        SequenceCodec.list(in, ChangeLogCodec::event));
   }
 
   private static KeyWrite write(ByteBuffer in) {
@@ -293,15 +275,13 @@ public final class ChangeLogCodec implements ChangeCodec {
       case ACCESS_CHANGED -> new ChangeEvent.AccessChanged(AccessCodec.change(in));
       case TOKENS_ENDED -> new ChangeEvent.TokensEnded(in.getLong());
       case COMPACTED -> new ChangeEvent.Compacted(in.getLong());
-      case KEPT_TOGETHER ->
-          new ChangeEvent.KeptTogether(
-              new ShardEntry.NoSplitRange(RangeCodec.decode(in), in.getLong()));
+      case KEPT_TOGETHER -> new ChangeEvent.KeptTogether(ShardEntryCodec.noSplitRange(in));
       case SPLIT_ALLOWED -> new ChangeEvent.SplitAllowed(RangeCodec.decode(in));
       case RELEASED -> new ChangeEvent.Released(ShardCodec.transfer(in));
       case ACQUIRED -> new ChangeEvent.Acquired(ShardCodec.transfer(in));
       case COMMITTED ->
           new ChangeEvent.Committed(
-              AuthStateCodec.id(in), ShardCodec.list(in, ByteBuffer::getLong));
+              AuthStateCodec.id(in), SequenceCodec.list(in, ByteBuffer::getLong));
       case RESOLVED -> new ChangeEvent.Resolved(AuthStateCodec.id(in), in.getLong());
       default -> throw new IllegalArgumentException("unknown event " + tag);
     };

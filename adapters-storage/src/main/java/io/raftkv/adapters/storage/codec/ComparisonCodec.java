@@ -3,11 +3,9 @@ package io.raftkv.adapters.storage.codec;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.Comparison.Operand;
 import io.raftkv.domain.command.Comparison.Relation;
-import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -29,11 +27,9 @@ final class ComparisonCodec {
   private ComparisonCodec() {}
 
   static int size(List<Comparison> comparisons) {
-    int size = 4;
-    for (Comparison comparison : comparisons) {
-      size = Math.addExact(size, KeyCodec.size(comparison.key()) + testSize(comparison.operand()));
-    }
-    return size;
+    return SequenceCodec.size(
+        comparisons,
+        comparison -> KeyCodec.size(comparison.key()) + testSize(comparison.operand()));
   }
 
   /** Returns the size of a relation and this operand. */
@@ -67,17 +63,8 @@ final class ComparisonCodec {
    * @throws BufferUnderflowException if the buffer ends too early
    */
   static List<Comparison> decode(ByteBuffer in) {
-    int count = in.getInt();
-    if (count < 0 || count > in.remaining() / MIN_BYTES) {
-      throw new BufferUnderflowException();
-    }
-    List<Comparison> comparisons = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      Key key = KeyCodec.decode(in);
-      Relation relation = relation(in.get());
-      comparisons.add(new Comparison(key, relation, operand(in)));
-    }
-    return comparisons;
+    return SequenceCodec.list(
+        in, MIN_BYTES, _ -> new Comparison(KeyCodec.decode(in), relation(in.get()), operand(in)));
   }
 
   static Operand operand(ByteBuffer in) {
@@ -86,23 +73,10 @@ final class ComparisonCodec {
       case VERSION -> new Operand.Version(in.getLong());
       case CREATE_REVISION -> new Operand.CreateRevision(in.getLong());
       case MOD_REVISION -> new Operand.ModRevision(in.getLong());
-      case CONTENT -> new Operand.Content(value(in));
+      case CONTENT -> new Operand.Content(SequenceCodec.value(in));
       case LEASE -> new Operand.Lease(in.getLong());
       default -> throw new IllegalArgumentException("unknown operand " + kind);
     };
-  }
-
-  static Value value(ByteBuffer in) {
-    return Value.wrap(bytes(in, in.getInt()));
-  }
-
-  private static byte[] bytes(ByteBuffer in, int length) {
-    if (length < 0 || length > in.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    byte[] bytes = new byte[length];
-    in.get(bytes);
-    return bytes;
   }
 
   private static byte code(Relation relation) {

@@ -61,24 +61,19 @@ final class IntentCodec {
   }
 
   private static int sizeOfShardWrites(List<TxnIntent.ShardWrites> shardWritesList) {
-    return shardWritesList.stream()
-        .mapToInt(shardWrites -> 8 + sizeOfMutations(shardWrites.mutations()))
-        .reduce(4, Math::addExact);
+    return SequenceCodec.size(
+        shardWritesList, shardWrites -> 8 + sizeOfMutations(shardWrites.mutations()));
   }
 
   private static int sizeOfMutations(List<Mutation> mutations) {
-    int size = 4;
-    for (Mutation mutation : mutations) {
-      size =
-          Math.addExact(
-              size,
-              switch (mutation) {
-                case Mutation.Put(Key key, Value value, _, _) ->
-                    17 + KeyCodec.size(key) + (value == null ? 0 : 4 + value.size());
-                case Mutation.Delete(KeyRange range) -> 1 + RangeCodec.size(range);
-              });
-    }
-    return size;
+    return SequenceCodec.size(
+        mutations,
+        mutation ->
+            switch (mutation) {
+              case Mutation.Put(Key key, Value value, _, _) ->
+                  17 + KeyCodec.size(key) + (value == null ? 0 : 4 + value.size());
+              case Mutation.Delete(KeyRange range) -> 1 + RangeCodec.size(range);
+            });
   }
 
   static void encode(TxnIntent intent, ByteBuffer out) {
@@ -181,11 +176,11 @@ final class IntentCodec {
   }
 
   private static List<TxnIntent.ShardWrites> shardWritesList(ByteBuffer in) {
-    return ShardCodec.list(in, _ -> new TxnIntent.ShardWrites(in.getLong(), mutations(in)));
+    return SequenceCodec.list(in, _ -> new TxnIntent.ShardWrites(in.getLong(), mutations(in)));
   }
 
   private static List<Mutation> mutations(ByteBuffer in) {
-    return ShardCodec.list(in, IntentCodec::mutation);
+    return SequenceCodec.list(in, IntentCodec::mutation);
   }
 
   private static Mutation mutation(ByteBuffer in) {
@@ -194,7 +189,7 @@ final class IntentCodec {
       case PUT, PUT_SAME_VALUE ->
           new Mutation.Put(
               KeyCodec.decode(in),
-              tag == PUT ? ComparisonCodec.value(in) : null,
+              tag == PUT ? SequenceCodec.value(in) : null,
               in.getLong(),
               in.getLong());
       case DELETE -> new Mutation.Delete(RangeCodec.decode(in));

@@ -49,11 +49,6 @@ public final class KeyCodec {
         throw new IllegalArgumentException("an empty key");
       }
     }
-    if (length > in.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    byte[] bytes = new byte[length];
-    in.get(bytes);
-    return Key.wrap(bytes);
+    return Key.wrap(SequenceCodec.bytes(in, length));
   }
 }

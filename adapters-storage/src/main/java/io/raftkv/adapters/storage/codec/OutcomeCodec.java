@@ -6,7 +6,6 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes and decodes the outcomes of commands. The package description specifies the format. */
@@ -167,11 +166,9 @@ public final class OutcomeCodec {
       case TXN_APPLIED -> {
         long revision = in.getLong();
         boolean succeeded = in.get() != 0;
-        int count = count(in, EFFECT_BYTES);
-        List<Outcome.Effect> effects = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-          effects.add(new Outcome.Effect(in.getLong(), in.get() != 0));
-        }
+        List<Outcome.Effect> effects =
+            SequenceCodec.list(
+                in, EFFECT_BYTES, _ -> new Outcome.Effect(in.getLong(), in.get() != 0));
         yield new Outcome.TxnApplied(revision, succeeded, effects);
       }
       case DEADLINE_SET -> new Outcome.DeadlineSet(in.getLong());
@@ -192,7 +189,7 @@ public final class OutcomeCodec {
       case LEASES_ENDED -> new Outcome.LeasesEnded(in.getLong(), in.getInt(), in.getInt());
       case RANGE_DELETED ->
           new Outcome.RangeDeleted(
-              in.getLong(), in.getLong(), in.get() == 0 ? null : RangeCodec.key(in));
+              in.getLong(), in.getLong(), in.get() == 0 ? null : KeyCodec.decode(in));
       case TOO_MANY_KEYS -> new Outcome.TooManyKeys();
       case WRONG_SHARD -> new Outcome.WrongShard();
       case NOT_PRIMARY -> new Outcome.NotPrimary();
@@ -203,11 +200,7 @@ public final class OutcomeCodec {
       case REVISION_NOT_REACHED -> new Outcome.RevisionNotReached(in.getLong());
       case ORDERED_TXN_APPLIED -> {
         long revision = in.getLong();
-        int count = count(in, 1);
-        List<Boolean> path = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-          path.add(in.get() != 0);
-        }
+        List<Boolean> path = SequenceCodec.list(in, _ -> in.get() != 0);
         yield new Outcome.OrderedTxnApplied(revision, path, numbers(in));
       }
       default -> throw new IllegalArgumentException("unknown outcome " + tag);
@@ -215,25 +208,11 @@ public final class OutcomeCodec {
   }
 
   private static List<Long> numbers(ByteBuffer in) {
-    int count = count(in, Long.BYTES);
-    List<Long> numbers = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      numbers.add(in.getLong());
-    }
-    return numbers;
+    return SequenceCodec.list(in, Long.BYTES, ByteBuffer::getLong);
   }
 
   private static byte flag(boolean set) {
     return (byte) (set ? 1 : 0);
-  }
-
-  /** Reads a count of elements, each of which takes this many bytes. */
-  private static int count(ByteBuffer in, int bytesEach) {
-    int count = in.getInt();
-    if (count < 0 || count > in.remaining() / bytesEach) {
-      throw new BufferUnderflowException();
-    }
-    return count;
   }
 
   private static byte code(AccessRefusal why) {

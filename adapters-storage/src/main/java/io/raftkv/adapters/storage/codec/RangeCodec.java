@@ -4,7 +4,6 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +27,7 @@ final class RangeCodec {
   }
 
   static int size(List<KeyRange> ranges) {
-    int size = 4;
-    for (KeyRange range : ranges) {
-      size = Math.addExact(size, size(range));
-    }
-    return size;
+    return SequenceCodec.size(ranges, RangeCodec::size);
   }
 
   static void encode(KeyRange range, ByteBuffer out) {
@@ -58,8 +53,7 @@ final class RangeCodec {
   }
 
   static void encode(List<KeyRange> ranges, ByteBuffer out) {
-    out.putInt(ranges.size());
-    ranges.forEach(range -> encode(range, out));
+    SequenceCodec.put(ranges, RangeCodec::encode, out);
   }
 
   /**
@@ -71,31 +65,18 @@ final class RangeCodec {
   static KeyRange decode(ByteBuffer in) {
     int flags = in.get();
     if (flags == SOLE_KEY) {
-      return KeyRange.of(key(in));
+      return KeyRange.of(KeyCodec.decode(in));
     }
     if ((flags & ~(FROM | FROM_INCLUSIVE | TO | TO_INCLUSIVE)) != 0) {
       throw new IllegalArgumentException("unknown kind of range " + flags);
     }
-    Key from = (flags & FROM) == 0 ? null : key(in);
-    Key to = (flags & TO) == 0 ? null : key(in);
+    Key from = (flags & FROM) == 0 ? null : KeyCodec.decode(in);
+    Key to = (flags & TO) == 0 ? null : KeyCodec.decode(in);
     return new KeyRange(from, (flags & FROM_INCLUSIVE) != 0, to, (flags & TO_INCLUSIVE) != 0);
   }
 
   /** Works as {@link #decode}, for a list of ranges. */
   static List<KeyRange> decodeAll(ByteBuffer in) {
-    int count = in.getInt();
-    if (count < 0 || count > in.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    List<KeyRange> ranges = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      ranges.add(decode(in));
-    }
-    return ranges;
-  }
-
-  /** Works as {@link #decode}, for one key. */
-  static Key key(ByteBuffer in) {
-    return KeyCodec.decode(in);
+    return SequenceCodec.list(in, RangeCodec::decode);
   }
 }

@@ -8,11 +8,8 @@ import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.TransferredKey;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /** Encodes and decodes the steps of shards. The package description specifies the format. */
 final class ShardCodec {
@@ -77,11 +74,7 @@ final class ShardCodec {
   }
 
   private static int size(List<AuthEntry> entries) {
-    int size = 4;
-    for (AuthEntry entry : entries) {
-      size = Math.addExact(size, AuthStateCodec.size(entry));
-    }
-    return size;
+    return SequenceCodec.size(entries, AuthStateCodec::size);
   }
 
   static int size(TransferredKey transferredKey) {
@@ -112,10 +105,9 @@ final class ShardCodec {
         RangeCodec.encode(range, out);
       }
       case ShardCommand.Ingest(long epoch, var leases, var transferredKeys, long revision) -> {
-        out.put(INGEST).putLong(epoch).putLong(revision).putInt(leases.size());
-        leases.forEach(lease -> encode(lease, out));
-        out.putInt(transferredKeys.size());
-        transferredKeys.forEach(transferredKey -> encode(transferredKey, out));
+        out.put(INGEST).putLong(epoch).putLong(revision);
+        SequenceCodec.put(leases, ShardCodec::encode, out);
+        SequenceCodec.put(transferredKeys, ShardCodec::encode, out);
       }
       case ShardCommand.Acquire(
               long epoch,
@@ -146,16 +138,13 @@ final class ShardCodec {
       case ShardCommand.KeepExpired _ -> out.put(KEEP_EXPIRED);
       case ShardCommand.RequireFences _ -> out.put(REQUIRE_FENCES);
       case ShardCommand.CopyLease(var lease) -> encode(lease, out.put(COPY_LEASE));
-      case ShardCommand.EndCopies(var leases) -> {
-        out.put(END_COPIES).putInt(leases.size());
-        leases.forEach(lease -> encode(lease, out));
-      }
+      case ShardCommand.EndCopies(var leases) ->
+          SequenceCodec.put(leases, ShardCodec::encode, out.put(END_COPIES));
     }
   }
 
   private static void encode(List<AuthEntry> entries, ByteBuffer out) {
-    out.putInt(entries.size());
-    entries.forEach(entry -> AuthStateCodec.encode(entry, out));
+    SequenceCodec.put(entries, AuthStateCodec::encode, out);
   }
 
   static void encode(RangeTransfer transfer, ByteBuffer out) {
@@ -206,9 +195,9 @@ final class ShardCodec {
       case INGEST -> {
         long epoch = in.getLong();
         long revision = in.getLong();
-        List<TransferredKey.LeaseCopy> leases = list(in, ShardCodec::lease);
+        List<TransferredKey.LeaseCopy> leases = SequenceCodec.list(in, ShardCodec::lease);
         yield new ShardCommand.Ingest(
-            epoch, leases, list(in, ShardCodec::transferredKey), revision);
+            epoch, leases, SequenceCodec.list(in, ShardCodec::transferredKey), revision);
       }
       case ACQUIRE -> {
         long epoch = in.getLong();
@@ -222,34 +211,26 @@ final class ShardCodec {
         yield new ShardCommand.Discard(epoch, RangeCodec.decode(in), keysAtMost);
       }
       case INSTALL_AUTH_STATE ->
-          new ShardCommand.InstallAuthState(list(in, AuthStateCodec::decode));
+          new ShardCommand.InstallAuthState(SequenceCodec.list(in, AuthStateCodec::decode));
       case AMEND_AUTH_STATE ->
           new ShardCommand.AmendAuthState(
-              in.getLong(), list(in, AuthStateCodec::decode), list(in, AuthStateCodec::decode));
+              in.getLong(),
+              SequenceCodec.list(in, AuthStateCodec::decode),
+              SequenceCodec.list(in, AuthStateCodec::decode));
       case APPEND ->
-          new ShardCommand.Append(in.getLong(), KeyCodec.decode(in), in.getInt(), value(in));
+          new ShardCommand.Append(
+              in.getLong(), KeyCodec.decode(in), in.getInt(), SequenceCodec.value(in));
       case RENUMBER -> new ShardCommand.Renumber(in.getLong(), in.getLong());
       case CANCEL -> new ShardCommand.Cancel(in.getLong(), in.getLong());
       case REGISTER_LEASES ->
-          new ShardCommand.RegisterLeases(in.getLong(), list(in, ByteBuffer::getLong));
+          new ShardCommand.RegisterLeases(
+              in.getLong(), SequenceCodec.list(in, ByteBuffer::getLong));
       case KEEP_EXPIRED -> new ShardCommand.KeepExpired();
       case REQUIRE_FENCES -> new ShardCommand.RequireFences();
       case COPY_LEASE -> new ShardCommand.CopyLease(lease(in));
-      case END_COPIES -> new ShardCommand.EndCopies(list(in, ShardCodec::lease));
+      case END_COPIES -> new ShardCommand.EndCopies(SequenceCodec.list(in, ShardCodec::lease));
       default -> throw new IllegalArgumentException("unknown step of a shard " + tag);
     };
-  }
-
-  static <T> List<T> list(ByteBuffer in, Function<ByteBuffer, T> element) {
-    int count = in.getInt();
-    if (count < 0 || count > in.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    List<T> list = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      list.add(element.apply(in));
-    }
-    return list;
   }
 
   static TransferredKey transferredKey(ByteBuffer in) {
@@ -260,16 +241,11 @@ final class ShardCodec {
     return new TransferredKey(
         key,
         new TransferredKey.Content(
-            value(in), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong()));
-  }
-
-  private static Value value(ByteBuffer in) {
-    int length = in.getInt();
-    if (length < 0 || length > in.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    byte[] value = new byte[length];
-    in.get(value);
-    return Value.wrap(value);
+            SequenceCodec.value(in),
+            in.getLong(),
+            in.getLong(),
+            in.getLong(),
+            in.getLong(),
+            in.getLong()));
   }
 }

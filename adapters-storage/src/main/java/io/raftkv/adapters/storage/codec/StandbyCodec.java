@@ -47,11 +47,11 @@ public final class StandbyCodec {
         + switch (step) {
           case StandbyCommand.BeginCopy _ -> 8;
           case StandbyCommand.Copy copy ->
-              ChangeLogCodec.size(copy.events(), ChangeLogCodec::size)
-                  + ChangeLogCodec.size(copy.keys(), ShardCodec::size);
+              SequenceCodec.size(copy.events(), ChangeLogCodec::size)
+                  + SequenceCodec.size(copy.keys(), ShardCodec::size);
           case StandbyCommand.CopyAuthState copy -> ShardCodec.size(copy.amendment());
           case StandbyCommand.Replay replay ->
-              ChangeLogCodec.size(replay.records(), ChangeLogCodec::size);
+              SequenceCodec.size(replay.records(), ChangeLogCodec::size);
         };
   }
 
@@ -87,13 +87,13 @@ public final class StandbyCodec {
     switch (step) {
       case StandbyCommand.BeginCopy(long revision) -> out.put(BEGIN_COPY).putLong(revision);
       case StandbyCommand.Copy copy -> {
-        ChangeLogCodec.put(copy.events(), ChangeLogCodec::put, out.put(COPY));
-        ChangeLogCodec.put(copy.keys(), ShardCodec::encode, out);
+        SequenceCodec.put(copy.events(), ChangeLogCodec::put, out.put(COPY));
+        SequenceCodec.put(copy.keys(), ShardCodec::encode, out);
       }
       case StandbyCommand.CopyAuthState copy ->
           ShardCodec.encode(copy.amendment(), out.put(COPY_AUTH_STATE));
       case StandbyCommand.Replay replay ->
-          ChangeLogCodec.put(
+          SequenceCodec.put(
               replay.records(),
               ChangeLogCodec::put,
               out.put(replay.renumbers() ? RENUMBER : REPLAY));
@@ -138,10 +138,11 @@ public final class StandbyCodec {
       case BEGIN_COPY -> new StandbyCommand.BeginCopy(in.getLong());
       case COPY ->
           new StandbyCommand.Copy(
-              ShardCodec.list(in, ChangeLogCodec::event),
-              ShardCodec.list(in, ShardCodec::transferredKey));
+              SequenceCodec.list(in, ChangeLogCodec::event),
+              SequenceCodec.list(in, ShardCodec::transferredKey));
       case REPLAY, RENUMBER ->
-          new StandbyCommand.Replay(ShardCodec.list(in, ChangeLogCodec::record), tag == RENUMBER);
+          new StandbyCommand.Replay(
+              SequenceCodec.list(in, ChangeLogCodec::record), tag == RENUMBER);
       default -> throw new IllegalArgumentException("unknown step of a standby " + tag);
     };
   }

@@ -35,35 +35,29 @@ final class TxnTreeCodec {
   }
 
   static int size(TxnTree branches) {
-    int size = 4;
-    for (Condition condition : branches.conditions()) {
-      size =
-          Math.addExact(
-              size,
-              RangeCodec.size(condition.range()) + ComparisonCodec.testSize(condition.operand()));
-    }
+    int size =
+        SequenceCodec.size(
+            branches.conditions(),
+            condition ->
+                RangeCodec.size(condition.range()) + ComparisonCodec.testSize(condition.operand()));
     return Math.addExact(size, Math.addExact(size(branches.then()), size(branches.otherwise())));
   }
 
   private static int size(List<Step> steps) {
-    int size = 4;
-    for (Step step : steps) {
-      size =
-          Math.addExact(
-              size,
-              1
-                  + switch (step) {
-                    case Write.Put(Command.Put put) -> BatchEncoder.size(put);
-                    case Write.Rewrite(Key key, Value value, Lifetime lifetime) ->
-                        KeyCodec.size(key)
-                            + 1
-                            + (value == null ? 0 : 4 + value.size())
-                            + (lifetime == null ? 0 : 16);
-                    case Write.Delete(KeyRange range) -> RangeCodec.size(range);
-                    case Step.Nested(TxnTree branches) -> size(branches);
-                  });
-    }
-    return size;
+    return SequenceCodec.size(
+        steps,
+        step ->
+            1
+                + switch (step) {
+                  case Write.Put(Command.Put put) -> BatchEncoder.size(put);
+                  case Write.Rewrite(Key key, Value value, Lifetime lifetime) ->
+                      KeyCodec.size(key)
+                          + 1
+                          + (value == null ? 0 : 4 + value.size())
+                          + (lifetime == null ? 0 : 16);
+                  case Write.Delete(KeyRange range) -> RangeCodec.size(range);
+                  case Step.Nested(TxnTree branches) -> size(branches);
+                });
   }
 
   static void encode(TxnTree branches, ByteBuffer out) {
@@ -102,14 +96,14 @@ final class TxnTreeCodec {
   }
 
   private static Write.Rewrite rewrite(ByteBuffer in) {
-    Key key = RangeCodec.key(in);
+    Key key = KeyCodec.decode(in);
     int flags = in.get();
     if ((flags & ~(NEW_VALUE | NEW_LIFETIME)) != 0) {
       throw new IllegalArgumentException("unknown kind of rewrite " + flags);
     }
     return new Write.Rewrite(
         key,
-        (flags & NEW_VALUE) == 0 ? null : ComparisonCodec.value(in),
+        (flags & NEW_VALUE) == 0 ? null : SequenceCodec.value(in),
         (flags & NEW_LIFETIME) == 0 ? null : new Lifetime(in.getLong(), in.getLong()));
   }
 
@@ -129,7 +123,7 @@ final class TxnTreeCodec {
       throw new IllegalArgumentException("branches are nested too deeply");
     }
     List<Condition> conditions = new ArrayList<>();
-    for (int left = count(in); left > 0; left--) {
+    for (int left = SequenceCodec.count(in, 1); left > 0; left--) {
       KeyRange range = RangeCodec.decode(in);
       conditions.add(
           new Condition(range, ComparisonCodec.relation(in.get()), ComparisonCodec.operand(in)));
@@ -141,7 +135,7 @@ final class TxnTreeCodec {
   private static List<Step> steps(ByteBuffer in, Puts puts, int depth)
       throws MalformedBatchException {
     List<Step> steps = new ArrayList<>();
-    for (int left = count(in); left > 0; left--) {
+    for (int left = SequenceCodec.count(in, 1); left > 0; left--) {
       byte kind = in.get();
       steps.add(
           switch (kind) {
@@ -153,13 +147,5 @@ final class TxnTreeCodec {
           });
     }
     return steps;
-  }
-
-  private static int count(ByteBuffer in) {
-    int count = in.getInt();
-    if (count < 0 || count > in.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    return count;
   }
 }

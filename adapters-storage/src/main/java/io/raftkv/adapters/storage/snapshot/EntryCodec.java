@@ -1,6 +1,7 @@
 package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.adapters.storage.codec.KeyCodec;
+import io.raftkv.adapters.storage.codec.SequenceCodec;
 import io.raftkv.adapters.storage.value.ValuePlace;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
@@ -183,7 +184,7 @@ final class EntryCodec {
     Value value =
         isReference
             ? values.at(key, in.getLong(), in.getInt(), length ^ REFERENCE)
-            : Value.wrap(bytes(in, length));
+            : Value.wrap(SequenceCodec.bytes(in, length));
     boolean hasDigest = isReference && type != SnapshotFormat.HISTORY;
     long digestHigh = hasDigest ? in.getLong() : 0;
     long digestLow = hasDigest ? in.getLong() : 0;
@@ -199,15 +200,5 @@ final class EntryCodec {
       stored.digest(digestHigh, digestLow);
     }
     return version;
-  }
-
-  /** Reads so many bytes, and allocates nothing if the buffer lacks them. */
-  static byte[] bytes(ByteBuffer in, int length) {
-    if (length > in.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    byte[] bytes = new byte[length];
-    in.get(bytes);
-    return bytes;
   }
 }

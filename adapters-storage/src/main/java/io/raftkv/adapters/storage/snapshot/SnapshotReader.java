@@ -4,6 +4,7 @@ import io.raftkv.adapters.storage.cipher.DamagedFileException;
 import io.raftkv.adapters.storage.codec.AuthStateCodec;
 import io.raftkv.adapters.storage.codec.LeaseOwnerCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
+import io.raftkv.adapters.storage.codec.SequenceCodec;
 import io.raftkv.adapters.storage.codec.ShardEntryCodec;
 import io.raftkv.adapters.storage.codec.StandbyCodec;
 import io.raftkv.adapters.storage.segment.RecordFormat;
@@ -416,17 +417,14 @@ public final class SnapshotReader {
 
   private static ClientSession client(ByteBuffer payload) {
     String name =
-        new String(EntryCodec.bytes(payload, payload.get() & 0xFF), StandardCharsets.US_ASCII);
+        new String(SequenceCodec.bytes(payload, payload.get() & 0xFF), StandardCharsets.US_ASCII);
     long lastSeen = payload.getLong();
     long forgotten = payload.getLong();
-    int count = payload.getInt();
-    if (count < 0 || count > payload.remaining() / (Long.BYTES + 1)) {
-      throw new BufferUnderflowException();
-    }
-    List<ClientSession.Completed> requests = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      requests.add(new ClientSession.Completed(payload.getLong(), OutcomeCodec.decode(payload)));
-    }
+    List<ClientSession.Completed> requests =
+        SequenceCodec.list(
+            payload,
+            Long.BYTES + 1,
+            in -> new ClientSession.Completed(in.getLong(), OutcomeCodec.decode(in)));
     return new ClientSession(name, lastSeen, forgotten, requests);
   }
 
