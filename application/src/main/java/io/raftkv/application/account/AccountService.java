@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Manages users and API keys in the replicated auth state. */
@@ -86,12 +85,12 @@ public final class AccountService implements Accounts {
 
   @Override
   public CompletableFuture<AccountReply<List<User>>> users(Caller caller) {
-    return managed(caller, () -> new AccountReply.Done<>(authStore.now().users()));
+    return authStore.managed(caller, () -> new AccountReply.Done<>(authStore.now().users()));
   }
 
   @Override
   public CompletableFuture<AccountReply<User>> user(Caller caller, UUID id) {
-    return managed(caller, () -> found(authStore.now().user(id)));
+    return authStore.managed(caller, () -> found(authStore.now().user(id)));
   }
 
   @Override
@@ -102,17 +101,6 @@ public final class AccountService implements Accounts {
           boolean own = now instanceof Caller.Known known && known.principal().name().equals(name);
           Denial why = own ? null : authStore.denial(now, Action.MANAGE_ACCESS);
           return why == null ? found(authStore.now().user(name)) : new AccountReply.Denied<>(why);
-        });
-  }
-
-  /** Reads data that only admins may see. */
-  private <T> CompletableFuture<AccountReply<T>> managed(
-      Caller caller, Supplier<AccountReply<T>> read) {
-    return authStore.fresh(
-        caller,
-        now -> {
-          Denial why = authStore.denial(now, Action.MANAGE_ACCESS);
-          return why == null ? read.get() : new AccountReply.Denied<>(why);
         });
   }
 
@@ -253,9 +241,7 @@ public final class AccountService implements Accounts {
       UUID id,
       AccessChange change,
       Function<AuthState, @Nullable T> result) {
-    User user = authStore.now().user(id);
-    return authStore.change(
-        caller, action, user == null ? id.toString() : user.name(), change, result);
+    return authStore.change(caller, action, authStore.nameOf(id), change, result);
   }
 
   @Override

@@ -18,9 +18,11 @@ import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import java.time.InstantSource;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -112,6 +114,12 @@ public final class AuthStore {
     return audit;
   }
 
+  /** Returns the user's name, or its id if there is no such user. */
+  String nameOf(UUID id) {
+    User user = now().user(id);
+    return user == null ? id.toString() : user.name();
+  }
+
   /** Returns why the caller's role is not sufficient, or null if it is. */
   @Nullable Denial denial(Caller caller, Action action) {
     return AccessPolicy.decide(caller.rights(), action) instanceof Decision.Denied(Denial why)
@@ -141,6 +149,16 @@ public final class AuthStore {
       case CallerRevalidator.Refreshed.Valid(Caller now) -> read.apply(now);
       case CallerRevalidator.Refreshed.Rejected(Denial why) -> new AccountReply.Denied<>(why);
     };
+  }
+
+  /** Reads data that only admins may see. */
+  <T> CompletableFuture<AccountReply<T>> managed(Caller caller, Supplier<AccountReply<T>> read) {
+    return fresh(
+        caller,
+        now -> {
+          Denial why = denial(now, Action.MANAGE_ACCESS);
+          return why == null ? read.get() : new AccountReply.Denied<>(why);
+        });
   }
 
   /**

@@ -44,14 +44,7 @@ public final class RoleService implements Roles {
 
   @Override
   public CompletableFuture<AccountReply<List<NamedRole>>> roles(Caller caller) {
-    return authStore.fresh(
-        caller,
-        now -> {
-          Denial why = authStore.denial(now, Action.MANAGE_ACCESS);
-          return why == null
-              ? new AccountReply.Done<>(authStore.now().roles())
-              : new AccountReply.Denied<>(why);
-        });
+    return authStore.managed(caller, () -> new AccountReply.Done<>(authStore.now().roles()));
   }
 
   @Override
@@ -146,7 +139,7 @@ public final class RoleService implements Roles {
     return change(
         caller,
         "grant_role " + role,
-        nameOf(user),
+        authStore.nameOf(user),
         role,
         valid -> new AccessChange.GrantRole(user, valid, clock.millis()),
         now -> now.user(user));
@@ -157,29 +150,17 @@ public final class RoleService implements Roles {
     return change(
         caller,
         "revoke_role " + role,
-        nameOf(user),
+        authStore.nameOf(user),
         role,
         valid -> new AccessChange.RevokeRole(user, valid, clock.millis()),
         now -> now.user(user));
-  }
-
-  private String nameOf(UUID id) {
-    User user = authStore.now().user(id);
-    return user == null ? id.toString() : user.name();
   }
 
   /** If the configuration enables authentication, the switch in the auth state stays as it is. */
   @Override
   public CompletableFuture<AccountReply<Long>> enableAuth(Caller caller) {
     if (authStore.alwaysRequiresCredentials()) {
-      return authStore.fresh(
-          caller,
-          now -> {
-            Denial why = authStore.denial(now, Action.MANAGE_ACCESS);
-            return why == null
-                ? new AccountReply.Done<>(authStore.now().revision())
-                : new AccountReply.Denied<>(why);
-          });
+      return authStore.managed(caller, () -> new AccountReply.Done<>(authStore.now().revision()));
     }
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);

@@ -96,8 +96,6 @@ record UserRights(AuthStore authStore, InstantSource clock, Caller.Known caller,
   }
 
   private CompletableFuture<AccountReply<User>> store(String action, AccessChange change) {
-    User user = authStore.now().user(id);
-    return authStore.change(
-        caller, action, user == null ? id.toString() : user.name(), change, now -> now.user(id));
+    return authStore.change(caller, action, authStore.nameOf(id), change, now -> now.user(id));
   }
 }
