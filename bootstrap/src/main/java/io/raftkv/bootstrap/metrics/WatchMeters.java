@@ -1,7 +1,6 @@
 package io.raftkv.bootstrap.metrics;
 
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.application.watch.WatchObserver;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,24 +12,18 @@ import org.apache.logging.log4j.Logger;
 public final class WatchMeters implements WatchObserver {
   private static final Logger LOG = LogManager.getLogger(WatchMeters.class);
 
-  private final MeterRegistry registry;
+  private final Series series;
   private final Counter delivered;
   private final ConcurrentHashMap<String, Counter> ended = new ConcurrentHashMap<>();
 
   public WatchMeters(MeterRegistry registry) {
-    this.registry = registry;
-    this.delivered =
-        Counter.builder("kvstore_watch_events")
-            .description("changes told, once for each watcher")
-            .register(registry);
+    this.series = new Series(registry);
+    this.delivered = series.counter("kvstore_watch_events", "changes told, once for each watcher");
   }
 
   /** Registers the number of open watches. */
   public void count(IntSupplier watches) {
-    Gauge.builder("kvstore_watch_watchers", watches, IntSupplier::getAsInt)
-        .description("watches that are open")
-        .strongReference(true) // nothing else refers to the supplier
-        .register(registry);
+    series.gauge("kvstore_watch_watchers", "watches that are open", watches::getAsInt);
   }
 
   @Override
@@ -44,10 +37,8 @@ public final class WatchMeters implements WatchObserver {
         .computeIfAbsent(
             why,
             reason ->
-                Counter.builder("kvstore_watch_ended")
-                    .description("watches that ended, by why")
-                    .tag("reason", reason)
-                    .register(registry))
+                series.counter(
+                    "kvstore_watch_ended", "watches that ended, by why", "reason", reason))
         .increment();
   }
 
