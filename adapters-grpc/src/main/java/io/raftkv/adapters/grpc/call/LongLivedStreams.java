@@ -1,6 +1,5 @@
 package io.raftkv.adapters.grpc.call;
 
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -35,21 +34,7 @@ public final class LongLivedStreams implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     EndableCall<Q, R> stream = new EndableCall<>(call);
-    open.add(stream);
-    ServerCall.Listener<Q> listener =
-        new SimpleForwardingServerCallListener<>(next.startCall(stream, headers)) {
-          @Override
-          public void onCancel() {
-            open.remove(stream);
-            super.onCancel();
-          }
-
-          @Override
-          public void onComplete() {
-            open.remove(stream);
-            super.onComplete();
-          }
-        };
+    ServerCall.Listener<Q> listener = stream.start(next, headers, open);
     if (stopping) {
       end(stream);
     }

@@ -1,9 +1,12 @@
 package io.raftkv.adapters.grpc.server;
 
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import java.util.Set;
 
 /**
  * A gRPC call that any thread may close without its handler. Whatever is sent afterwards is
@@ -14,6 +17,25 @@ public final class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
   public EndableCall(ServerCall<Q, R> call) {
     super(call);
+  }
+
+  /** Starts the call, and keeps it in the set until it is cancelled or complete. */
+  public Listener<Q> start(
+      ServerCallHandler<Q, R> next, Metadata headers, Set<EndableCall<?, ?>> open) {
+    open.add(this);
+    return new SimpleForwardingServerCallListener<>(next.startCall(this, headers)) {
+      @Override
+      public void onCancel() {
+        open.remove(EndableCall.this);
+        super.onCancel();
+      }
+
+      @Override
+      public void onComplete() {
+        open.remove(EndableCall.this);
+        super.onComplete();
+      }
+    };
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.raftkv.adapters.grpc.etcd.health;
 
 import io.grpc.BindableService;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -61,20 +60,6 @@ public final class GrpcHealth implements ServerInterceptor {
     if (!HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
       return admission.interceptCall(call, headers, next);
     }
-    EndableCall<Q, R> endable = new EndableCall<>(call);
-    open.add(endable);
-    return new SimpleForwardingServerCallListener<>(next.startCall(endable, headers)) {
-      @Override
-      public void onCancel() {
-        open.remove(endable);
-        super.onCancel();
-      }
-
-      @Override
-      public void onComplete() {
-        open.remove(endable);
-        super.onComplete();
-      }
-    };
+    return new EndableCall<>(call).start(next, headers, open);
   }
 }
