@@ -82,6 +82,16 @@ public final class Json {
         });
   }
 
+  /** Writes a field with an array of strings. */
+  public static void writeStrings(JsonGenerator json, String field, Iterable<String> strings)
+      throws IOException {
+    json.writeArrayFieldStart(field);
+    for (String string : strings) {
+      json.writeString(string);
+    }
+    json.writeEndArray();
+  }
+
   private static ByteBuffer printed(int bytes, Fields whole) {
     Printed out = new Printed(bytes);
     try (JsonGenerator json = FACTORY.createGenerator(out)) {

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.http.routes.admin;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.routes.auth.AccountJson;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.NodeCondition;
@@ -47,11 +48,7 @@ final class ConditionJson {
    */
   static void writeCodes(JsonGenerator json, NodeCondition condition) throws IOException {
     if (!condition.alarms().isEmpty()) {
-      json.writeArrayFieldStart("alarms");
-      for (Alarm alarm : condition.alarms()) {
-        json.writeString(alarm.code());
-      }
-      json.writeEndArray();
+      Json.writeStrings(json, "alarms", condition.alarms().stream().map(Alarm::code).toList());
     }
   }
 }

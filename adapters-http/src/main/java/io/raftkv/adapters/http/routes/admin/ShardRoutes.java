@@ -6,6 +6,7 @@ import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Routes;
 import io.raftkv.adapters.http.call.Rule;
+import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.routes.common.Ranges;
@@ -116,9 +117,9 @@ public final class ShardRoutes {
     json.writeNumberField("memory_bytes", shard.memoryBytes());
     NodeRoutes.writeRevision(json, shard.revision());
     json.writeStringField("leader_id", shard.leader() == null ? "" : shard.leader());
-    writeNames(json, "nodes", shard.nodes());
+    Json.writeStrings(json, "nodes", shard.nodes());
     Shards.Detail detail = shard.detail();
-    writeNames(json, "members", detail.members());
+    Json.writeStrings(json, "members", detail.members());
     json.writeNumberField("missing_replicas", detail.missing());
     json.writeNumberField("requests_per_second", detail.requestsPerSecond());
     if (shard.stage() != null) {
@@ -126,15 +127,6 @@ public final class ShardRoutes {
       json.writeBooleanField("automatic", detail.automatic());
       json.writeNumberField("quota_bytes", detail.quotaBytes());
     }
-  }
-
-  private static void writeNames(JsonGenerator json, String field, List<String> names)
-      throws IOException {
-    json.writeArrayFieldStart(field);
-    for (String name : names) {
-      json.writeString(name);
-    }
-    json.writeEndArray();
   }
 
   private static void writeHosts(JsonGenerator json, List<Shards.Host> hosts) throws IOException {
@@ -245,12 +237,7 @@ public final class ShardRoutes {
   }
 
   private void change(HttpCall call, Set<String> fields, Function<JsonNode, Shards.Request> parse) {
-    KeyDetailRoutes.parseBody(
-        call,
-        body -> {
-          RequestParser.refuseUnknown(body, fields);
-          change(call, parse.apply(body));
-        });
+    KeyDetailRoutes.parseBody(call, fields, body -> change(call, parse.apply(body)));
   }
 
   private void change(HttpCall call, Shards.Request request) {

@@ -2,6 +2,7 @@ package io.raftkv.adapters.http.routes.auth;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.routes.common.RequestParser;
@@ -37,11 +38,7 @@ public final class AccountJson {
     json.writeStringField("updated_at", time(user.updatedMillis()));
     json.writeBooleanField("disabled", user.disabled());
     scopes(json, user.scope());
-    json.writeArrayFieldStart("named_roles");
-    for (String role : user.roles()) {
-      json.writeString(role);
-    }
-    json.writeEndArray();
+    Json.writeStrings(json, "named_roles", user.roles());
   }
 
   /**

@@ -126,11 +126,7 @@ public final class LeaseRoutes {
         bytes,
         json -> {
           write(json, shown.lease());
-          json.writeArrayFieldStart("keys");
-          for (String name : names) {
-            json.writeString(name);
-          }
-          json.writeEndArray();
+          Json.writeStrings(json, "keys", names);
           json.writeBooleanField("has_more", hasMore);
         });
   }
