@@ -4,16 +4,15 @@ import io.raftkv.adapters.raft.OfflineRaftMember;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
+import io.raftkv.adapters.storage.offline.restore.WorkFolder;
 import io.raftkv.application.shard.host.ReplicaFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The files of this node's shards. Each shard has a folder for snapshots and one for its log. */
 record ShardFolders(Path dataFolder, Path raftFolder) implements ReplicaFiles {
@@ -71,20 +70,10 @@ record ShardFolders(Path dataFolder, Path raftFolder) implements ReplicaFiles {
   public void delete(long shard) throws IOException {
     Path removed = data(shard).resolveSibling(shard + REMOVED);
     if (Files.exists(data(shard))) {
-      deleteTree(removed);
+      WorkFolder.remove(removed);
       Files.move(data(shard), removed, StandardCopyOption.ATOMIC_MOVE);
     }
-    deleteTree(log(shard));
-    deleteTree(removed);
-  }
-
-  private static void deleteTree(Path folder) throws IOException {
-    if (Files.exists(folder)) {
-      try (Stream<Path> files = Files.walk(folder)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
+    WorkFolder.remove(log(shard));
+    WorkFolder.remove(removed);
   }
 }
