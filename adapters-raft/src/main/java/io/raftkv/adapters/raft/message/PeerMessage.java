@@ -209,5 +209,12 @@ public sealed interface PeerMessage {
     public ByteBuffer buffer() {
       return buffer.duplicate();
     }
+
+    /** Returns a copy of the bytes. */
+    public byte[] toArray() {
+      byte[] array = new byte[buffer.remaining()];
+      buffer().get(array);
+      return array;
+    }
   }
 }

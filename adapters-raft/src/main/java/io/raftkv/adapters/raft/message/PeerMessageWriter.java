@@ -11,7 +11,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -388,9 +387,6 @@ final class PeerMessageWriter {
 
   /** Writes the last field of a message, which needs no length. */
   private void rest(PeerMessage.Bytes rest) throws IOException {
-    ByteBuffer buffer = rest.buffer();
-    byte[] copy = new byte[buffer.remaining()];
-    buffer.get(copy);
-    out.write(copy);
+    out.write(rest.toArray());
   }
 }

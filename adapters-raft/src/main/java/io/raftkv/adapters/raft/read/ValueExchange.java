@@ -73,7 +73,7 @@ public final class ValueExchange implements ValueReplicas {
     for (String name : others) {
       if (ask(Objects.requireNonNull(members.address(name)), request)
           instanceof PeerMessage.FetchedValue(PeerMessage.Bytes bytes)) {
-        Value copy = Value.wrap(arrayOf(bytes));
+        Value copy = Value.wrap(bytes.toArray());
         if (fits.test(copy)) {
           return copy;
         }
@@ -113,7 +113,7 @@ public final class ValueExchange implements ValueReplicas {
     if (state == null || !isSound || state.view().revision() < request.modRevision()) {
       return new PeerMessage.Refused(refusal == null ? Refusal.RECOVERING : refusal);
     }
-    byte[] key = arrayOf(request.key());
+    byte[] key = request.key().toArray();
     Value value =
         key.length == 0 || key.length > Key.MAX_BYTES
             ? null
@@ -128,12 +128,5 @@ public final class ValueExchange implements ValueReplicas {
       bytes = Value.EMPTY.asReadOnlyBuffer();
     }
     return new PeerMessage.FetchedValue(new PeerMessage.Bytes(bytes));
-  }
-
-  private static byte[] arrayOf(PeerMessage.Bytes bytes) {
-    ByteBuffer buffer = bytes.buffer();
-    byte[] array = new byte[buffer.remaining()];
-    buffer.get(array);
-    return array;
   }
 }

@@ -5,8 +5,6 @@ import java.util.Optional;
 
 /** The result of reading one file of a data folder. */
 public sealed interface FileReport {
-  String file();
-
   /** Returns a line about the file's damage; empty if the file is sound. */
   default Optional<String> damage() {
     return switch (this) {
