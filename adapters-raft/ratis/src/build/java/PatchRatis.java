@@ -96,6 +96,10 @@ final class PatchRatis {
     redirect(view, "rejected", "RaftServerImpl.changeToFollowerAndPersistMetadata", candidacy);
     clear(ACC_PRIVATE, IMPL + "ServerState", "server");
 
+    String worker = LOG + "SegmentedRaftLogWorker";
+    redirect(worker, "close", "ConcurrentUtils.shutdownAndWait", LOG + "LogWorkers");
+    clear(ACC_PRIVATE, worker, "queue");
+
     clear(ACC_PRIVATE, IMPL + "LeaderStateImpl", "updateCommit", "updateSenders");
     clear(ACC_PRIVATE, IMPL + "RaftServerImpl", "lifeCycle", "serverExecutor", "clientExecutor");
     clear(ACC_PRIVATE, IMPL + "RaftServerProxy", "implExecutor", "executor");

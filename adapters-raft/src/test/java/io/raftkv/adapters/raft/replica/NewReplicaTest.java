@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.replica;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -67,6 +68,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.Segments;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.DataBlockingQueue;
 import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.SyncedFiles;
 import org.apache.ratis.util.TimeDuration;
@@ -84,6 +86,9 @@ final class NewReplicaTest {
   private static final RaftPeerId PEER = RaftPeerId.valueOf("n2");
   private static final Map<String, String> MEMBERS = Map.of("n1", "n1:1", "n2", "n2:1");
 
+  /** Ratis calls this hook with the queue of a log's thread, before that thread reads it. */
+  private static final String LOG_WORKER_RUNS = "SegmentedRaftLogWorker.runWorker";
+
   private final RaftGroupId group = RaftGroupId.randomId();
   private final PeerGroups groups = new PeerGroups(TestMemory.AMPLE);
   private final PeerChannel channel =
@@ -100,6 +105,7 @@ final class NewReplicaTest {
   @AfterEach
   void removeHook() {
     CodeInjectionForTesting.remove(SyncedFiles.OPENED);
+    CodeInjectionForTesting.remove(LOG_WORKER_RUNS);
   }
 
   private Replica create(Duration timeout) throws IOException {
@@ -268,6 +274,30 @@ final class NewReplicaTest {
     mayApply.complete(mock());
     assertTrue(closing.get());
     verify(state, times(2)).apply(any());
+  }
+
+  @Test
+  void theClosingWakesTheIdleThreadOfTheLog() throws Exception {
+    var queue = new CompletableFuture<DataBlockingQueue<?>>();
+    var mayRead = new CompletableFuture<Boolean>();
+    CodeInjectionForTesting.put(
+        LOG_WORKER_RUNS,
+        (_, _, arguments) -> queue.complete((DataBlockingQueue<?>) arguments[0]) && mayRead.join());
+    Replica replica = create(Duration.ofHours(1));
+    assertEquals(0, queue.get().getNumElements());
+
+    var task =
+        new FutureTask<Object>(
+            () -> {
+              try {
+                return queue.get().poll(TimeDuration.ONE_MINUTE);
+              } finally {
+                mayRead.complete(true);
+              }
+            });
+    Thread.ofPlatform().daemon().start(task);
+    replica.close();
+    assertNotNull(task.get());
   }
 
   /** The next replica in this process could otherwise have its vote overwritten. */
