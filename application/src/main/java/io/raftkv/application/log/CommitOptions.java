@@ -2,7 +2,6 @@ package io.raftkv.application.log;
 
 import io.raftkv.application.budget.SharedLimit;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The limits of group commit.
@@ -16,9 +15,8 @@ import org.jspecify.annotations.Nullable;
  *     for an idle log.
  * @param queueCommands the greatest number of waiting commands; beyond it, callers are refused at
  *     once
- * @param queueBytes the approximate greatest size of all waiting commands, without a shared limit
  * @param deadline the longest time that a caller waits for an outcome
- * @param shared the limit for the unanswered commands of all groups of the node; null for none
+ * @param shared the limit for the unanswered commands of all groups of the node
  */
 public record CommitOptions(
     boolean batchEnabled,
@@ -26,17 +24,16 @@ public record CommitOptions(
     long batchBytes,
     Duration batchWait,
     int queueCommands,
-    long queueBytes,
     Duration deadline,
-    @Nullable SharedLimit shared) {
-  /** Creates the limits of a group that shares none. */
+    SharedLimit shared) {
+  /** Creates the limits of a node's only group. */
   public CommitOptions(
       boolean batchEnabled,
       int batchCommands,
       long batchBytes,
       Duration batchWait,
       int queueCommands,
-      long queueBytes,
+      long unansweredBytes,
       Duration deadline) {
     this(
         batchEnabled,
@@ -44,8 +41,7 @@ public record CommitOptions(
         batchBytes,
         batchWait,
         queueCommands,
-        queueBytes,
         deadline,
-        null);
+        new SharedLimit(unansweredBytes));
   }
 }

@@ -40,7 +40,7 @@ public final class GroupCommit {
   private final InstantSource clock;
   private final LongSupplier nanoTime;
   private final int depth;
-  private final SharedLimit.@Nullable Share share;
+  private final SharedLimit.Share share;
 
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock.
@@ -65,8 +65,7 @@ public final class GroupCommit {
     this.clock = clock;
     this.nanoTime = nanoTime;
     this.depth = options.batchEnabled() ? log.pipelineDepth() : 1;
-    SharedLimit shared = options.shared();
-    this.share = shared == null ? null : shared.newShare();
+    this.share = options.shared().newShare();
   }
 
   private record Pending(
@@ -114,9 +113,7 @@ public final class GroupCommit {
       return CompletableFuture.completedFuture(new WriteReply.Refused(refusal));
     }
     pump();
-    return share == null
-        ? pending.reply()
-        : share.holdDuring((long) PENDING_BYTES + pending.bytes(), pending.reply());
+    return share.holdDuring((long) PENDING_BYTES + pending.bytes(), pending.reply());
   }
 
   private @Nullable Refusal enqueue(Pending pending) {
@@ -125,10 +122,7 @@ public final class GroupCommit {
       if (closed) {
         return Refusal.SHUTTING_DOWN;
       }
-      boolean fits =
-          share == null
-              ? queue.isEmpty() || queuedBytes + pending.bytes() <= options.queueBytes()
-              : share.admits((long) PENDING_BYTES + pending.bytes());
+      boolean fits = share.admits((long) PENDING_BYTES + pending.bytes());
       if (!fits || queue.size() >= options.queueCommands()) {
         return Refusal.OVERLOADED;
       }

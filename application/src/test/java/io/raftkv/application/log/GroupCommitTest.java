@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class GroupCommitTest {
-  private static final CommitOptions OPTIONS =
+  private final CommitOptions defaults =
       new CommitOptions(
           true, 10, 10_000, Duration.ofMillis(10), 50, 100_000, Duration.ofSeconds(5));
 
@@ -64,7 +64,7 @@ final class GroupCommitTest {
   @Test
   void sendsALoneCommandAtOnceAndGathersTheRest() {
     HeldLog log = new HeldLog(1, false);
-    GroupCommit commit = commit(log, OPTIONS);
+    GroupCommit commit = commit(log, defaults);
     List<CompletableFuture<WriteReply>> replies = submit(commit, 5);
     assertEquals(List.of(1), sizes(log));
     log.release();
@@ -80,7 +80,7 @@ final class GroupCommitTest {
   @Test
   void passesTracesOfClientsToTheLog() {
     HeldLog log = new HeldLog(1, false);
-    GroupCommit commit = commit(log, OPTIONS);
+    GroupCommit commit = commit(log, defaults);
     RequestTrace theirs = new RequestTrace("theirs", null, true);
     RequestTrace ours = new RequestTrace("ours", null, false);
     Command command = new Command.Delete(Key.of("k"), Precondition.NONE);
@@ -97,7 +97,7 @@ final class GroupCommitTest {
   @Test
   void aCommandTooNewForTheClusterDoesNotBlockOthers() {
     HeldLog log = new HeldLog(1, false);
-    GroupCommit commit = commit(log, OPTIONS);
+    GroupCommit commit = commit(log, defaults);
     List<CompletableFuture<WriteReply>> replies = submit(commit, 3);
     log.release();
     log.complete(new AppendReply.Refused(Refusal.UPGRADING));
@@ -112,7 +112,7 @@ final class GroupCommitTest {
   @Test
   void aCommandThatIsTooLargeFailsAlone() {
     HeldLog log = new HeldLog(1, false);
-    var replies = submit(commit(log, OPTIONS), 3);
+    var replies = submit(commit(log, defaults), 3);
     log.release();
     log.complete(new AppendReply.Refused(Refusal.TOO_LARGE));
     log.complete(new AppendReply.Refused(Refusal.TOO_LARGE));
@@ -124,7 +124,7 @@ final class GroupCommitTest {
   @Test
   void batchesAreBoundedByCountAndByBytes() {
     HeldLog log = new HeldLog(1, false);
-    GroupCommit commit = commit(log, OPTIONS);
+    GroupCommit commit = commit(log, defaults);
     submit(commit, 26);
     log.release();
     log.release();
@@ -132,7 +132,7 @@ final class GroupCommitTest {
     assertEquals(List.of(1, 10, 10, 5), sizes(log));
 
     HeldLog large = new HeldLog(1, false);
-    GroupCommit bounded = commit(large, OPTIONS);
+    GroupCommit bounded = commit(large, defaults);
     for (int i = 0; i < 4; i++) {
       var _ =
           bounded.submit(
@@ -145,7 +145,7 @@ final class GroupCommitTest {
   @Test
   void sendsAFullOrOldBatchWhileTheLogIsBusy() {
     HeldLog log = new HeldLog(3, false);
-    GroupCommit commit = commit(log, OPTIONS);
+    GroupCommit commit = commit(log, defaults);
     submit(commit, 11);
     assertEquals(List.of(1, 10), sizes(log), "full");
     submit(commit, 1);
@@ -174,7 +174,7 @@ final class GroupCommitTest {
   @Test
   void refusesCommandsBeyondTheQueueLimit() {
     HeldLog log = new HeldLog(1, false);
-    GroupCommit commit = commit(log, OPTIONS);
+    GroupCommit commit = commit(log, defaults);
     List<CompletableFuture<WriteReply>> replies = submit(commit, 52);
     assertEquals(new WriteReply.Refused(Refusal.OVERLOADED), replies.get(51).join());
     for (int i = 0; i < 6; i++) {
@@ -187,7 +187,7 @@ final class GroupCommitTest {
   @Test
   void anUnknownOutcomeIsPassedOnAsUnknown() {
     HeldLog log = new HeldLog(1, false);
-    GroupCommit commit = commit(log, OPTIONS);
+    GroupCommit commit = commit(log, defaults);
     CompletableFuture<WriteReply> reply = commit.submit(put(1));
     log.complete(new AppendReply.Unknown("the disk went away"));
     assertEquals(new WriteReply.Unknown("the disk went away"), reply.join());
@@ -196,7 +196,7 @@ final class GroupCommitTest {
   @Test
   void afterTheDeadlineWaitingCommandsAreRefusedAndSentOnesUnknown() {
     HeldLog log = new HeldLog(1, false);
-    GroupCommit commit = commit(log, OPTIONS);
+    GroupCommit commit = commit(log, defaults);
     List<CompletableFuture<WriteReply>> replies = submit(commit, 2);
     commit.abandonOverdue();
     assertFalse(replies.get(0).isDone());
@@ -212,7 +212,7 @@ final class GroupCommitTest {
   @CsvSource({"NO_LEADER,NO_LEADER", "DISK_FULL,TIMED_OUT", "RECOVERING,TIMED_OUT"})
   void overdueCallersLearnThatThereIsNoLeader(Refusal unavailableReason, Refusal expected) {
     HeldLog log = new HeldLog(1, false);
-    GroupCommit commit = commit(log, OPTIONS);
+    GroupCommit commit = commit(log, defaults);
     List<CompletableFuture<WriteReply>> replies = submit(commit, 3);
     log.unavailableReason = unavailableReason;
     nanos.addAndGet(Duration.ofSeconds(5).toNanos());
@@ -240,14 +240,14 @@ final class GroupCommitTest {
     assertTrue(replies.stream().allMatch(CompletableFuture::isDone));
 
     HeldLog prompt = new HeldLog(1, true);
-    GroupCommit direct = commit(prompt, OPTIONS);
+    GroupCommit direct = commit(prompt, defaults);
     assertTrue(submit(direct, 1_000).stream().allMatch(CompletableFuture::isDone));
   }
 
   @Test
   void closeRefusesNewCommandsAndCompletesEarlierOnes() {
     HeldLog log = new HeldLog(1, false);
-    GroupCommit commit = commit(log, OPTIONS);
+    GroupCommit commit = commit(log, defaults);
     List<CompletableFuture<WriteReply>> replies = submit(commit, 2);
     commit.close();
     assertEquals(new WriteReply.Refused(Refusal.SHUTTING_DOWN), commit.submit(put(9)).join());
@@ -260,7 +260,7 @@ final class GroupCommitTest {
   void smallWritesHaveABoundedReserveWhileLargeOnesFillTheLimit() {
     Duration wait = Duration.ofSeconds(5);
     SharedLimit limit = new SharedLimit(1 << 20);
-    var options = new CommitOptions(true, 10, 10_000, wait, 1_000, 1 << 20, wait, limit);
+    var options = new CommitOptions(true, 10, 10_000, wait, 1_000, wait, limit);
     GroupCommit commit = commit(new HeldLog(1, false), options);
     Value value = Value.of("x".repeat(2 << 20));
     Command large = new Command.Put(Key.of("large"), value, Command.NO_DEADLINE, Precondition.NONE);
@@ -278,8 +278,7 @@ final class GroupCommitTest {
   @Test
   void shardsShareALimitAndAStuckOneStopsNoOther() {
     Duration wait = Duration.ofSeconds(5);
-    var options =
-        new CommitOptions(true, 10, 10_000, wait, 50, 100_000, wait, new SharedLimit(5_000));
+    var options = new CommitOptions(true, 10, 10_000, wait, 50, wait, new SharedLimit(5_000));
     List<GroupCommit> shards = new ArrayList<>();
     List<Long> taken = new ArrayList<>();
     for (int i = 0; i < 5; i++) {

@@ -32,8 +32,6 @@ import org.junit.jupiter.api.Test;
 final class GroupCommitRaceTest {
   private static final int DEPTH = 2;
   private static final Duration DEADLINE = Duration.ofSeconds(5);
-  private static final CommitOptions OPTIONS =
-      new CommitOptions(true, 2, 10_000, Duration.ofMillis(10), 10, 100_000, DEADLINE);
 
   @Test
   void eachCommandIsAppendedOnceAndInItsCallersOrder() {
@@ -93,7 +91,11 @@ final class GroupCommitRaceTest {
     final HeldLog log = new HeldLog();
     volatile long nanos;
     final GroupCommit commit =
-        new GroupCommit(log, OPTIONS, InstantSource.fixed(Instant.EPOCH), () -> nanos);
+        new GroupCommit(
+            log,
+            new CommitOptions(true, 2, 10_000, Duration.ofMillis(10), 10, 100_000, DEADLINE),
+            InstantSource.fixed(Instant.EPOCH),
+            () -> nanos);
     private final Map<Long, CompletableFuture<WriteReply>> replies = new TreeMap<>();
 
     void submit(long id) {

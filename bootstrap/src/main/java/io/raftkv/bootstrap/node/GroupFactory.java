@@ -329,7 +329,6 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             batchBytes,
             configuration.value(Settings.WAL_BATCH_WAIT_TIME),
             QUEUE_COMMANDS_MAX,
-            heap.limit(Buffer.WRITES, false),
             configuration.value(Settings.WRITE_TIMEOUT),
             queues),
         nodeValues.budget().quotaBytes(),

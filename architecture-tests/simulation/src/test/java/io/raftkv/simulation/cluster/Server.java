@@ -19,6 +19,7 @@ import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.auth.Roles;
+import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.health.HealthMonitor;
 import io.raftkv.application.health.ReadWarmup;
@@ -99,6 +100,7 @@ public final class Server implements ReplicaFactory {
   private final NodeDisk disk;
   private final Environment environment;
   private final SimulatedExecutor watching;
+  private final SharedLimit writes;
   private final Group first;
   private final ReplicaHost host;
   private final ShardServer shardServer;
@@ -123,6 +125,7 @@ public final class Server implements ReplicaFactory {
     watching = new SimulatedExecutor(process);
     values = new ValueDisk(cluster, this, disk);
     erasures = new ErasureState(values, this::log);
+    writes = new SharedLimit(settings.responseBytes());
     first = create(0, Map.of(), 0);
     host =
         new ReplicaHost(
@@ -172,7 +175,7 @@ public final class Server implements ReplicaFactory {
     }
     SimulatedValues files = values.open(shard);
     return new Group(
-        settings.group(shard, shards, files),
+        settings.group(shard, shards, files, writes),
         _ -> new SimulatedReplica(log, process, disk, files::beforeSnapshot),
         shard == 0 ? new CaffeinePointReadCache(1_000, Duration.ZERO) : new NoPointReadCache(),
         environment,

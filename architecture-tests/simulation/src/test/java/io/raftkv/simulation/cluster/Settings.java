@@ -1,5 +1,6 @@
 package io.raftkv.simulation.cluster;
 
+import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.port.log.ValueLog;
@@ -18,7 +19,8 @@ import java.util.stream.Stream;
  * @param keys the number of ordinary keys of each owner
  * @param entryBytes the size of the largest entry in the log of a shard
  * @param valueBytes the size of the largest value. It may fit only into an entry of the first group
- * @param responseBytes the memory of a node for all responses
+ * @param responseBytes the memory of a node for all responses, and as much again for all unanswered
+ *     writes
  * @param fills whether a client keeps adding keys, far beyond the quota
  * @param clockErrorMillis how far a clock that counts can be from the true time
  * @param faultPauseMillis the longest time between two faults
@@ -153,7 +155,7 @@ public record Settings(
   }
 
   /** Returns the options of a group on a node that has so many shards. */
-  GroupOptions group(long group, int shards, ValueLog values) {
+  GroupOptions group(long group, int shards, ValueLog values, SharedLimit writes) {
     long parts = 1L + shards;
     return new GroupOptions(
         new Retention(history.revisions(), history.bytes() / parts, history.imageBytes() / parts),
@@ -163,8 +165,8 @@ public record Settings(
             entryBytes(group) / 3,
             Duration.ofMillis(1),
             100,
-            1 << 20,
-            writeTimeout),
+            writeTimeout,
+            writes),
         quotaBytes,
         values,
         quotaBytes);
