@@ -19,6 +19,7 @@ import java.util.Set;
  *   <li>The history is a part of the old values that a snapshot may keep.
  *   <li>The cache of single keys shares its values with the keys.
  *   <li>Leaders and followers use the same {@link Buffer#ENTRIES}.
+ *   <li>The two reserves for small writes, of at most 256 KiB each, are the server's own memory.
  *   <li>One response that cannot be divided borrows what the keys leave of their quota.
  * </ul>
  *
