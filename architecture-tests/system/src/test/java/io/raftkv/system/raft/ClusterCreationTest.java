@@ -40,9 +40,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes get into their cluster, or are refused with a reason. */
-@RunsConcurrently
+@Execution(ExecutionMode.CONCURRENT) // each test has its own nodes, and mostly waits
 final class ClusterCreationTest {
   private static final List<String> ALL = List.of("n1", "n2", "n3");
 

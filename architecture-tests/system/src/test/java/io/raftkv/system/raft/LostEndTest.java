@@ -21,9 +21,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A node whose log has lost its end elects no leader that lacks acknowledged writes. */
-@RunsConcurrently
+@Execution(ExecutionMode.CONCURRENT) // each test has its own nodes, and mostly waits
 final class LostEndTest {
   private static final List<String> ALL = List.of("n1", "n2", "n3");
 

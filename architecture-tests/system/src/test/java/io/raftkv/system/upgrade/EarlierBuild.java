@@ -13,6 +13,8 @@ final class EarlierBuild {
       git -C ../.. archive --output="$1/sources.tar" "$0"
       cd "$1"
       tar -xf sources.tar
+      # Releases up to 0.2.0 run their linters in the compiler. They take long, and change no class.
+      sed -i '/-Xplugin:ErrorProne/d' pom.xml
       mvn=$(command -v mvn || echo ./mvnw)
       "$mvn" -B -q package -Dmaven.test.skip -pl bootstrap -am
       touch built
