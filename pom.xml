@@ -51,7 +51,13 @@
 
   <properties>
     <!-- For a JVM that runs for seconds: the optimising compiler would take processor time from the tests. -->
-    <brief.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${libraries.jvm}</brief.jvm>
+    <brief.jvm>-XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 ${libraries.jvm}</brief.jvm>
+    <!--
+      For tests that compute, hash or encrypt. Only the optimising compiler uses the processor's instructions for SHA and
+      AES. With little inlining, it pays off within seconds.
+    -->
+    <computing.jit>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5</computing.jit>
+    <computing.jvm>-XX:+UseSerialGC -XX:MetaspaceSize=256m ${computing.jit} ${libraries.jvm}</computing.jvm>
     <!-- Netty and Undertow use Unsafe and native code, as in the server. Without these flags the JVM warns of both. -->
     <libraries.jvm>--sun-misc-unsafe-memory-access=allow --illegal-native-access=allow</libraries.jvm>
     <!--
@@ -570,8 +576,6 @@
         <surefire.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-unit-tests.txt</surefire.excludesFile>
         <failsafe.includesFile>${maven.multiModuleProjectDirectory}/.mvn/core-tests.txt</failsafe.includesFile>
         <raftkv.http.tls.skip>true</raftkv.http.tls.skip>
-        <!-- For modules whose slow tests gain by the optimising compiler. Their quick ones do not. -->
-        <computing.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${libraries.jvm}</computing.jvm>
       </properties>
     </profile>
     <!-- What mvn verify leaves out. .ci/rest runs this. It installs what the tests need, and excludes other slices. -->
@@ -582,7 +586,6 @@
         <surefire.includesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-unit-tests.txt</surefire.includesFile>
         <enforcer.skip>true</enforcer.skip>
         <raftkv.http.tls.skip>false</raftkv.http.tls.skip>
-        <computing.jvm>${libraries.jvm}</computing.jvm>
       </properties>
     </profile>
     <!-- For make fix; LintTest checks the format. The plugin needs a newer JVM than Maven itself, which JAVA_HOME selects. -->

@@ -14,6 +14,7 @@
     <!-- With -Draftkv.rewrite=true, the tests overwrite golden files and pictures with the current results. -->
     <raftkv.rewrite>false</raftkv.rewrite>
     <raftkv.report.skip>${skipTests}</raftkv.report.skip>
+    <tests.parallelism>${two.classes.at.once}</tests.parallelism>
   </properties>
 
   <dependencies>
@@ -100,9 +101,6 @@
             --add-opens jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED
           </argLine>
           <systemPropertyVariables>
-            <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
-            <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
-            <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
             <raftkv.root>${maven.multiModuleProjectDirectory}</raftkv.root>
             <raftkv.rewrite>${raftkv.rewrite}</raftkv.rewrite>
           </systemPropertyVariables>

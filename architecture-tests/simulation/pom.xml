@@ -11,10 +11,8 @@
   <name>RaftKV simulation</name>
 
   <properties>
-    <!-- The optimising compiler pays off only after a minute. make simulate switches it on. -->
-    <simulation.jit>-XX:TieredStopAtLevel=1</simulation.jit>
     <!-- The simulator runs virtual threads itself, and abandons those of a crashed node. -->
-    <brief.jvm>-XX:+UseSerialGC -Xms1g ${simulation.jit} --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</brief.jvm>
+    <brief.jvm>-XX:+UseSerialGC -Xms1g ${computing.jit} --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</brief.jvm>
   </properties>
 
   <dependencies>

@@ -10,6 +10,8 @@
   <artifactId>raftkv-kvcli</artifactId>
   <name>RaftKV kvcli</name>
 
+  <properties><tests.parallelism>${two.classes.at.once}</tests.parallelism></properties>
+
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bolt</artifactId></dependency>

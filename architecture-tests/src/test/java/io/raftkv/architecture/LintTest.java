@@ -42,7 +42,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * <p>The modules are checked one after the other. NullAway's dataflow library has a static map that
  * is not thread-safe, and two threads can leave it with a cycle in which a lookup never ends.
  */
-@Execution(ExecutionMode.SAME_THREAD)
 final class LintTest {
   /** The checks for libraries that are not used here. */
   private static final Pattern UNUSED =

@@ -15,8 +15,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests of calls that fail on their way. */
+@Isolated // looks at the threads of the whole JVM
 final class RetryTest {
   private static final RetryPolicy IMPATIENT =
       RetryPolicy.DEFAULT.attemptTimeout(Duration.ofMillis(100));
