@@ -132,7 +132,7 @@ public final class ReplicaEventHandler implements ReplicaEvents {
               serving.logFailed(
                   "its log cannot be written ("
                       + (error == null ? "no reason given" : error.getMessage())
-                      + "; repair its disk");
+                      + "); repair its disk");
               supervisor.closeReplica();
             }
           } catch (IOException e) {

@@ -13,7 +13,9 @@ import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.application.api.Refusal;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.mockito.ArgumentCaptor;
 
 /** Tests of what a node does upon the events of its replica. */
 final class ReplicaEventHandlerTest {
@@ -29,6 +31,16 @@ final class ReplicaEventHandlerTest {
     handler.ruleBroken("it has voted twice");
     assertEquals(Refusal.LOG_FAILED, serving.refusal());
     assertTrue(String.valueOf(serving.unavailableReason()).contains("it has voted twice; "));
+  }
+
+  @Test
+  void aFailedLogNamesItsCauseAndTheRemedy() {
+    handler.logFailed(new IOException("File too large"));
+    ArgumentCaptor<Runnable> work = ArgumentCaptor.captor();
+    verify(threads).work(work.capture());
+    work.getValue().run();
+    assertTrue(
+        String.valueOf(serving.unavailableReason()).contains("(File too large); repair its disk"));
   }
 
   @Test
