@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.logging.log4j.LogManager;
@@ -486,6 +487,10 @@ public final class MembershipChanger {
     if (nodeId.equals(identity.nodeId())) {
       return new ChangeReply.Done(nodeId);
     }
+    if (isGone(members, nodeId)) {
+      return new ChangeReply.Refused(
+          "not_transferred", nodeId + " did not become the leader: it does not answer");
+    }
     // Ratis takes no writes while the new leader catches up, so that must be nearly done.
     for (long left = TRANSFER_TIMEOUT.dividedBy(TRANSFER_LAG_MAX); left > 0; left--) {
       if (awaitFollower(replica, nodeId, TRANSFER_LAG_MAX).contains(nodeId) || !replica.leads()) {
@@ -494,6 +499,18 @@ public final class MembershipChanger {
     }
     return new ChangeReply.Refused(
         "not_transferred", nodeId + " lacks entries of the log; retry when it has caught up");
+  }
+
+  /**
+   * Returns whether a call to the member fails at once. A member that has just stopped still has a
+   * recent report and a complete log, and a transfer to it would hold up writes until its timeout.
+   */
+  private boolean isGone(Members members, String nodeId) {
+    return gossip
+        .poll(nodeId, Objects.requireNonNull(members.address(nodeId)))
+        .handle((report, _) -> report == null)
+        .completeOnTimeout(false, SUCCESSOR_LAG_MAX.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   /**
@@ -535,6 +552,7 @@ public final class MembershipChanger {
             .filter(name -> !name.equals(identity.nodeId()))
             .map(name -> reports.recent(name))
             .filter(Objects::nonNull)
+            .filter(report -> !isGone(members, report.nodeId()))
             .toList();
     String best = TransferTarget.among(others);
     if (best == null) {

@@ -1,14 +1,18 @@
 package io.raftkv.adapters.raft.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.inOrder;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
+import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
@@ -30,6 +34,7 @@ final class MembershipChangerTest {
   private static final Map<String, Long> N2_LAGS = Map.of("n2", 400L, "n3", 500L);
 
   private final Replica replica = mock();
+  private final StatusGossip gossip = mock();
   private final MembershipChanger changer;
 
   MembershipChangerTest() {
@@ -45,10 +50,44 @@ final class MembershipChangerTest {
         .thenReturn(TransferTargetTest.report("n2", 400, LeaderPreference.PREFER, ""));
     when(reports.recent("n3"))
         .thenReturn(TransferTargetTest.report("n3", 400, LeaderPreference.NEUTRAL, ""));
+    when(gossip.poll(any(), any()))
+        .thenAnswer(
+            call ->
+                CompletableFuture.completedFuture(
+                    TransferTargetTest.report(
+                        String.valueOf(call.<Object>getArgument(0)),
+                        400,
+                        LeaderPreference.NEUTRAL,
+                        "")));
     when(replica.leads()).thenReturn(true);
     when(replica.transfer(any(), any()))
         .thenReturn(CompletableFuture.completedFuture(new AdminResult.Done()));
-    changer = new MembershipChanger("shard-1", identity, current, mock(), reports, mock());
+    changer = new MembershipChanger("shard-1", identity, current, mock(), reports, gossip);
+  }
+
+  private void stop(String nodeId) {
+    when(replica.followerIndexes()).thenReturn(Map.of("n2", 500L, "n3", 500L));
+    when(gossip.poll(eq(nodeId), any())).thenAnswer(_ -> CompletableFuture.completedFuture(null));
+  }
+
+  private String refusalOf(ChangeKind kind, String nodeId) {
+    return assertInstanceOf(ChangeReply.Refused.class, changer.make(kind, nodeId, "")).code();
+  }
+
+  @Test
+  void aLeaderThatStepsDownPassesOverAStoppedFollowerButNotASlowOne() {
+    stop("n2");
+    when(gossip.poll(eq("n3"), any())).thenReturn(new CompletableFuture<>());
+    assertEquals(new ChangeReply.Done("n3"), changer.make(ChangeKind.STEP_DOWN, "", ""));
+  }
+
+  @Test
+  void noTransferBeginsToAFollowerThatHasJustStopped() {
+    stop("n2");
+    stop("n3");
+    assertEquals("not_transferred", refusalOf(ChangeKind.TRANSFER, "n2"));
+    assertEquals("no_successor", refusalOf(ChangeKind.STEP_DOWN, ""));
+    var _ = verify(replica, never()).transfer(any(), any());
   }
 
   @Test
