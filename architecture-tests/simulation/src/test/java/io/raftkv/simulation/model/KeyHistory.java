@@ -59,6 +59,15 @@ final class KeyHistory {
     return versions.subList(indexAt(state), versions.size());
   }
 
+  /**
+   * Returns the versions that a list may show if it began in this state, at this time. A list may
+   * miss a transaction over shards that the key's group had not applied when the list began.
+   */
+  List<Version> listableSince(int state, long nanos) {
+    Version current = at(state);
+    return since(current.resolvedNanos > nanos ? current.step - 1 : state);
+  }
+
   /** Returns the position of the last change up to a revision; -1 if there is none. */
   int changeAt(long revision) {
     int index = changes.size() - 1;

@@ -198,16 +198,11 @@ public final class ReadRules {
     return states;
   }
 
-  /**
-   * Returns the states in which a list may show this of a key. A list may miss a transaction over
-   * shards that the key's group had not applied when the list began.
-   */
+  /** Returns the states in which a list may show this of a key. */
   private BitSet statesWith(
       KeyHistory history, @Nullable VersionedValue seen, int invoked, long invokedNanos) {
     BitSet states = new BitSet();
-    Version current = history.at(invoked);
-    List<Version> versions =
-        history.since(current.resolvedNanos > invokedNanos ? current.step - 1 : invoked);
+    List<Version> versions = history.listableSince(invoked, invokedNanos);
     for (int i = 0; i < versions.size(); i++) {
       if (versions.get(i).matches(seen)) {
         int last =

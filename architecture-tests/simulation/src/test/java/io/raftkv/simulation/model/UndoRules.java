@@ -39,12 +39,12 @@ public final class UndoRules {
       judge.past().read(user, each.key(), millis, each.old());
       simulator.check(
           unchanged.remove(each.key())
-              && since(began, each.key())
+              && listable(each.key())
                   .anyMatch(now -> now.matches(each.now()) && !now.hasContentOf(each.old())),
           () -> "a diff is wrong about " + each.key().utf8());
     }
     for (Key key : unchanged) {
-      judge.past().unchanged(user, key, millis, since(began, key).toList());
+      judge.past().unchanged(user, key, millis, listable(key).toList());
     }
   }
 
@@ -69,8 +69,7 @@ public final class UndoRules {
     return switch (obstacle) {
       case null -> states.anyMatch(state -> state.hasContentOf(old));
       case CHANGED ->
-          since(began, change.key()).count() > 1
-              && states.anyMatch(state -> !state.hasContentOf(old));
+          listable(change.key()).count() > 1 && states.anyMatch(state -> !state.hasContentOf(old));
       case LEASE_ENDED -> old != null && judge.leases().wasMissing(old.lease(), beganNanos);
       case EXPIRED ->
           old != null
@@ -79,6 +78,11 @@ public final class UndoRules {
       case TOO_LARGE -> old != null;
       case FORBIDDEN -> false;
     };
+  }
+
+  /** Returns the versions that the diff may take for the present, which it reads by a list. */
+  private Stream<Version> listable(Key key) {
+    return judge.timeline().of(user.toStore(key)).listableSince(began, beganNanos).stream();
   }
 
   private Stream<Version> since(int state, Key key) {
