@@ -42,7 +42,7 @@ test-rest:          ## run the other tests of CI, with all slices or SLICE=n; as
 test-integration: verify test-rest  ## both
 simulate:           ## draw new seeds for both simulations and the fuzzers: MINUTES=60; see docs/simulation.md
 	$(SEEDED) -pl architecture-tests/simulation,architecture-tests/system -Dtest=ClusterSimulationTest,RaftSimulationTest \
-	  -Draftkv.seconds=$$((60 * $(MINUTES)))
+	  -Dslow.jit=-XX:+TieredCompilation -Draftkv.seconds=$$((60 * $(MINUTES)))
 	$(SEEDED) -pl adapters-grpc/etcd,adapters-raft,bootstrap/kvcli -Dtest='*FuzzTest' -Draftkv.seconds=$$((($(MINUTES) + 3) / 4))
 test-chaos:         ## inject random faults into a cluster and check all responses: SECONDS=600 SEED=n
 	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=$(CHAOS) \

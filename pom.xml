@@ -51,13 +51,14 @@
 
   <properties>
     <!-- For a JVM that runs for seconds: the optimising compiler would take processor time from the tests. -->
-    <brief.jvm>-XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 ${libraries.jvm}</brief.jvm>
+    <quick.jit>-XX:TieredStopAtLevel=1</quick.jit>
     <!--
       For tests that compute, hash or encrypt. Only the optimising compiler uses the processor's instructions for SHA and
       AES. With little inlining, it pays off within seconds.
     -->
     <computing.jit>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5</computing.jit>
-    <computing.jvm>-XX:+UseSerialGC -XX:MetaspaceSize=256m ${computing.jit} ${libraries.jvm}</computing.jvm>
+    <tests.jit>${quick.jit}</tests.jit>
+    <brief.jvm>-XX:+UseSerialGC -XX:MetaspaceSize=256m ${tests.jit} ${libraries.jvm}</brief.jvm>
     <!-- Netty and Undertow use Unsafe and native code, as in the server. Without these flags the JVM warns of both. -->
     <libraries.jvm>--sun-misc-unsafe-memory-access=allow --illegal-native-access=allow</libraries.jvm>
     <!--
@@ -576,6 +577,8 @@
         <surefire.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-unit-tests.txt</surefire.excludesFile>
         <failsafe.includesFile>${maven.multiModuleProjectDirectory}/.mvn/core-tests.txt</failsafe.includesFile>
         <raftkv.http.tls.skip>true</raftkv.http.tls.skip>
+        <!-- For modules whose slow tests gain by the optimising compiler, while their quick ones lose. -->
+        <slow.jit>${quick.jit}</slow.jit>
       </properties>
     </profile>
     <!-- What mvn verify leaves out. .ci/rest runs this. It installs what the tests need, and excludes other slices. -->
@@ -585,6 +588,7 @@
       <properties>
         <surefire.includesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-unit-tests.txt</surefire.includesFile>
         <enforcer.skip>true</enforcer.skip>
+        <slow.jit>${computing.jit}</slow.jit>
         <raftkv.http.tls.skip>false</raftkv.http.tls.skip>
       </properties>
     </profile>

@@ -10,7 +10,7 @@
   <artifactId>raftkv-adapters-http</artifactId>
   <name>RaftKV HTTP adapter</name>
 
-  <properties><!-- TLS computes long enough to benefit from the optimising compiler. --><brief.jvm>${computing.jvm}</brief.jvm></properties>
+  <properties><!-- TLS computes long enough to benefit from the optimising compiler. --><tests.jit>${computing.jit}</tests.jit></properties>
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
     <dependency><groupId>io.undertow</groupId><artifactId>undertow-core</artifactId></dependency>

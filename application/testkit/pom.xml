@@ -10,7 +10,7 @@
   <artifactId>raftkv-testkit</artifactId>
   <name>RaftKV testkit</name>
 
-  <properties><!-- The tests compute long enough to benefit from the optimising compiler. --><brief.jvm>${computing.jvm}</brief.jvm><tests.parallelism>${two.classes.at.once}</tests.parallelism></properties>
+  <properties><!-- The tests compute long enough to benefit from the optimising compiler. --><tests.jit>${computing.jit}</tests.jit><tests.parallelism>${two.classes.at.once}</tests.parallelism></properties>
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>

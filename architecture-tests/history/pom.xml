@@ -10,7 +10,7 @@
   <artifactId>raftkv-history</artifactId>
   <name>RaftKV history checker</name>
 
-  <properties><!-- The tests compute long enough to benefit from the optimising compiler. --><brief.jvm>${computing.jvm}</brief.jvm></properties>
+  <properties><!-- The tests compute long enough to benefit from the optimising compiler. --><tests.jit>${computing.jit}</tests.jit></properties>
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-domain</artifactId></dependency>
   </dependencies>

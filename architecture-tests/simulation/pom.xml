@@ -12,7 +12,7 @@
 
   <properties>
     <!-- The simulator runs virtual threads itself, and abandons those of a crashed node. -->
-    <brief.jvm>-XX:+UseSerialGC -Xms1g ${computing.jit} --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</brief.jvm>
+    <brief.jvm>-XX:+UseSerialGC -Xms1g ${slow.jit} --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</brief.jvm>
   </properties>
 
   <dependencies>

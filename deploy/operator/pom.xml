@@ -11,7 +11,7 @@
   <name>RaftKV operator for Kubernetes</name>
 
   <properties>
-    <brief.jvm>${computing.jvm}</brief.jvm>
+    <tests.jit>${slow.jit}</tests.jit>
     <operator-sdk.version>5.3.2</operator-sdk.version>
     <!-- The version that the Java Operator SDK is made for. -->
     <kubernetes-client.version>7.6.1</kubernetes-client.version>
