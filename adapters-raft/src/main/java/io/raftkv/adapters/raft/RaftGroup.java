@@ -326,6 +326,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
 
   @Override
   public void handOver() {
+    serving.beginStop();
     changes.handOver();
   }
 
@@ -494,7 +495,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     }
     router.stopMerging();
     if (!network.isClosed()) {
-      handOver(); // again: a node that stops may have made this one the leader
+      handOver(); // again: an election, or a node of an older release, may have made it the leader
       current.awaitOutcomes(OUTCOME_TIMEOUT);
     }
     serving.close();

@@ -17,6 +17,7 @@ const OBSTACLES = {
   diverged: 'has a state that differs from the others, and serves nobody. Remove it and join it anew',
   removed: 'was removed from the cluster',
   outdated: 'is of an older version than the others. Install theirs, and it goes on',
+  shutting_down: 'is stopping',
   no_leader: 'sees no leader',
 };
 

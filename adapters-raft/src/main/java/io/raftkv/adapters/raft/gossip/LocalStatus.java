@@ -51,7 +51,6 @@ public final class LocalStatus {
     ReplicaInfo info = current.info();
     Members members = info == null ? current.members() : info.members();
     UUID clusterId = identity.clusterId();
-    Refusal refusal = serving.refusal();
     return new PeerStatus(
         identity.nodeId(),
         identity.release(),
@@ -67,7 +66,7 @@ public final class LocalStatus {
         applied.get(),
         members.index(),
         List.copyOf(members.all().keySet()),
-        refusal != null ? ServingState.code(refusal) : serving.isDiskStalled() ? DISK_STALLED : "",
+        unavailableReason(),
         samples,
         clock.millis(),
         info == null || logIsBusy ? -1 : info.lastTerm(), // the end is not up to date then
@@ -101,6 +100,17 @@ public final class LocalStatus {
         -1,
         null,
         securitySettings());
+  }
+
+  private String unavailableReason() {
+    Refusal refusal = serving.refusal();
+    if (refusal != null) {
+      return ServingState.code(refusal);
+    }
+    if (serving.isStopping()) {
+      return ServingState.code(Refusal.SHUTTING_DOWN);
+    }
+    return serving.isDiskStalled() ? DISK_STALLED : "";
   }
 
   /** Returns none for a shard, since nodes compare them only in the first group. */

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.membership;
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.message.PeerMessage;
@@ -487,13 +488,15 @@ public final class MembershipChanger {
     if (nodeId.equals(identity.nodeId())) {
       return new ChangeReply.Done(nodeId);
     }
-    if (isGone(members, nodeId)) {
-      return new ChangeReply.Refused(
-          "not_transferred", nodeId + " did not become the leader: it does not answer");
-    }
     // Ratis takes no writes while the new leader catches up, so that must be nearly done.
     for (long left = TRANSFER_TIMEOUT.dividedBy(TRANSFER_LAG_MAX); left > 0; left--) {
-      if (awaitFollower(replica, nodeId, TRANSFER_LAG_MAX).contains(nodeId) || !replica.leads()) {
+      boolean hasCaughtUp = awaitFollower(replica, nodeId, TRANSFER_LAG_MAX).contains(nodeId);
+      if (isStoppingOrGone(members, nodeId)) {
+        return new ChangeReply.Refused(
+            "not_transferred",
+            nodeId + " did not become the leader: it is stopping, or does not answer");
+      }
+      if (hasCaughtUp || !replica.leads()) {
         return handOver(replica, nodeId);
       }
     }
@@ -502,13 +505,15 @@ public final class MembershipChanger {
   }
 
   /**
-   * Returns whether a call to the member fails at once. A member that has just stopped still has a
-   * recent report and a complete log, and a transfer to it would hold up writes until its timeout.
+   * Returns whether the member says that it stops, or a call to it fails at once. Its last report
+   * and its log still look good. A transfer to it would hold up writes until a timeout, or leave
+   * their outcome unknown.
    */
-  private boolean isGone(Members members, String nodeId) {
+  private boolean isStoppingOrGone(Members members, String nodeId) {
+    String stopping = ServingState.code(Refusal.SHUTTING_DOWN);
     return gossip
         .poll(nodeId, Objects.requireNonNull(members.address(nodeId)))
-        .handle((report, _) -> report == null)
+        .handle((report, _) -> report == null || report.unavailableReason().equals(stopping))
         .completeOnTimeout(false, SUCCESSOR_LAG_MAX.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }
@@ -552,7 +557,7 @@ public final class MembershipChanger {
             .filter(name -> !name.equals(identity.nodeId()))
             .map(name -> reports.recent(name))
             .filter(Objects::nonNull)
-            .filter(report -> !isGone(members, report.nodeId()))
+            .filter(report -> !isStoppingOrGone(members, report.nodeId()))
             .toList();
     String best = TransferTarget.among(others);
     if (best == null) {

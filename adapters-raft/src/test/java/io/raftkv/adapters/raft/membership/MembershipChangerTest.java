@@ -24,6 +24,7 @@ import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.LeaderPreference;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.mockito.InOrder;
 
@@ -78,6 +79,24 @@ final class MembershipChangerTest {
   void aLeaderThatStepsDownPassesOverAStoppedFollowerButNotASlowOne() {
     stop("n2");
     when(gossip.poll(eq("n3"), any())).thenReturn(new CompletableFuture<>());
+    assertEquals(new ChangeReply.Done("n3"), changer.make(ChangeKind.STEP_DOWN, "", ""));
+  }
+
+  @Test
+  void aFollowerThatBeginsToStopWhileItCatchesUpGetsNoTransfer() {
+    var stopping = TransferTargetTest.report("n2", 500, LeaderPreference.PREFER, "shutting_down");
+    var running = TransferTargetTest.report("n2", 400, LeaderPreference.PREFER, "");
+    var hasCaughtUp = new AtomicBoolean();
+    when(replica.followerIndexes())
+        .thenAnswer(
+            _ -> {
+              hasCaughtUp.set(true);
+              return Map.of("n2", 500L, "n3", 500L);
+            });
+    when(gossip.poll(eq("n2"), any()))
+        .thenAnswer(_ -> CompletableFuture.completedFuture(hasCaughtUp.get() ? stopping : running));
+
+    assertEquals("not_transferred", refusalOf(ChangeKind.TRANSFER, "n2"));
     assertEquals(new ChangeReply.Done("n3"), changer.make(ChangeKind.STEP_DOWN, "", ""));
   }
 

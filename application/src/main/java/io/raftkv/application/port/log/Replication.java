@@ -114,7 +114,8 @@ public interface Replication {
 
   /**
    * Transfers the leadership before a stop, if this node leads and there is another. Clients are
-   * served meanwhile, and need not wait for an election. Blocks for three seconds at most.
+   * served meanwhile, and need not wait for an election. From now on, other nodes do not transfer
+   * the leadership to this one. Blocks for three seconds at most.
    */
   void handOver();
 }

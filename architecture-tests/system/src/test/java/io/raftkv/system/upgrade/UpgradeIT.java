@@ -53,7 +53,10 @@ final class UpgradeIT {
   @Timeout(value = 30, unit = TimeUnit.MINUTES) // includes the build
   void everyMixOfVersionsServesAndNoWriteIsLost() throws Exception {
     Path earlier = EarlierBuild.of(FROM);
-    ClusterProcesses cluster = clusters.open(new Loopback(), "--raft.election-timeout=1s");
+    // As docs/upgrades.md says: an earlier release accepts a leadership while it stops.
+    ClusterProcesses cluster =
+        clusters.open(
+            new Loopback(), "--raft.election-timeout=1s", "--shards.balance-leaders-every=0");
     for (int i = 0; i < 5; i++) {
       cluster.add().install(earlier);
     }
