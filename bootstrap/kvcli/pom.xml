@@ -10,7 +10,7 @@
   <artifactId>raftkv-kvcli</artifactId>
   <name>RaftKV kvcli</name>
 
-  <!-- One test class runs at a time: a command takes the JVM's signals, and kvcli lock ends its new child processes. -->
+  <properties><tests.parallelism>${two.classes.at.once}</tests.parallelism></properties>
 
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId></dependency>

@@ -19,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests of lock and elect under lost leases and outages, and of the list of locks. */
 @Timeout(60)
+@Isolated // kvcli lock takes all new child processes of the JVM for those of its command
 final class LockSessionTest {
   private static final Reply RESTARTS = refusal(503, "shutting_down");
 

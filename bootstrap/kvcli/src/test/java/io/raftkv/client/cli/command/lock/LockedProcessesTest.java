@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * worker and writes the worker's id to the file {@code $0}.
  */
 @EnabledOnOs(OS.LINUX)
+@Isolated // signals the JVM, and ends all of its new child processes
 final class LockedProcessesTest {
   private static final String CHILD = "sleep 60 & echo $! >$0";
   private static final String ORPHAN = "(setsid env -i sleep 60 & echo $! >$0)";
