@@ -15,23 +15,24 @@
   </licenses>
 
   <modules>
+    <!-- Modules that are ready start in this order. Those with the longest chain of dependents come first. -->
     <module>domain</module>
     <module>application</module>
     <module>application/testkit</module>
     <module>bootstrap/trust</module>
-    <module>adapters-storage</module>
-    <module>adapters-storage/backup</module>
-    <module>adapters-storage/bolt</module>
-    <module>adapters-storage/keys</module>
-    <module>adapters-http</module>
-    <module>adapters-raft/ratis</module>
-    <module>adapters-raft</module>
     <module>adapters-grpc/protocol</module>
-    <module>adapters-grpc/protocol/etcd</module>
     <module>adapters-grpc</module>
-    <module>adapters-grpc/etcd</module>
     <module>adapters-grpc/client</module>
     <module>adapters-grpc/client/testing</module>
+    <module>adapters-http</module>
+    <module>adapters-storage</module>
+    <module>adapters-raft/ratis</module>
+    <module>adapters-raft</module>
+    <module>adapters-grpc/protocol/etcd</module>
+    <module>adapters-grpc/etcd</module>
+    <module>adapters-storage/bolt</module>
+    <module>adapters-storage/keys</module>
+    <module>adapters-storage/backup</module>
     <module>bootstrap/terminal</module>
     <module>bootstrap/kvcli</module>
     <module>bootstrap/access</module>
@@ -74,13 +75,14 @@
     <!-- With -Draftkv.quiet=false, unit tests print to the console. -->
     <raftkv.quiet>true</raftkv.quiet>
     <!-- A module that others wait for sets tests.parallelism to this, if its test classes share nothing. -->
-    <two.classes.at.once>
+    <concurrent.classes>
       junit.jupiter.execution.parallel.enabled=true
       junit.jupiter.execution.parallel.mode.classes.default=concurrent
       junit.jupiter.execution.parallel.config.strategy=fixed
-      junit.jupiter.execution.parallel.config.fixed.parallelism=2
-      junit.jupiter.execution.parallel.config.fixed.max-pool-size=2
-    </two.classes.at.once>
+      junit.jupiter.execution.parallel.config.fixed.parallelism=${classes.at.once}
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size=${classes.at.once}
+    </concurrent.classes>
+    <classes.at.once>2</classes.at.once>
     <tests.parallelism>junit.jupiter.execution.parallel.mode.default=same_thread</tests.parallelism>
     <!-- JaCoCo sets this to its agent. -->
     <coverage.jvm/>
@@ -354,6 +356,7 @@
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-Xms600m</arg>
+              <arg>-J-Xmn64m</arg>
             </compilerArgs>
           </configuration>
         </plugin>

@@ -10,7 +10,7 @@
   <artifactId>raftkv-adapters-storage</artifactId>
   <name>RaftKV storage adapters</name>
 
-  <properties><!-- The tests compute long enough to benefit from the optimising compiler. --><tests.jit>${computing.jit}</tests.jit><tests.parallelism>${two.classes.at.once}</tests.parallelism></properties>
+  <properties><!-- The tests compute long enough to benefit from the optimising compiler. --><tests.jit>${computing.jit}</tests.jit><tests.parallelism>${concurrent.classes}</tests.parallelism></properties>
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-api</artifactId></dependency>

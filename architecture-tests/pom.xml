@@ -14,7 +14,7 @@
     <!-- With -Draftkv.rewrite=true, the tests overwrite golden files and pictures with the current results. -->
     <raftkv.rewrite>false</raftkv.rewrite>
     <raftkv.report.skip>${skipTests}</raftkv.report.skip>
-    <tests.parallelism>${two.classes.at.once}</tests.parallelism>
+    <tests.parallelism>${concurrent.classes}</tests.parallelism>
   </properties>
 
   <dependencies>

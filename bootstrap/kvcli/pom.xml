@@ -10,7 +10,7 @@
   <artifactId>raftkv-kvcli</artifactId>
   <name>RaftKV kvcli</name>
 
-  <properties><tests.parallelism>${two.classes.at.once}</tests.parallelism></properties>
+  <properties><tests.parallelism>${concurrent.classes}</tests.parallelism></properties>
 
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId></dependency>

@@ -10,7 +10,7 @@
   <artifactId>raftkv-bootstrap-tools</artifactId>
   <name>RaftKV offline tools</name>
 
-  <properties><tests.parallelism>${two.classes.at.once}</tests.parallelism></properties>
+  <properties><tests.parallelism>${concurrent.classes}</tests.parallelism></properties>
 
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-config</artifactId></dependency>

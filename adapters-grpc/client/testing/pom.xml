@@ -11,7 +11,7 @@
   <name>RaftKV Java client: fake server</name>
 
   <properties>
-    <tests.parallelism>${two.classes.at.once}</tests.parallelism>
+    <tests.parallelism>${concurrent.classes}</tests.parallelism>
     <!-- The oldest Java on which programs can use the client. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
