@@ -428,10 +428,13 @@
               </rules>
             </configuration>
           </execution>
-          <!-- Runs in verify only, because reading all classes of all libraries takes time. -->
+          <!--
+            Reading all classes of all libraries takes time. So mvn verify checks only architecture-tests, which has all
+            libraries of the server. The other modules are checked with their slow tests.
+          -->
           <execution>
             <id>dependencies</id>
-            <phase>verify</phase>
+            <phase>${dependency.rules.phase}</phase>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
@@ -580,6 +583,7 @@
         <surefire.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-unit-tests.txt</surefire.excludesFile>
         <failsafe.includesFile>${maven.multiModuleProjectDirectory}/.mvn/core-tests.txt</failsafe.includesFile>
         <raftkv.http.tls.skip>true</raftkv.http.tls.skip>
+        <dependency.rules.phase>none</dependency.rules.phase>
         <!-- For modules whose slow tests gain by the optimising compiler, while their quick ones lose. -->
         <slow.jit>${quick.jit}</slow.jit>
       </properties>
@@ -590,7 +594,7 @@
       <activation><property><name>raftkv.rest</name></property></activation>
       <properties>
         <surefire.includesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-unit-tests.txt</surefire.includesFile>
-        <enforcer.skip>true</enforcer.skip>
+        <dependency.rules.phase>verify</dependency.rules.phase>
         <slow.jit>${computing.jit}</slow.jit>
         <raftkv.http.tls.skip>false</raftkv.http.tls.skip>
       </properties>

@@ -122,6 +122,7 @@
         <executions>
           <execution>
             <id>dependencies</id>
+            <phase>verify</phase>
             <configuration>
               <rules>
                 <banDuplicateClasses>

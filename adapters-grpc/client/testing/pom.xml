@@ -12,6 +12,7 @@
 
   <properties>
     <tests.parallelism>${concurrent.classes}</tests.parallelism>
+    <classes.at.once>3</classes.at.once>
     <!-- The oldest Java on which programs can use the client. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>

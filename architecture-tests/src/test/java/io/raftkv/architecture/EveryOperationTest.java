@@ -3,6 +3,7 @@ package io.raftkv.architecture;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
@@ -72,7 +73,12 @@ final class EveryOperationTest {
   }
 
   private static JavaClasses classesIn(Path folder) {
-    return new ClassFileImporter().importPath(folder);
+    return ArchConfiguration.withThreadLocalScope(
+        configuration -> {
+          // The names of other classes are enough, and reading them takes most of the time.
+          configuration.setResolveMissingDependenciesFromClassPath(false);
+          return new ClassFileImporter().importPath(folder);
+        });
   }
 
   private static Set<String> methodsExcept(Predicate<String> isCovered) {
