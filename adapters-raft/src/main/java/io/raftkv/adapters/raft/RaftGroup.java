@@ -326,7 +326,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
 
   @Override
   public void handOver() {
-    serving.beginStop();
+    network.beginStop();
     changes.handOver();
   }
 
@@ -495,7 +495,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     }
     router.stopMerging();
     if (!network.isClosed()) {
-      handOver(); // again: an election, or a node of an older release, may have made it the leader
+      changes.handOver(); // again: an election or a transfer under way may have made it the leader
       current.awaitOutcomes(OUTCOME_TIMEOUT);
     }
     serving.close();

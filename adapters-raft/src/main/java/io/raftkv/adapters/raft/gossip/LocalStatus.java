@@ -107,7 +107,7 @@ public final class LocalStatus {
     if (refusal != null) {
       return ServingState.code(refusal);
     }
-    if (serving.isStopping()) {
+    if (network.isStopping()) {
       return ServingState.code(Refusal.SHUTTING_DOWN);
     }
     return serving.isDiskStalled() ? DISK_STALLED : "";

@@ -14,7 +14,6 @@ public final class ServingState {
   private volatile @Nullable UnavailableReason unavailableReason;
   private volatile boolean installing;
   private volatile boolean diskStalled;
-  private volatile boolean stopping;
   private volatile boolean closed;
 
   /**
@@ -74,15 +73,6 @@ public final class ServingState {
   /** Returns whether the log's disk has stalled. The node serves what it can without the disk. */
   public boolean isDiskStalled() {
     return diskStalled;
-  }
-
-  /** Notes that the node is about to stop. It serves until {@link #close}, but must not lead. */
-  public void beginStop() {
-    stopping = true;
-  }
-
-  public boolean isStopping() {
-    return stopping;
   }
 
   public void close() {

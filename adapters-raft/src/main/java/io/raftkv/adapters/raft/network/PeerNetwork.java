@@ -49,6 +49,7 @@ public final class PeerNetwork implements AutoCloseable {
   private final Supplier<@Nullable NodeCondition> condition;
   private volatile @Nullable LocalIdentity first;
   private volatile AdvertisedAddresses clients = AdvertisedAddresses.NONE;
+  private volatile boolean stopping;
   private volatile boolean closed;
 
   /**
@@ -153,6 +154,15 @@ public final class PeerNetwork implements AutoCloseable {
     for (InetSocketAddress address : options.listenAt()) {
       var _ = endpoint.listen(address.getHostString(), address.getPort());
     }
+  }
+
+  /** Notes that the node is about to stop. All its groups report that, also those opened later. */
+  public void beginStop() {
+    stopping = true;
+  }
+
+  public boolean isStopping() {
+    return stopping;
   }
 
   public boolean isClosed() {

@@ -113,9 +113,9 @@ public interface Replication {
   void yieldLeadership(String why);
 
   /**
-   * Transfers the leadership before a stop, if this node leads and there is another. Clients are
-   * served meanwhile, and need not wait for an election. From now on, other nodes do not transfer
-   * the leadership to this one. Blocks for three seconds at most.
+   * Transfers the leadership before the node stops, if this node leads and there is another.
+   * Clients are served meanwhile, and need not wait for an election. From now on, other nodes do
+   * not transfer the leadership of any group to this one. Blocks for three seconds at most.
    */
   void handOver();
 }

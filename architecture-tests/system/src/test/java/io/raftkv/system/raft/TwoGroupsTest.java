@@ -1,6 +1,7 @@
 package io.raftkv.system.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -129,5 +130,21 @@ final class TwoGroupsTest {
     start("n2", "left", LEFT);
     put("n2", "left", "c");
     awaitKeys("left", LEFT, 3);
+  }
+
+  @Test
+  void aStopShowsInAGroupThatOpensLaterButTheEndOfOneGroupIsNoStop() throws IOException {
+    put("n2", "left", "a");
+    part("left", "n2").group().close();
+    assertFalse(Objects.requireNonNull(networks.get("n2")).isStopping());
+
+    part("right", "n2").group().handOver();
+    start("n2", "left", LEFT);
+    put("n2", "left", "b");
+    TestNodes.await(
+        "a report of the stop",
+        () ->
+            part("left", "n3").group().cluster().members().join().stream()
+                .anyMatch(member -> "shutting_down".equals(member.unavailableReason())));
   }
 }
