@@ -1,10 +1,10 @@
 // Computes from the states of the members what the cluster can do now.
 
 /**
- * The obstacle of a member that serves nobody yet, but already stores entries. A member with any
+ * The obstacles of a member that takes no new clients, but stores entries. A member with any
  * other obstacle has left Raft.
  */
-const CATCHING_UP = 'recovering';
+const STORING = ['recovering', 'shutting_down'];
 
 /** Returns the members that count for a majority. */
 export function voters(nodes) {
@@ -26,7 +26,7 @@ function serves(node) {
 
 /** Returns the voters that can store writes now. */
 export function storing(nodes) {
-  return voters(nodes).filter((node) => serves(node) || (answers(node) && node.obstacle === CATCHING_UP));
+  return voters(nodes).filter((node) => serves(node) || (answers(node) && STORING.includes(node.obstacle)));
 }
 
 /** Returns whether the cluster can store writes: it has a leader, and a majority stores. */

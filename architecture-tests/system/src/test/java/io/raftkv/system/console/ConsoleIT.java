@@ -111,6 +111,12 @@ final class ConsoleIT {
     assertEquals("rgb(179, 38, 30)", browser.colour("Nobody leads"));
     assertFalse(browser.hasButton("Make leader"));
     assertFalse(browser.hasButton("Remove…"));
+
+    String stopping = ",\"obstacle\":\"shutting_down\"";
+    browser.stubResponses(FakeClusterResponses.of("", stopping, "follower", "leader", "follower"));
+    browser.awaitText("m1 is stopping.");
+    assertFalse(browser.text().contains("Writes wait"));
+    assertFalse(browser.hasButton("Make leader"));
   }
 
   @Test
