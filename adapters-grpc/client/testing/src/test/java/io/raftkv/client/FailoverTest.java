@@ -158,6 +158,7 @@ final class FailoverTest {
   @Test
   void theOutcomeIsUnknownIfTheServerDoesNotKnowIt() throws Exception {
     try (RaftKvClient client = RaftKvClient.connect(RealServer.name(open()))) {
+      assertTrue(client.get("a").isEmpty()); // connects, which may outlast the deadline below
       server.log.appendReply = new AppendReply.Unknown("the test says so");
       RaftKvException failure =
           assertThrows(
