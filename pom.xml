@@ -429,8 +429,8 @@
             </configuration>
           </execution>
           <!--
-            Reading all classes of all libraries takes time. So mvn verify checks only architecture-tests, which has all
-            libraries of the server. The other modules are checked with their slow tests.
+            Reading all classes of all libraries takes time. So mvn verify checks only the operator's tests and
+            architecture-tests, which has all libraries of the server. Other modules are checked with their slow tests.
           -->
           <execution>
             <id>dependencies</id>

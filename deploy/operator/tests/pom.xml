@@ -52,6 +52,12 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
+      <!-- Most runs of CI build this module only in mvn verify. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions><execution><id>dependencies</id><phase>verify</phase></execution></executions>
+      </plugin>
     </plugins>
   </build>
 
