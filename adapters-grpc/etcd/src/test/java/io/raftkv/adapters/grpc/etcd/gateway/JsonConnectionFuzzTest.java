@@ -14,6 +14,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
 import io.raftkv.protocol.etcd.KVGrpc;
 import io.raftkv.protocol.etcd.WatchGrpc;
@@ -83,6 +84,12 @@ final class JsonConnectionFuzzTest implements FuzzTarget<List<String>> {
       assertTrue(responseTo(folded, part).startsWith("HTTP/1.1 400 "));
       assertEquals(2, responseTo(indented + indented, part).split("HTTP/1.1 200 ", -1).length - 1);
     }
+  }
+
+  @Test
+  void nothingIsAnsweredAfterARequestThatClosesTheConnection() {
+    String last = "POST /v3/kv/put HTTP/1.1\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}";
+    assertEquals(List.of("200"), parse((last + "e\n").getBytes(StandardCharsets.UTF_8)));
   }
 
   @Test
@@ -170,14 +177,19 @@ final class JsonConnectionFuzzTest implements FuzzTarget<List<String>> {
     return (256 << 10) + 2_000L * inputBytes; // a short request can have a long response
   }
 
-  /** A handler that counts the requests that arrive while the connection is open. */
+  /**
+   * A handler that counts the requests that arrive while the connection is open. None may be
+   * answered after one that closes the connection (RFC 9112, section 9.6).
+   */
   private static final class RequestCounter extends ChannelInboundHandlerAdapter {
     private int count;
+    private boolean keepsAlive = true;
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-      if (message instanceof FullHttpRequest && context.channel().isOpen()) {
+      if (message instanceof FullHttpRequest request && keepsAlive && context.channel().isOpen()) {
         count++;
+        keepsAlive = HttpUtil.isKeepAlive(request);
       }
       context.fireChannelRead(message);
     }
