@@ -14,11 +14,6 @@
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-history</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>
-    <!-- Only for the order: the clusters of that module's tests must not run beside these. -->
-    <dependency>
-      <groupId>io.raftkv</groupId><artifactId>raftkv-embedded</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
   </dependencies>
 
   <build>
@@ -82,6 +77,17 @@
         <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-rbac</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>rest</id>
+      <activation><property><name>raftkv.rest</name></property></activation>
+      <dependencies>
+        <!-- Only for the order: the clusters of that module's slow tests must not run beside these. -->
+        <dependency>
+          <groupId>io.raftkv</groupId><artifactId>raftkv-embedded</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -49,7 +49,9 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- No checks for generated code. -->
-          <compilerArgs combine.self="override"><arg>-Xlint:none</arg></compilerArgs>
+          <compilerArgs combine.self="override">
+            <arg>-Xlint:none</arg><arg>-J-XX:+UseSerialGC</arg><arg>-J${quick.jit}</arg><arg>-J-Xms600m</arg>
+          </compilerArgs>
           <proc>none</proc>
         </configuration>
       </plugin>
