@@ -312,6 +312,25 @@
             <execution><id>mockito-agent</id><goals><goal>properties</goal></goals></execution>
           </executions>
         </plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version>
+          <executions>
+            <!-- A module that names this plugin gets the resource META-INF/raftkv/commit. -->
+            <execution>
+              <id>commit</id>
+              <phase>generate-resources</phase>
+              <goals><goal>run</goal></goals>
+              <configuration>
+                <target>
+                  <exec executable="sh" dir="${maven.multiModuleProjectDirectory}" outputproperty="commit" logError="true" failifexecutionfails="false">
+                    <arg value=".mvn/commit"/>
+                  </exec>
+                  <property name="commit" value="unknown"/>
+                  <echo file="${project.build.outputDirectory}/META-INF/raftkv/commit" message="${commit}"/>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
@@ -535,7 +554,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.2.0</version>
             <executions>
               <execution>
                 <id>ended</id>

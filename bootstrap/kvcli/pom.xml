@@ -29,6 +29,7 @@
 
   <build>
     <plugins>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId></plugin>
       <!-- The tests use the fake server and the HTTP server of the JDK, which are no modules of the product. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -6,6 +6,8 @@
 FROM maven:3.9-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
+# For --version: --build-arg COMMIT="$(git rev-parse HEAD)"
+ARG COMMIT
 RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -q package -Dmaven.test.skip
 # Create a small Java runtime and the distribution. AOT caches only fit the Java with which they are made.
 RUN deploy/docker/install.sh /opt

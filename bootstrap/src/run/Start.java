@@ -74,7 +74,7 @@ final class Start {
   }
 
   private boolean buildIfChanged() throws IOException, InterruptedException {
-    String sources = sources();
+    String sources = commit() + sources();
     if (Files.exists(BUILT_FROM) && Files.readString(BUILT_FROM).equals(sources)) {
       return true;
     }
@@ -157,6 +157,14 @@ final class Start {
         };
     Runtime.getRuntime().addShutdownHook(new Thread(end));
     return process;
+  }
+
+  /** Returns the commit, which the build writes into the programs. */
+  private static String commit() throws IOException {
+    try (BufferedReader output =
+        new ProcessBuilder("sh", ".mvn/commit").start().inputReader(UTF_8)) {
+      return output.readAllAsString();
+    }
   }
 
   /** Lists name, size and time of each file that the distribution may be made of. */

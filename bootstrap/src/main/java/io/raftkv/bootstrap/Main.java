@@ -61,7 +61,7 @@ public final class Main {
     String[] flags = named ? Arrays.copyOfRange(arguments, 1, arguments.length) : arguments;
     carryOut(
         "kvstore",
-        ConfigSource.load(flags, System.getenv(), onTerminal(), NodeVersion.current()),
+        ConfigSource.load(flags, System.getenv(), onTerminal(), NodeVersion.withCommit()),
         List.of());
   }
 

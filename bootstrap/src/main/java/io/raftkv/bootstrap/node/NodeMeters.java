@@ -37,14 +37,16 @@ final class NodeMeters implements AutoCloseable {
     // Other nodes know the node by this name, but Prometheus by its address.
     series.gauge(
         "raftkv_node_info",
-        "always 1; its labels say which node this is, of which version",
+        "always 1; its labels say which node this is, of which version and commit",
         () -> 1,
         "node",
         configuration.value(Settings.NODE_ID),
         "mode",
         status.status().mode(),
         "version",
-        NodeVersion.current());
+        NodeVersion.current(),
+        "commit",
+        NodeVersion.commit());
     if (tls.expiresAt().isPresent()) {
       series.gauge(
           "raftkv_tls_certificate_expiry_timestamp_seconds",

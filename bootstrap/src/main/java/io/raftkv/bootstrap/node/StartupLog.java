@@ -56,7 +56,7 @@ final class StartupLog {
     LOG.info(
         "RaftKV {} {} in {} ms: mode={} {} data={} keys={} revision={}"
             + " snapshot={} replayed={} values={} quota={}MiB insecure=[{}]",
-        NodeVersion.current(),
+        NodeVersion.withCommit(),
         group.readGate().hasCaughtUp() ? "ready" : "listening to peers",
         millis,
         mode(),

@@ -1,13 +1,16 @@
 package io.raftkv.bootstrap.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.module.ModuleDescriptor;
 import java.net.URI;
 import java.net.URL;
 import java.util.Optional;
 
-/** The version of RaftKV, which the build writes into the module. */
+/** The version and the commit of RaftKV, which the build writes into the module. */
 public final class NodeVersion {
   private static final String VERSION =
       Optional.ofNullable(NodeVersion.class.getModule().getDescriptor())
@@ -15,11 +18,34 @@ public final class NodeVersion {
           .flatMap(ModuleDescriptor::rawVersion)
           .orElse("unknown");
 
+  private static final String COMMIT = readCommit();
+
   private NodeVersion() {}
 
   /** Returns the version, such as {@code 1.0.0}, or {@code unknown} if the build set none. */
   public static String current() {
     return VERSION;
+  }
+
+  /**
+   * Returns the first digits of the commit, with {@code -dirty} if the sources differed from it, or
+   * {@code unknown}.
+   */
+  public static String commit() {
+    return COMMIT;
+  }
+
+  /** Returns the version with the commit as its build metadata, such as {@code 1.1.0+0b3e1391}. */
+  public static String withCommit() {
+    return VERSION + "+" + COMMIT;
+  }
+
+  private static String readCommit() {
+    try (InputStream in = NodeVersion.class.getResourceAsStream("/META-INF/raftkv/commit")) {
+      return in == null ? "unknown" : new String(in.readAllBytes(), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Reads the descriptor from the jar or folder of this class. Other jars have one, too. */

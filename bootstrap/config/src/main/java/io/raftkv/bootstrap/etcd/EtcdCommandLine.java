@@ -40,7 +40,7 @@ public record EtcdCommandLine(ConfigOutcome outcome, List<String> unused) {
         return print(HELP + "  --" + String.join("\n  --", EtcdFlagNames.all()) + "\n");
       }
       if (line.isOn("version")) {
-        return print("etcd Version: " + apiVersion + "\nRaftKV " + NodeVersion.current() + "\n");
+        return print("etcd Version: " + apiVersion + "\nRaftKV " + NodeVersion.withCommit() + "\n");
       }
       String file = line.text("config-file", "");
       EtcdFlags flags = file.isEmpty() ? line : EtcdConfigFile.read(Path.of(file));

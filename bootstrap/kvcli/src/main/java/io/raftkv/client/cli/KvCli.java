@@ -13,6 +13,7 @@ import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,11 +35,14 @@ public final class KvCli {
 
   static final class Version implements CommandLine.IVersionProvider {
     @Override
-    public String[] getVersion() {
+    public String[] getVersion() throws IOException {
       var descriptor = KvCli.class.getModule().getDescriptor();
-      return new String[] {
-        "kvcli " + (descriptor == null ? "unknown" : descriptor.rawVersion().orElse("unknown"))
-      };
+      String version = descriptor == null ? "unknown" : descriptor.rawVersion().orElse("unknown");
+      try (InputStream in = KvCli.class.getResourceAsStream("/META-INF/raftkv/commit")) {
+        String commit =
+            in == null ? "unknown" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        return new String[] {"kvcli " + version + "+" + commit};
+      }
     }
   }
 

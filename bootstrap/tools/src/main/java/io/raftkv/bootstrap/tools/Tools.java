@@ -98,7 +98,7 @@ public final class Tools {
                 .description("print the version")
                 .build());
     line.getSubcommands().values().forEach(Tools::help);
-    line.getCommandSpec().version("RaftKV " + NodeVersion.current());
+    line.getCommandSpec().version("RaftKV " + NodeVersion.withCommit());
     line.setOut(new PrintWriter(context.out()));
     line.setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8));
     line.setParameterExceptionHandler(
