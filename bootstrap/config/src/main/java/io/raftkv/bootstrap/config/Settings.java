@@ -261,8 +261,8 @@ public final class Settings {
           "raft.election_timeout",
           SettingType.POSITIVE_DURATION,
           "2.4s",
-          "the longest time without a heartbeat before a follower calls an election; more than"
-              + " raft.heartbeat_timeout");
+          "the longest random election timeout; a follower may need two timeouts to notice a silent"
+              + " leader; more than raft.heartbeat_timeout");
 
   public static final Setting<Boolean> AUTH_ENABLED =
       plain("auth.enabled", SettingType.BOOL, "false", "require credentials from clients");
