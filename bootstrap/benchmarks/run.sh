@@ -119,7 +119,17 @@ if [ -n "${DOCS:-}" ]; then
   awk -v begin="$begin" -v end="$end" -v report="$report" '
     $0 == end { inside = 0 }
     !inside { print }
-    $0 == begin { inside = 1; print ""; while ((getline line < report) > 0) print line; print "" }
+    $0 == begin {
+      inside = 1
+      print ""
+      while ((getline line < report) > 0) {
+        # The goals are for developers, so their two columns stay in the report.
+        goals = line ~ /[|] goal [|] met [|]$/ || (goals && line ~ /^[|]/)
+        if (goals) sub(/[^|]*[|][^|]*[|]$/, "", line)
+        print line
+      }
+      print ""
+    }
   ' "$DOCS" >"$DOCS.part"
   cat "$DOCS.part" >"$DOCS"
   rm "$DOCS.part"

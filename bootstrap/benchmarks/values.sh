@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Fills a store through etcd's API, updates and reads random keys, kills a node and starts it again. With three nodes,
 # a follower then misses many writes, and catches up under load. Needs Go, jq, and `etcd` for that side.
-# docs/values-on-disk.md has the results.
+# docs/benchmarks.md has the results.
 #
 #   values.sh disk|heap|etcd NODES KEYS VALUE_BYTES HEAP SECONDS [UPDATES_A_SECOND]
 #
