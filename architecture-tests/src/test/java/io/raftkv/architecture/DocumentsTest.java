@@ -3,6 +3,7 @@ package io.raftkv.architecture;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,15 +14,19 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Checks the links, line lengths and class names in the Markdown documents. */
 final class DocumentsTest {
   private static final int LINE_CHARS_MAX = 120;
   private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
+  private static final Pattern PAGE = Pattern.compile("\\b(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
   private static final Pattern CLASS_NAME = Pattern.compile("`([A-Z][a-z]+(?:[A-Z][a-z]+)+)`");
   private static final Pattern DECLARATION =
       Pattern.compile("\\b(?:class|record|interface|enum) ([A-Z]\\w+)");
+
+  private static final Path DIST_README = House.ROOT.resolve("bootstrap/src/dist/README.md");
 
   /** Classes of other projects that the documents for developers name. */
   private static final Set<String> FOREIGN =
@@ -38,17 +43,34 @@ final class DocumentsTest {
     for (Path document : documents()) {
       Matcher matcher = LINK.matcher(Files.readString(document));
       for (; matcher.find(); links++) {
-        Path target =
-            matcher.group(1).isEmpty() ? document : document.resolveSibling(matcher.group(1));
-        String heading = matcher.group(2);
-        if (!Files.exists(target)) {
-          findings.add(document + ": the link to " + matcher.group(1) + " leads nowhere");
-        } else if (heading != null && !anchors(target).contains(heading)) {
-          findings.add(document + ": " + target + " has no heading #" + heading);
+        String file = matcher.group(1);
+        if (file.isEmpty()) {
+          checkLink(document, document, matcher.group(2));
+        } else if (!document.equals(DIST_README)) {
+          checkLink(document, document.resolveSibling(file), matcher.group(2));
+        } else if (file.startsWith("docs/")) { // DistIT checks the files that the build adds
+          checkLink(document, House.ROOT.resolve(file), matcher.group(2));
         }
       }
     }
     assertTrue(links > 100, "only " + links + " links were found");
+    assertTrue(findings.isEmpty(), String.join("\n", findings));
+  }
+
+  /** Checks the pages that messages, comments, alerts and deployment files refer to. */
+  @Test
+  void pagesThatOtherFilesNameExist() throws IOException {
+    int pages = 0;
+    for (Path file : House.files()) {
+      if (!file.toString().endsWith(".md")) {
+        // This charset also decodes binary files.
+        Matcher matcher = PAGE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+        for (; matcher.find(); pages++) {
+          checkLink(file, House.ROOT.resolve(matcher.group(1)), matcher.group(2));
+        }
+      }
+    }
+    assertTrue(pages > 100, "only " + pages + " references were found");
     assertTrue(findings.isEmpty(), String.join("\n", findings));
   }
 
@@ -95,8 +117,16 @@ final class DocumentsTest {
     assertTrue(findings.isEmpty(), String.join("\n", findings));
   }
 
+  private void checkLink(Path source, Path target, @Nullable String heading) throws IOException {
+    if (!Files.exists(target)) {
+      findings.add(source + ": the link to " + target + " leads nowhere");
+    } else if (heading != null && !anchors(target).contains(heading)) {
+      findings.add(source + ": " + target + " has no heading #" + heading);
+    }
+  }
+
   private static List<Path> documents() throws IOException {
-    List<Path> documents = new ArrayList<>();
+    List<Path> documents = new ArrayList<>(List.of(DIST_README));
     try (Stream<Path> top = Files.list(House.ROOT);
         Stream<Path> manual = Files.walk(House.ROOT.resolve("docs"))) {
       Stream.concat(top, manual)
