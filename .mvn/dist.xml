@@ -25,6 +25,14 @@
       <directory>${maven.multiModuleProjectDirectory}/docs</directory>
       <outputDirectory>docs</outputDirectory>
     </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/adapters-grpc/protocol/src/main/proto</directory>
+      <outputDirectory>proto</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/adapters-grpc/protocol/etcd/src/main/proto</directory>
+      <outputDirectory>proto</outputDirectory>
+    </fileSet>
     <!-- Leaves out the files for the image, the operator, the packages and the trial cluster, which need the sources. -->
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/deploy</directory>
