@@ -11,31 +11,13 @@
   <name>RaftKV in the process of a test</name>
 
   <dependencies>
-    <dependency>
-      <groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId>
-      <exclusions>
-        <!-- The user's program chooses where SLF4J logs to. -->
-        <exclusion><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId></exclusion>
-        <exclusion><groupId>io.raftkv</groupId><artifactId>raftkv-kvcli</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-client</artifactId></dependency>
+    <!-- For programs that call etcd's API. -->
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-protocol-etcd</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><optional>true</optional></dependency>
-    <!--
-      The versions that this build manages do not reach a user's build, which would take older ones.
-      Some of those do not work on the module path.
-    -->
-    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-constraint</artifactId></dependency>
-    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-cpu</artifactId></dependency>
-    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-expression</artifactId></dependency>
-    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-function</artifactId></dependency>
-    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-net</artifactId></dependency>
-    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-os</artifactId></dependency>
-    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-ref</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcutil-jdk18on</artifactId></dependency>
-    <dependency><groupId>org.jboss.logging</groupId><artifactId>jboss-logging</artifactId></dependency>
-    <dependency><groupId>org.wildfly.common</groupId><artifactId>wildfly-common</artifactId></dependency>
+    <!-- The server is packed into the jar with its libraries, so that no BOM of a program changes their versions. -->
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -53,6 +35,38 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration><useModulePath>false</useModulePath></configuration>
+      </plugin>
+      <!-- These tests use the jar, and so the server in it. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <useModulePath>false</useModulePath>
+          <redirectTestOutputToFile>${raftkv.quiet}</redirectTestOutputToFile>
+          <classpathDependencyExcludes><exclude>io.raftkv:raftkv-bootstrap</exclude></classpathDependencyExcludes>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <configuration><recompressZippedFiles>false</recompressZippedFiles></configuration>
+        <executions>
+          <execution>
+            <id>server</id>
+            <phase>prepare-package</phase>
+            <goals><goal>single</goal></goals>
+            <configuration>
+              <descriptors><descriptor>src/assembly/server.xml</descriptor></descriptors>
+              <finalName>server</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+            </configuration>
+          </execution>
+          <execution>
+            <id>module-jar</id>
+            <configuration><descriptors><descriptor>src/assembly/jar.xml</descriptor></descriptors></configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -3,8 +3,15 @@
 module io.raftkv.embedded {
   requires static org.junit.jupiter.api;
   requires static transitive org.jspecify;
-  requires io.raftkv.bootstrap;
+  requires static org.apache.logging.log4j;
+  requires transitive io.raftkv.application;
   requires transitive io.raftkv.client;
+
+  // The server is no module here, so it cannot require these itself.
+  requires java.se;
+  requires jdk.management;
+  requires jdk.net;
+  requires jdk.unsupported;
 
   exports io.raftkv.embedded;
 }

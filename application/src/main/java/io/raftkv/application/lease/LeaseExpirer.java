@@ -12,6 +12,7 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -61,13 +62,14 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   private final StateMachine machine;
   private final LeaderTerm leader;
   private final Function<Command, CompletableFuture<WriteReply>> log;
-  private final LongSupplier nanoTime;
 
   private final LongAdder expired = new LongAdder();
 
   // Guarded by this.
   private final Map<Long, Timer> timers = new HashMap<>();
   private final TreeSet<Timer> byTime = new TreeSet<>(BY_TIME);
+  private LongSupplier nanoTime;
+  private long countedNanosMax = COUNTED_NANOS_MAX;
   private long term = LeaderTerm.NONE;
   private long countedNanos; // the time of the leases' clock at the last tick
   private long tickNanos; // the time of the system at the last tick
@@ -112,7 +114,17 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
     this.tickNanos = nanoTime.getAsLong();
   }
 
-  /** Counts the time since the last tick. One thread calls this once in a {@link #PERIOD}. */
+  /**
+   * Measures leases by a test's clock, whose jumps forward count in full. That gives up the
+   * protection against suspended and isolated leaders. Call this before the first tick.
+   */
+  public synchronized void follow(InstantSource clock) {
+    nanoTime = () -> clock.millis() * 1_000_000;
+    countedNanosMax = Long.MAX_VALUE;
+    tickNanos = nanoTime.getAsLong();
+  }
+
+  /** Counts the time since the last tick. Call this at least once in a {@link #PERIOD}. */
   public void tick() {
     // The primary ends the leases of a standby. A promotion gives each its full time again.
     long current = machine.role().refusesWrites() ? LeaderTerm.NONE : leader.current();
@@ -157,7 +169,7 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
    * lease that is renewed now gets its full time.
    */
   private long nowNanos(long systemNanos) {
-    return countedNanos + Math.min(systemNanos - tickNanos, COUNTED_NANOS_MAX);
+    return countedNanos + Math.clamp(systemNanos - tickNanos, 0, countedNanosMax);
   }
 
   /** Returns whether this is the latest term, after a new one has begun if need be. */

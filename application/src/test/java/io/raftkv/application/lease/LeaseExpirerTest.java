@@ -15,6 +15,7 @@ import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,20 @@ final class LeaseExpirerTest {
     fixture.pass(200);
     assertFalse(fixture.exists(7));
     assertEquals(LeaseFixture.remain(LeaseRenewer.GONE), fixture.renew(7L));
+  }
+
+  @Test
+  void aClockOfATestCountsItsJumpsForwardButNotBack() {
+    fixture.expirer.follow(() -> Instant.ofEpochMilli(fixture.millis));
+    fixture.grant(7, 3_600_000);
+    fixture.grant(8, 3_600_001);
+    fixture.millis -= 60_000;
+    fixture.expirer.tick();
+    assertEquals(3_600_000, fixture.remaining(7));
+    fixture.millis += 3_600_000;
+    fixture.expirer.tick();
+    assertFalse(fixture.exists(7));
+    assertEquals(1, fixture.remaining(8));
   }
 
   @Test

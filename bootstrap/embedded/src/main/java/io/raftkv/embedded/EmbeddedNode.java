@@ -1,22 +1,21 @@
 package io.raftkv.embedded;
 
-import io.raftkv.bootstrap.inprocess.InProcessNode;
 import java.net.URI;
-import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * A node of an {@link EmbeddedRaftKv}, which may run or not. It keeps its name, addresses and data
  * while it is stopped. Thread-safe.
  */
 public final class EmbeddedNode {
-  private final List<String> flags;
-  private volatile InProcessNode run;
+  private final Supplier<NodeRun> starter;
+  private volatile NodeRun run;
   private boolean closed; // guarded by this
 
   /** Creates the node and starts it. */
-  EmbeddedNode(List<String> flags) {
-    this.flags = flags;
-    run = InProcessNode.start(flags);
+  EmbeddedNode(Supplier<NodeRun> starter) {
+    this.starter = starter;
+    run = starter.get();
   }
 
   /** Returns the node's name in its cluster: {@code n1}, {@code n2} and so on. */
@@ -83,10 +82,10 @@ public final class EmbeddedNode {
       throw new IllegalStateException(
           id() + (closed ? " belongs to a store that is closed" : " runs already"));
     }
-    run = InProcessNode.start(flags);
+    run = starter.get();
   }
 
-  InProcessNode run() {
+  NodeRun run() {
     return run;
   }
 

@@ -1,5 +1,8 @@
 package io.raftkv.embedded;
 
+import io.raftkv.application.port.backup.BackupStore;
+import io.raftkv.application.port.log.ReplicatedLog;
+import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvClientBuilder;
 import java.io.IOException;
@@ -7,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -109,7 +114,7 @@ public final class EmbeddedRaftKv implements AutoCloseable {
     long began = System.nanoTime();
     while (true) {
       EmbeddedNode leader = leader();
-      if (leader != null) {
+      if (leader != null && leader.run().measureLeases()) { // before the caller lets the clock jump
         return leader;
       }
       if (Thread.currentThread().isInterrupted()) {
@@ -171,6 +176,7 @@ public final class EmbeddedRaftKv implements AutoCloseable {
   public static final class Builder {
     private final Map<String, String> shared = new HashMap<>();
     private final Map<String, Map<String, String>> byNode = new HashMap<>();
+    private final NodeAdapters adapters = new NodeAdapters();
     private int count = 1;
     private @Nullable Path disk;
 
@@ -206,6 +212,75 @@ public final class EmbeddedRaftKv implements AutoCloseable {
       return this;
     }
 
+    /**
+     * Wraps or replaces the log. At each start, the function gets a node's own log, once for each
+     * shard, and returns the log to use. A cluster's log is Raft as that node's clients reach it,
+     * and can only be wrapped.
+     *
+     * @see ForwardingLog
+     */
+    public Builder log(UnaryOperator<ReplicatedLog> change) {
+      adapters.add(null, ReplicatedLog.class, change);
+      return this;
+    }
+
+    /** Works as {@link #log(UnaryOperator)}, for one node, such as {@code n2}. */
+    public Builder log(String node, UnaryOperator<ReplicatedLog> change) {
+      adapters.add(node, ReplicatedLog.class, change);
+      return this;
+    }
+
+    /**
+     * Wraps or replaces the store of snapshots, as {@link #log(UnaryOperator)} does with the log. A
+     * standalone server's snapshots are a part of its log, so a single node becomes a cluster with
+     * one member.
+     *
+     * @see ForwardingSnapshotStore
+     */
+    public Builder snapshots(UnaryOperator<SnapshotStore> change) {
+      adapters.add(null, SnapshotStore.class, change);
+      return this;
+    }
+
+    /** Works as {@link #snapshots(UnaryOperator)}, for one node, such as {@code n2}. */
+    public Builder snapshots(String node, UnaryOperator<SnapshotStore> change) {
+      adapters.add(node, SnapshotStore.class, change);
+      return this;
+    }
+
+    /**
+     * Switches scheduled backups on, and wraps or replaces their target. The function gets the
+     * target of {@code backup.to}, by default the directory {@code backups} in {@link
+     * EmbeddedRaftKv#folder()}.
+     *
+     * @see ForwardingBackupStore
+     */
+    public Builder backups(UnaryOperator<BackupStore> change) {
+      adapters.add(null, BackupStore.class, change);
+      return this;
+    }
+
+    /** Works as {@link #backups(UnaryOperator)}, for one node, such as {@code n2}. */
+    public Builder backups(String node, UnaryOperator<BackupStore> change) {
+      adapters.add(node, BackupStore.class, change);
+      return this;
+    }
+
+    /**
+     * Replaces the clock by which leases, keys and tokens expire. It may stand still or jump.
+     * Timeouts and elections keep the real time.
+     */
+    public Builder clock(InstantSource clock) {
+      adapters.add(null, InstantSource.class, _ -> clock);
+      return this;
+    }
+
+    /** Works as {@link #clock(InstantSource)}, for one node, such as {@code n2}. */
+    public Builder clock(String node, InstantSource clock) {
+      adapters.add(node, InstantSource.class, _ -> clock);
+      return this;
+    }
+
     private static void put(Map<String, String> settings, String name, String value) {
       if (!name.matches("\\w[\\w.-]*")) {
         throw new IllegalArgumentException(
@@ -229,8 +304,10 @@ public final class EmbeddedRaftKv implements AutoCloseable {
             new EmbeddedRaftKv(disk == null ? DataFolder.inMemory() : DataFolder.at(disk));
         boolean ready = false;
         try {
-          for (List<String> flags : NodeSettings.flags(given, store.folder)) {
-            store.nodes.add(new EmbeddedNode(flags));
+          for (List<String> flags : NodeSettings.flags(given, adapters, store.folder)) {
+            var changes =
+                adapters.of("n" + (store.nodes.size() + 1), NodeSettings.inCluster(flags));
+            store.nodes.add(new EmbeddedNode(() -> Server.get().start(flags, changes)));
           }
           var _ = store.awaitLeader();
           ready = true;
@@ -247,6 +324,7 @@ public final class EmbeddedRaftKv implements AutoCloseable {
 
     private List<Map<String, String>> settingsOfNodes() {
       Map<String, Map<String, String>> left = new HashMap<>(byNode);
+      adapters.nodes().forEach(node -> left.putIfAbsent(node, Map.of()));
       List<Map<String, String>> given = new ArrayList<>();
       for (int i = 1; i <= count; i++) {
         Map<String, String> settings = new HashMap<>(shared);
@@ -255,7 +333,10 @@ public final class EmbeddedRaftKv implements AutoCloseable {
       }
       if (!left.isEmpty()) {
         throw new IllegalArgumentException(
-            "there are settings for " + left.keySet() + ", but the nodes are n1 to n" + count);
+            "there are settings or adapters for "
+                + left.keySet()
+                + ", but the nodes are n1 to n"
+                + count);
       }
       return given;
     }

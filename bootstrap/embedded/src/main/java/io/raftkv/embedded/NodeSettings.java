@@ -1,6 +1,9 @@
 package io.raftkv.embedded;
 
+import io.raftkv.application.port.backup.BackupStore;
+import io.raftkv.application.port.log.SnapshotStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,13 +24,25 @@ final class NodeSettings {
    *
    * @param given the user's settings of each node, by name
    */
-  static List<List<String>> flags(List<Map<String, String>> given, DataFolder folder)
+  static List<List<String>> flags(
+      List<Map<String, String>> given, NodeAdapters adapters, DataFolder folder)
       throws IOException {
     List<Map<String, String>> nodes = new ArrayList<>();
     for (Map<String, String> own : given) {
       Map<String, String> settings = defaults("n" + (nodes.size() + 1), given.size(), folder);
       if (!own.containsKey("raft.heartbeat_timeout")) { // each timeout follows the other
         settings.put("raft.election_timeout", "1s");
+      }
+      if (adapters.has(BackupStore.class)) {
+        settings.put(
+            "backup.to", Files.createDirectories(folder.path().resolve("backups")).toString());
+      }
+      if (adapters.has(SnapshotStore.class)) {
+        if (!own.getOrDefault(RAFT, "true").equals("true")) {
+          throw new IllegalArgumentException(
+              "snapshots(...) needs raft.enabled; without it, the log takes the snapshots");
+        }
+        settings.put(RAFT, "true");
       }
       settings.putAll(own);
       nodes.add(settings);
@@ -42,6 +57,10 @@ final class NodeSettings {
       }
     }
     return nodes.stream().map(NodeSettings::flags).toList();
+  }
+
+  static boolean inCluster(List<String> flags) {
+    return flags.contains("--" + RAFT + "=true");
   }
 
   private static List<String> flags(Map<String, String> settings) {

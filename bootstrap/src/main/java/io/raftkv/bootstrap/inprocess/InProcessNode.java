@@ -7,6 +7,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.node.Adapters;
 import io.raftkv.bootstrap.node.Node;
 import io.raftkv.bootstrap.wiring.NodeComponent;
 import io.raftkv.trust.TlsException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +28,10 @@ public final class InProcessNode implements AutoCloseable {
   private final Node node;
   private final AtomicBoolean running = new AtomicBoolean(true);
 
-  private InProcessNode(Configuration configuration) {
+  private InProcessNode(Configuration configuration, Adapters adapters) {
     this.configuration = configuration;
     try {
-      node = NodeComponent.createNodeInSharedJvm(configuration);
+      node = NodeComponent.createNodeInSharedJvm(configuration, adapters);
     } catch (TlsException error) {
       throw new IllegalArgumentException(error.getMessage(), error);
     }
@@ -43,7 +45,13 @@ public final class InProcessNode implements AutoCloseable {
    * @throws IllegalStateException if the server cannot start for another reason
    */
   public static InProcessNode start(List<String> flags) {
-    InProcessNode created = new InProcessNode(configuration(flags));
+    return start(flags, Map.of());
+  }
+
+  /** Works as {@link #start(List)}, with a test's {@link Adapters}. */
+  public static InProcessNode start(
+      List<String> flags, Map<Class<?>, UnaryOperator<Object>> adapters) {
+    InProcessNode created = new InProcessNode(configuration(flags), new Adapters(adapters));
     boolean serves = false;
     try {
       String reason = created.node.start();
@@ -103,6 +111,11 @@ public final class InProcessNode implements AutoCloseable {
   public @Nullable String notReady() {
     NodeStatus.NotReady why = node.status().notReady();
     return why == null ? null : why.message();
+  }
+
+  /** Works as {@link Node#measureLeases}. */
+  public boolean measureLeases() {
+    return node.measureLeases();
   }
 
   /** Returns whether the node was neither stopped nor closed. */

@@ -28,7 +28,9 @@ import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.PointReadCache;
+import io.raftkv.application.port.log.ReplicatedLog;
 import io.raftkv.application.port.log.Replication;
+import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.application.shard.ShardServer;
 import io.raftkv.application.shard.host.HostOptions;
 import io.raftkv.application.shard.host.ReplicaFactory;
@@ -67,6 +69,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -116,6 +119,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final HeapGuard guard;
   private final SharedLimit queues;
   private final NodeValues nodeValues;
+  private final Adapters adapters;
   private @Nullable PeerNetwork network;
   private volatile boolean hasShards;
 
@@ -132,7 +136,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
       Environment environment,
       Lazy<NodeState> status,
       LatestCondition condition,
-      NodeValues nodeValues) {
+      NodeValues nodeValues,
+      Adapters adapters) {
     this.configuration = configuration;
     this.inCluster = configuration.value(Settings.RAFT_ENABLED);
     this.keys = keys;
@@ -148,6 +153,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.condition = condition;
     this.guard = new HeapGuard(configuration, nodeValues.hasFiles());
     this.nodeValues = nodeValues;
+    this.adapters = adapters;
   }
 
   /**
@@ -169,13 +175,12 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     Group group =
         new Group(
             options(retention(), configuration.value(Settings.WAL_BATCH_BYTES), values),
-            state -> inCluster ? raft(values) : standalone(state, values),
+            state -> inCluster ? adapters.withLog(raft(values)) : standalone(state, values),
             cache,
             environment,
             watching,
             meters);
-    group.store().limitResponseKeys(heap.responses().keys());
-    group.observe(etcdMeters.entries(guard));
+    prepare(group);
     meters.count(group.watches()::watches);
     ValueMeters.bind(registry, nodeValues.environment());
     LeaseMeters.bind(registry, group.stateMachine(), group.leaseExpirer());
@@ -236,14 +241,21 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                 new Retention(whole.revisions(), whole.bytes() / parts, whole.imageBytes() / parts),
                 Math.min(configuration.value(Settings.WAL_BATCH_BYTES), SHARD_BATCH_BYTES),
                 values),
-            _ -> raft(shard, initialMembers, values),
+            _ -> adapters.withLog(raft(shard, initialMembers, values)),
             new NoPointReadCache(),
             environment,
             watching,
             new WatchMeters(registry));
+    prepare(group);
+    return group;
+  }
+
+  private void prepare(Group group) {
     group.store().limitResponseKeys(heap.responses().keys());
     group.observe(etcdMeters.entries(guard));
-    return group;
+    if (adapters.replaces(InstantSource.class)) {
+      group.leaseExpirer().follow(environment.clock());
+    }
   }
 
   private Replication raft(long shard, Map<String, String> initialMembers, GroupValues values) {
@@ -260,10 +272,16 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     return new RaftGroup(
         raftOptions(nameOf(shard), folders().log(shard), data, startMode, shardEntryBytes()),
         network(),
-        new MemberSnapshots(data, keys, values, configuration.value(Settings.SNAPSHOT_EVERY), log),
+        snapshots(data, values),
         new StorageBatchCodec(),
         RaftMeters.ofShard(registry, log),
         environment.clock());
+  }
+
+  private SnapshotStore snapshots(Path data, GroupValues values) {
+    return adapters.of(
+        SnapshotStore.class,
+        new MemberSnapshots(data, keys, values, configuration.value(Settings.SNAPSHOT_EVERY), log));
   }
 
   private static String nameOf(long shard) {
@@ -351,7 +369,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                 configuration.value(Settings.WAL_COMPACTION_MARGIN)),
             log);
     return new StandaloneReplication(
-        wal,
+        adapters.of(ReplicatedLog.class, wal),
         new StandaloneCluster(
             configuration.value(Settings.NODE_ID),
             NodeVersion.current(),
@@ -379,8 +397,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                 ConvertedStart.mode(data, startMode(configuration)),
                 ENTRY_BYTES_MAX),
             network(),
-            new MemberSnapshots(
-                data, keys, values, configuration.value(Settings.SNAPSHOT_EVERY), log),
+            snapshots(data, values),
             new StorageBatchCodec(),
             new RaftMeters(registry, log),
             environment.clock());

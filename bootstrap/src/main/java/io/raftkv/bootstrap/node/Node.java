@@ -5,6 +5,7 @@ import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.health.Readiness;
 import io.raftkv.application.health.Readiness.Phase;
+import io.raftkv.application.port.log.LeaderTerm;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.syntax.GoDuration;
@@ -207,6 +208,16 @@ public final class Node implements LocalServer {
   /** Returns the leadership of the first group, as this node sees it. */
   public Leadership leadership() {
     return group.replication().cluster().leadership();
+  }
+
+  /**
+   * Lets a new leader measure the leases from now on, instead of from its next periodic task.
+   * Returns false if the node has not yet begun its term.
+   */
+  public boolean measureLeases() {
+    boolean leads = group.replication().leaderTerm().current() != LeaderTerm.NONE;
+    group.leaseExpirer().tick();
+    return leads;
   }
 
   /**

@@ -3,7 +3,6 @@ package io.raftkv.bootstrap.wiring;
 import dagger.Module;
 import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.adapters.backup.BackupLocation;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.application.api.admin.Backups;
@@ -28,6 +27,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.BackupMeters;
+import io.raftkv.bootstrap.node.Adapters;
 import io.raftkv.bootstrap.problem.IoReason;
 import jakarta.inject.Singleton;
 import java.time.Duration;
@@ -52,6 +52,15 @@ final class BackupModule {
 
   @Provides
   @Singleton
+  static Optional<BackupStore> store(Configuration configuration, Adapters adapters) {
+    return configuration
+        .value(BackupSettings.TO)
+        .map(address -> address.open(BackupSettings.access(configuration)))
+        .map(own -> adapters.of(BackupStore.class, own));
+  }
+
+  @Provides
+  @Singleton
   static Optional<BackupSchedule> schedule(
       Configuration configuration,
       DataKeys keys,
@@ -60,15 +69,12 @@ final class BackupModule {
       Cluster cluster,
       Environment environment,
       Optional<ArchiveCatalog> catalog,
+      Optional<BackupStore> store,
       Optional<BackupMeters> meters) {
-    Optional<BackupLocation> address = configuration.value(BackupSettings.TO);
-    if (address.isEmpty() || meters.isEmpty()) {
+    if (store.isEmpty() || meters.isEmpty()) {
       return Optional.empty();
     }
-    BackupStore backupStore =
-        catalog
-            .map(ArchiveCatalog::backupStore)
-            .orElseGet(() -> address.get().open(BackupSettings.access(configuration)));
+    BackupStore backupStore = store.get();
     StoreBackups backups =
         new StoreBackups(
             backupStore,
@@ -101,14 +107,14 @@ final class BackupModule {
   /** Provides the catalog of the continuous backup; empty if that is off. */
   @Provides
   @Singleton
-  static Optional<ArchiveCatalog> catalog(Configuration configuration, Group first) {
-    return configuration
-        .value(BackupSettings.TO)
+  static Optional<ArchiveCatalog> catalog(
+      Configuration configuration, Group first, Optional<BackupStore> store) {
+    return store
         .filter(_ -> configuration.value(BackupSettings.CONTINUOUS))
         .map(
-            address ->
+            backupStore ->
                 new ArchiveCatalog(
-                    address.open(BackupSettings.access(configuration)),
+                    backupStore,
                     new ChangeLogCodec(),
                     configuration.value(BackupSettings.CONTINUOUS_WINDOW),
                     first.replication().clock()));

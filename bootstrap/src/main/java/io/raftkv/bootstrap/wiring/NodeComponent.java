@@ -4,6 +4,7 @@ import dagger.BindsInstance;
 import dagger.Component;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.node.Adapters;
 import io.raftkv.bootstrap.node.Node;
 import jakarta.inject.Singleton;
 import java.time.Instant;
@@ -33,7 +34,7 @@ public interface NodeComponent {
    */
   static Node createNode(Configuration configuration) {
     return DaggerNodeComponent.factory()
-        .create(configuration, InstantSource.system(), Optional.empty(), Node.Jvm.OWN)
+        .create(configuration, InstantSource.system(), Optional.empty(), Node.Jvm.OWN, Adapters.OWN)
         .node();
   }
 
@@ -41,9 +42,10 @@ public interface NodeComponent {
    * Works as {@link #createNode}, for a node in the JVM of another program. The node neither
    * collects that JVM's garbage nor switches off its heap dumps.
    */
-  static Node createNodeInSharedJvm(Configuration configuration) {
+  static Node createNodeInSharedJvm(Configuration configuration, Adapters adapters) {
+    InstantSource clock = adapters.of(InstantSource.class, InstantSource.system());
     return DaggerNodeComponent.factory()
-        .create(configuration, InstantSource.system(), Optional.empty(), Node.Jvm.SHARED)
+        .create(configuration, clock, Optional.empty(), Node.Jvm.SHARED, adapters)
         .node();
   }
 
@@ -53,7 +55,7 @@ public interface NodeComponent {
    */
   static Node createDrillNode(Configuration configuration, Credentials.ApiKey key) {
     return DaggerNodeComponent.factory()
-        .create(configuration, () -> Instant.EPOCH, Optional.of(key), Node.Jvm.OWN)
+        .create(configuration, () -> Instant.EPOCH, Optional.of(key), Node.Jvm.OWN, Adapters.OWN)
         .node();
   }
 
@@ -71,6 +73,7 @@ public interface NodeComponent {
         @BindsInstance Configuration configuration,
         @BindsInstance InstantSource clock,
         @BindsInstance Optional<Credentials.ApiKey> soleKey,
-        @BindsInstance Node.Jvm jvm);
+        @BindsInstance Node.Jvm jvm,
+        @BindsInstance Adapters adapters);
   }
 }

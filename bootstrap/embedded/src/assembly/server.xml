@@ -1,0 +1,19 @@
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
+  <id>server</id>
+  <formats>
+    <format>zip</format>
+  </formats>
+  <includeBaseDirectory>false</includeBaseDirectory>
+  <fileSets>
+    <fileSet>
+      <directory>${project.basedir}/../target/lib</directory>
+      <outputDirectory>/</outputDirectory>
+      <excludes>
+        <exclude>jline-*</exclude>
+        <exclude>raftkv-client-*</exclude>
+        <exclude>raftkv-domain-*</exclude>
+        <exclude>raftkv-kvcli-*</exclude>
+      </excludes>
+    </fileSet>
+  </fileSets>
+</assembly>
