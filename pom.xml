@@ -40,6 +40,7 @@
     <module>bootstrap/tools</module>
     <module>bootstrap</module>
     <module>bootstrap/embedded</module>
+    <module>adapters-grpc/client/spring</module>
     <module>bootstrap/benchmarks</module>
     <module>deploy/operator</module>
     <module>deploy/operator/tests</module>

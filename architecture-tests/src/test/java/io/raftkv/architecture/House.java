@@ -38,6 +38,7 @@ final class House {
           "adapters-grpc/protocol/etcd",
           "adapters-grpc/client",
           "adapters-grpc/client/testing",
+          "adapters-grpc/client/spring",
           "bootstrap/kvcli",
           "bootstrap",
           "bootstrap/access",

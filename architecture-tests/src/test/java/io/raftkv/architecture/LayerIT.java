@@ -34,6 +34,7 @@ final class LayerIT {
     product.remove("io.raftkv.testkit"); // needs JUnit
     product.remove("io.raftkv.history"); // only for tests
     product.remove("io.raftkv.client.testing"); // for the tests of users, with libraries of its own
+    product.remove("io.raftkv.client.spring"); // needs Spring Boot
     assertTrue(names.containsAll(product), names.toString());
     assertTrue(names.contains("org.apache.ratis"), names.toString());
 

@@ -1,0 +1,94 @@
+package io.raftkv.client.spring;
+
+import io.raftkv.client.RaftKvClient;
+import io.raftkv.client.RaftKvClientBuilder;
+import io.raftkv.client.TlsOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The settings of the client. An empty text counts as not set.
+ *
+ * @param endpoints gRPC addresses of the nodes, each as host:port.
+ * @param apiKey API key. Set at most one of an API key, a token and a username.
+ * @param token Bearer token, which the client does not renew.
+ * @param username User as whom the client logs in.
+ * @param password Password of that user.
+ * @param deadline Time for a call with all its retries.
+ * @param directRouting Whether calls go straight to a node of the key's shard.
+ * @param preferNearest Whether to use the endpoint with the shortest round trip.
+ * @param tls Encryption of the connections.
+ */
+@ConfigurationProperties(RaftKvProperties.PREFIX)
+public record RaftKvProperties(
+    @DefaultValue("localhost:9090") List<String> endpoints,
+    @DefaultValue("") String apiKey,
+    @DefaultValue("") String token,
+    @DefaultValue("") String username,
+    @DefaultValue("") String password,
+    @DefaultValue("10s") Duration deadline,
+    @DefaultValue("true") boolean directRouting,
+    @DefaultValue("false") boolean preferNearest,
+    @DefaultValue Tls tls) {
+  static final String PREFIX = "raftkv";
+
+  /**
+   * The settings of TLS.
+   *
+   * @param enabled Whether to use TLS. True by default if one of the files is set.
+   * @param caCert PEM file with the trusted CAs. By default those of Java are trusted.
+   * @param cert PEM file with the client's certificate.
+   * @param key PEM file with the client's private key.
+   */
+  public record Tls(
+      @Nullable Boolean enabled,
+      @DefaultValue("") String caCert,
+      @DefaultValue("") String cert,
+      @DefaultValue("") String key) {
+    Optional<TlsOptions> options() {
+      if (enabled == null ? (caCert + cert + key).isEmpty() : !enabled) {
+        return Optional.empty();
+      }
+      if (cert.isEmpty() != key.isEmpty()) {
+        throw new IllegalArgumentException(
+            "set both raftkv.tls.cert and raftkv.tls.key, or neither");
+      }
+      TlsOptions options =
+          caCert.isEmpty() ? TlsOptions.trustingPlatform() : TlsOptions.trusting(Path.of(caCert));
+      return Optional.of(
+          cert.isEmpty() ? options : options.clientCertificate(Path.of(cert), Path.of(key)));
+    }
+  }
+
+  /** Returns a builder with these settings, for a bean of your own that needs further ones. */
+  public RaftKvClientBuilder clientBuilder() {
+    RaftKvClientBuilder builder =
+        RaftKvClient.builder()
+            .endpoints(endpoints)
+            .deadline(deadline)
+            .directRouting(directRouting)
+            .preferNearest(preferNearest);
+    if (!apiKey.isEmpty()) {
+      builder.apiKey(apiKey);
+    }
+    if (!token.isEmpty()) {
+      builder.bearerToken(token);
+    }
+    if (!(username + password).isEmpty()) {
+      builder.login(username, password);
+    }
+    tls.options().ifPresent(builder::tls);
+    return builder;
+  }
+
+  /** Returns the endpoints, and no secret. */
+  @Override
+  public String toString() {
+    return "RaftKV at " + String.join(",", endpoints);
+  }
+}

@@ -1,0 +1,128 @@
+package io.raftkv.client.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.client.RaftKvClient;
+import io.raftkv.client.RaftKvException;
+import io.raftkv.client.testing.FakeRaftKv;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+
+final class StarterTest {
+  private final FakeRaftKv store = FakeRaftKv.start();
+  @TempDir Path directory;
+
+  @ImportAutoConfiguration(RaftKvAutoConfiguration.class)
+  static class Application {}
+
+  @AfterEach
+  void closeTheStore() {
+    store.close();
+  }
+
+  private ConfigurableApplicationContext start(String... properties) throws IOException {
+    Files.writeString(
+        directory.resolve("application.properties"),
+        "raftkv.endpoints=" + store.endpoint() + "\n" + String.join("\n", properties));
+    return SpringApplication.run(
+        Application.class, "--spring.config.location=" + directory.toUri());
+  }
+
+  private void put(String key, String value) {
+    try (RaftKvClient client = store.clientBuilder().build()) {
+      client.put(key, value);
+    }
+  }
+
+  private void assertRefused(String text, String... properties) {
+    String message =
+        assertThrows(RuntimeException.class, () -> start(properties).close()).toString();
+    assertTrue(message.contains(text), message);
+  }
+
+  @Test
+  void theClientComesFromThePropertiesAndEndsWithTheContext() throws IOException {
+    put("k", "v");
+    RaftKvClient client;
+    try (var context = start("raftkv.api-key=secret", "raftkv.token=")) {
+      client = context.getBean(RaftKvClient.class);
+      assertEquals("v", client.get("k").orElseThrow().utf8());
+      assertFalse(context.getBean(RaftKvProperties.class).toString().contains("secret"));
+    }
+    assertEquals(
+        "client_closed", assertThrows(RaftKvException.class, () -> client.get("k")).code());
+  }
+
+  @Test
+  void keysBecomePropertiesThatOverrideTheImportingFile() throws IOException {
+    put("config/shop/db/url", "größe");
+    put("config/shop/pool.size", "7");
+    put("config/shopping/other", "no");
+    put("config/later/pool.size", "8");
+    try (var context =
+        start("spring.config.import=raftkv:config/shop,raftkv:config/later/", "db.url=local")) {
+      assertEquals("größe", context.getEnvironment().getProperty("db.url"));
+      assertEquals("8", context.getEnvironment().getProperty("pool.size"));
+      assertNull(context.getEnvironment().getProperty("ping.other"));
+    }
+  }
+
+  @Test
+  void aProfileChoosesTheStoreOfAnImport() throws IOException {
+    put("app/colour", "blue");
+    try (var context =
+        start(
+            "raftkv.endpoints=in-process:none",
+            "spring.profiles.active=prod",
+            "spring.config.import=raftkv:app/",
+            "#---",
+            "spring.config.activate.on-profile=prod",
+            "raftkv.endpoints=" + store.endpoint())) {
+      assertEquals("blue", context.getEnvironment().getProperty("colour"));
+    }
+  }
+
+  @Test
+  void onlyAnOptionalImportMayFindNoKeysOrNoServer() throws IOException {
+    String away = "raftkv.endpoints=in-process:none\nraftkv.deadline=1s";
+    assertRefused("the prefix app/ of RaftKV at", "spring.config.import=raftkv:app");
+    assertRefused("cannot import the prefix app/", "spring.config.import=raftkv:app", away);
+    start("spring.config.import=optional:raftkv:app").close();
+    start("spring.config.import=optional:raftkv:app", away).close();
+  }
+
+  @Test
+  void wrongPropertiesStopTheStart() {
+    assertRefused("not a host:port", "raftkv.endpoints=http://n1");
+    assertRefused("one API key, one token or one login", "raftkv.token=a", "raftkv.api-key=b");
+    assertRefused("the password is empty", "raftkv.username=shop");
+    assertRefused("raftkv.tls.key", "raftkv.tls.cert=client.pem");
+    assertRefused("absent.pem", "raftkv.endpoints=127.0.0.1:1", "raftkv.tls.ca-cert=absent.pem");
+  }
+
+  @Test
+  void healthFollowsTheStoreUnlessItIsDisabled() throws IOException {
+    try (var context = start("management.health.defaults.enabled=false")) {
+      assertFalse(context.containsBean("raftkvHealthIndicator"));
+    }
+    try (var context = start()) {
+      HealthIndicator indicator = context.getBean(HealthIndicator.class);
+      assertEquals(Status.UP, indicator.health().getStatus());
+      context.getBean(RaftKvClient.class).close();
+      assertEquals(Status.DOWN, indicator.health().getStatus());
+    }
+  }
+}
