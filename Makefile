@@ -5,6 +5,7 @@ DOCS ?=
 # The parts of bench-goals to run.
 SECTIONS ?= machine kubernetes control-plane one-key shards-goals
 VERSION = $(shell sed -n 's|.*<version>\(.*\)</version>.*|\1|p' pom.xml | head -1)
+DIST = bootstrap/target/dist/raftkv-$(VERSION)
 
 # The number of power losses in a soak test. The minutes of its kills, or of a simulation.
 HISTORIES ?= 100000
@@ -24,10 +25,15 @@ SEEDED = $(MVN) -q test -am -Draftkv.quiet=false -Dsurefire.failIfNoSpecifiedTes
 .PHONY: build run test test-rest test-integration test-chaos simulate soak bench bench-quick bench-cluster bench-cluster-quick \
 	test-chaos-shards test-long test-operator test-recipes test-upgrade bench-shards bench-shards-quick bench-encryption \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick bench-goals bench-goals-quick test-coverage \
-	test-operations certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean
+	test-operations certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean \
+	build-server build-cli install test-race release
 
-build:              ## build the server and kvcli in bootstrap/target, if a source has changed
+build:              ## build bin/kvstore, bin/kvcli and bin/raftkv, if a source has changed
 	$(MVN) -q -Prun -Draftkv.flags=--version
+	@mkdir -p bin && ln -sf $(addprefix ../$(DIST)/bin/,kvstore kvcli raftkv) bin/
+build-server build-cli: build  ## the same, because the programs share their libraries
+install: dist       ## install these programs on your PATH, or below PREFIX
+	@deploy/install.sh $(DIST)
 run:                ## build and start a server on port 8080
 	$(MVN) -q -Prun
 test:               ## run the linters and the quick unit tests
@@ -40,6 +46,8 @@ verify:             ## the same as test, and a core of the tests on real process
 test-rest:          ## run the other tests of CI, with all slices or SLICE=n; as root, installs what they need
 	@MVN="$(MVN)" SLICE="$(SLICE)" .ci/rest
 test-integration: verify test-rest  ## both
+test-race:          ## run the tests of races between threads, under a model checker
+	$(MVN) test -pl architecture-tests/races -am -Dtest='*RaceTest' -Dsurefire.failIfNoSpecifiedTests=false
 simulate:           ## draw new seeds for both simulations and the fuzzers: MINUTES=60; see docs/simulation.md
 	$(SEEDED) -pl architecture-tests/simulation,architecture-tests/system -Dtest=ClusterSimulationTest,RaftSimulationTest \
 	  -Dslow.jit=-XX:+TieredCompilation -Draftkv.seconds=$$((60 * $(MINUTES)))
@@ -106,13 +114,16 @@ bench-encryption: dist  ## compare puts with and without encryption for 15 minut
 test-coverage:      ## run the tests of verify with coverage reports in each module's target/site/jacoco
 	$(MVN) -Pcoverage verify
 dist:               ## build the distribution, a folder and a tar.gz, in bootstrap/target/dist
-	$(MVN) -q package -Dmaven.test.skip && bootstrap/src/train/make-dist.sh bootstrap/target/dist/raftkv-$(VERSION)
+	$(MVN) -q package -Dmaven.test.skip && bootstrap/src/train/make-dist.sh $(DIST)
 packages:           ## build a .deb, an .rpm and a tar.gz with a Java runtime, in bootstrap/target/packages
 	$(MVN) -q package -Dmaven.test.skip && MVN="$(MVN)" deploy/packages/build.sh
+release:            ## build the archives, packages, chart, Maven artifacts, SBOM and checksums in target/release
+	@MVN="$(MVN)" deploy/release.sh
 fix:                ## format the sources; Maven itself must run on Java 21 or newer
 	$(MVN) -q spotless:apply
 clean:
 	$(MVN) -q clean
+	@rm -f bin/kvstore bin/kvcli bin/raftkv
 certs:              ## create certificates for development in ./certs; CLIENT=name, HOSTS="a b", FORCE=1 replaces
 	@CLIENT="$(CLIENT)" HOSTS="$(HOSTS)" FORCE="$(FORCE)" deploy/certs.sh
 raft-cluster:       ## start three nodes on ports 8081-8083 and 7001-7003, with data in ./data/cluster; TLS=1 for TLS

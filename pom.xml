@@ -85,6 +85,8 @@
     </concurrent.classes>
     <classes.at.once>2</classes.at.once>
     <tests.parallelism>junit.jupiter.execution.parallel.mode.default=same_thread</tests.parallelism>
+    <!-- The libraries for users, and the modules that they need, set this to false. -->
+    <unpublished>true</unpublished>
     <!-- JaCoCo sets this to its agent. -->
     <coverage.jvm/>
     <!-- The flags that mvn -Prun passes to the server. -->
@@ -633,6 +635,67 @@
                 <includes><include>src/*/java*/**/*.java</include><include>src/run/*.java</include><include>src/train/*.java</include></includes>
                 <googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat>
               </java>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- For deploy/release.sh: writes the published modules and the SBOM into the directory that the property names. -->
+    <profile>
+      <id>release</id>
+      <activation><property><name>release.directory</name></property></activation>
+      <properties>
+        <altDeploymentRepository>release::file://${release.directory}/maven</altDeploymentRepository>
+        <maven.install.skip>true</maven.install.skip>
+        <maven.deploy.skip>${unpublished}</maven.deploy.skip>
+        <maven.javadoc.skip>${unpublished}</maven.javadoc.skip>
+        <maven.source.skip>${unpublished}</maven.source.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <!-- The published modules need this POM, which is their parent. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <inherited>false</inherited>
+            <configuration><skip>false</skip></configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <doclint>none</doclint>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <use>false</use>
+              <additionalJOptions><option>-J-XX:+UseSerialGC</option><option>-J${quick.jit}</option></additionalJOptions>
+            </configuration>
+            <executions><execution><goals><goal>jar</goal></goals></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <configuration>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <skipNotDeployed>false</skipNotDeployed>
+              <skipAttach>true</skipAttach>
+              <outputFormat>json</outputFormat>
+              <outputDirectory>${release.directory}</outputDirectory>
+              <outputName>raftkv-${project.version}.cdx</outputName>
             </configuration>
           </plugin>
         </plugins>

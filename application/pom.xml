@@ -10,7 +10,7 @@
   <artifactId>raftkv-application</artifactId>
   <name>RaftKV application</name>
 
-  <properties><tests.jit>${slow.jit}</tests.jit><mocks.jvm>${mockito.agent}</mocks.jvm><tests.parallelism>${concurrent.classes}</tests.parallelism></properties>
+  <properties><unpublished>false</unpublished><tests.jit>${slow.jit}</tests.jit><mocks.jvm>${mockito.agent}</mocks.jvm><tests.parallelism>${concurrent.classes}</tests.parallelism></properties>
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-domain</artifactId></dependency>
     <dependency><groupId>org.mockito</groupId><artifactId>mockito-junit-jupiter</artifactId><scope>test</scope></dependency>

@@ -29,7 +29,12 @@
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-grpc-etcd</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-kvcli</artifactId></dependency>
     <dependency><groupId>com.google.dagger</groupId><artifactId>dagger</artifactId></dependency>
-    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
+    <!-- Metrics are served as text, so the format in Protocol Buffers is left out. -->
+    <dependency>
+      <groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId>
+      <exclusions><exclusion><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-formats</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.7.0</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-layout-template-json</artifactId></dependency>
@@ -115,6 +120,8 @@
             <goals><goal>build-classpath</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>com.google.android</excludeGroupIds>
+              <excludeArtifactIds>animal-sniffer-annotations,error_prone_annotations,grpc-context,j2objc-annotations,jsr305,listenablefuture</excludeArtifactIds>
               <prefix>lib</prefix>
               <fileSeparator>/</fileSeparator>
               <pathSeparator>:</pathSeparator>
@@ -143,6 +150,17 @@
             </configuration>
           </execution>
           <execution>
+            <id>lib</id>
+            <phase>package</phase>
+            <goals><goal>single</goal></goals>
+            <configuration>
+              <descriptors><descriptor>${maven.multiModuleProjectDirectory}/.mvn/lib.xml</descriptor></descriptors>
+              <finalName>lib</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+            </configuration>
+          </execution>
+          <execution>
             <id>dist</id>
             <phase>package</phase>
             <goals><goal>single</goal></goals>
@@ -150,17 +168,6 @@
               <descriptors><descriptor>${maven.multiModuleProjectDirectory}/.mvn/dist.xml</descriptor></descriptors>
               <finalName>raftkv-${project.version}</finalName>
               <outputDirectory>${project.build.directory}/dist</outputDirectory>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-            </configuration>
-          </execution>
-          <execution>
-            <id>lib</id>
-            <phase>package</phase>
-            <goals><goal>single</goal></goals>
-            <configuration>
-              <descriptors><descriptor>${maven.multiModuleProjectDirectory}/.mvn/lib.xml</descriptor></descriptors>
-              <finalName>lib</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
             </configuration>

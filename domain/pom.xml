@@ -10,7 +10,7 @@
   <artifactId>raftkv-domain</artifactId>
   <name>RaftKV domain</name>
 
-  <properties><tests.parallelism>${concurrent.classes}</tests.parallelism></properties>
+  <properties><unpublished>false</unpublished><tests.parallelism>${concurrent.classes}</tests.parallelism></properties>
 
   <dependencies>
   </dependencies>

@@ -12,6 +12,7 @@
   <description>Has no tests of its own, so that it is built without the server. Its tests are those of adapters-grpc/client/testing.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <!-- The oldest Java on which programs can use the client. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>

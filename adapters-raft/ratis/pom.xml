@@ -38,11 +38,11 @@
               <includeGroupIds>org.apache.ratis</includeGroupIds>
               <outputDirectory>${project.build.outputDirectory}</outputDirectory>
               <!--
-                Left out: files that belong to a single jar or to other modules, native code for other systems, and
-                metrics that nobody reads, since the adapter has its own. Classes of ours replace the named classes of
-                Ratis; docs/adr/0001-ratis.md has the reasons.
+                Left out: files that belong to a single jar or to other modules, native code for other systems,
+                BoringSSL, since TLS is the JDK's, and metrics that nobody reads, since the adapter has its own.
+                Classes of ours replace the named classes of Ratis; docs/adr/0001-ratis.md has the reasons.
               -->
-              <excludes>org/apache/ratis/server/impl/LeaderElection$Executor.class,org/apache/ratis/util/AwaitForSignal*,org/apache/ratis/util/AwaitToRun*,org/apache/ratis/util/JvmPauseMonitor*,org/apache/ratis/util/PureJavaCrc32C*,META-INF/versions/**,META-INF/MANIFEST.MF,META-INF/maven/**,META-INF/services/reactor.*,android/**,org/jspecify/**,google/**,org/apache/ratis/thirdparty/com/codahale/**,*.proto,**/*.dll,META-INF/native/*kqueue*,META-INF/native/*macos*</excludes>
+              <excludes>org/apache/ratis/server/impl/LeaderElection$Executor.class,org/apache/ratis/util/AwaitForSignal*,org/apache/ratis/util/AwaitToRun*,org/apache/ratis/util/JvmPauseMonitor*,org/apache/ratis/util/PureJavaCrc32C*,META-INF/versions/**,META-INF/MANIFEST.MF,META-INF/maven/**,META-INF/services/reactor.*,android/**,org/jspecify/**,google/**,org/apache/ratis/thirdparty/com/codahale/**,*.proto,**/*.dll,META-INF/native/*tcnative*,META-INF/native/*kqueue*,META-INF/native/*macos*</excludes>
             </configuration>
           </execution>
         </executions>

@@ -10,7 +10,7 @@
   <artifactId>raftkv-testkit</artifactId>
   <name>RaftKV testkit</name>
 
-  <properties><!-- The tests compute long enough to benefit from the optimising compiler. --><tests.jit>${computing.jit}</tests.jit><tests.parallelism>${concurrent.classes}</tests.parallelism><!-- Nothing else can be built meanwhile. --><classes.at.once>4</classes.at.once></properties>
+  <properties><unpublished>false</unpublished><!-- The tests compute long enough to benefit from the optimising compiler. --><tests.jit>${computing.jit}</tests.jit><tests.parallelism>${concurrent.classes}</tests.parallelism><!-- Nothing else can be built meanwhile. --><classes.at.once>4</classes.at.once></properties>
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>

@@ -10,6 +10,8 @@
   <artifactId>raftkv-embedded</artifactId>
   <name>RaftKV in the process of a test</name>
 
+  <properties><unpublished>false</unpublished></properties>
+
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-client</artifactId></dependency>

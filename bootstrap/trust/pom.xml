@@ -12,6 +12,7 @@
   <description>Its tests are in bootstrap/config, so that the Java client is built without the server.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <!-- As the Java client. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>

@@ -11,6 +11,7 @@
   <name>RaftKV Java client: fake server</name>
 
   <properties>
+    <unpublished>false</unpublished>
     <tests.parallelism>${concurrent.classes}</tests.parallelism>
     <classes.at.once>3</classes.at.once>
     <!-- The oldest Java on which programs can use the client. -->

@@ -11,6 +11,7 @@
   <name>RaftKV messages of etcd's API</name>
 
   <properties>
+    <unpublished>false</unpublished>
     <!-- The oldest Java on which programs can use the client. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
