@@ -7,7 +7,7 @@ to=$1
 jdk=${JAVA_HOME:?needs a JDK of 25 or newer}
 "$root/deploy/packages/link-java.sh" "$jdk" "$to/java"
 cp -r "$root"/bootstrap/target/dist/raftkv-*/ "$to/raftkv"
-"$jdk/bin/java" "$root/deploy/packages/OwnNatives.java" "$to/raftkv/lib"
+"$jdk/bin/java" "$root/deploy/packages/TrimJars.java" "$to/raftkv/lib"
 TRAINING_JAVA="$jdk/bin/java"
 export TRAINING_JAVA
 ARCHIVE=no JAVA_HOME="$to/java" "$root/bootstrap/src/train/make-dist.sh" "$to/raftkv"

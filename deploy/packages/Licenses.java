@@ -43,8 +43,7 @@ final class Licenses {
           "Public Domain, per Creative Commons CC0", "CC0-1.0");
 
   /** The jars that contain a copy of Protocol Buffers, which their POMs do not say. */
-  private static final List<String> WITH_PROTOBUF =
-      List.of("prometheus-metrics-exposition-formats", "raftkv-ratis");
+  private static final List<String> WITH_PROTOBUF = List.of("raftkv-ratis");
 
   private static final Pattern OWN_JAR = Pattern.compile("(raftkv-[a-z-]+)-\\d.*");
   private static final Pattern LICENSE_FILE =

@@ -22,6 +22,7 @@
             <configuration>
               <skipPOMs>false</skipPOMs>
               <attach>false</attach>
+              <compression>${compression}</compression>
               <changesEnabled>false</changesEnabled>
               <deb>${out}/${deb}</deb>
               <controlDir>${out}/deb</controlDir>

@@ -8,7 +8,13 @@ module io.raftkv.embedded {
   requires transitive io.raftkv.client;
 
   // The server is no module here, so it cannot require these itself.
-  requires java.se;
+  requires java.compiler;
+  requires java.desktop;
+  requires java.net.http;
+  requires java.rmi;
+  requires java.scripting;
+  requires java.security.sasl;
+  requires java.sql;
   requires jdk.management;
   requires jdk.net;
   requires jdk.unsupported;

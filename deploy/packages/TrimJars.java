@@ -8,24 +8,38 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Removes Netty's native libraries for other systems and processors from the jars in a folder. The
- * jars then fit only Linux on processors like this one.
+ * Removes Netty's native libraries for other systems and processors from the jars in a folder, and
+ * the messages of Google's own APIs, of which gRPC needs only its errors. The jars then fit only
+ * Linux on processors like this one.
  *
- * <p>Usage: {@code java OwnNatives.java FOLDER}
+ * <p>Usage: {@code java TrimJars.java FOLDER}
  */
-final class OwnNatives {
+final class TrimJars {
   private static final String OTHER_PROCESSOR =
       System.getProperty("os.arch").equals("aarch64") ? "x86_64" : "aarch_64";
   private static final Pattern FOREIGN =
       Pattern.compile(".*(\\.dll|\\.jnilib|\\.dylib|_" + OTHER_PROCESSOR + "\\.so)");
 
-  private OwnNatives() {}
+  private TrimJars() {}
 
   public static void main(String[] arguments) throws IOException {
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(arguments[0]), "*.jar")) {
       for (Path jar : jars) {
         try (FileSystem content = FileSystems.newFileSystem(jar)) {
           removeForeign(content.getPath("META-INF/native"));
+          if (jar.getFileName().toString().startsWith("proto-google-common-protos-")) {
+            removeAllButErrors(content.getPath("com/google"));
+          }
+        }
+      }
+    }
+  }
+
+  private static void removeAllButErrors(Path folder) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (!file.startsWith(folder.resolve("rpc"))) {
+          Files.delete(file);
         }
       }
     }
