@@ -247,16 +247,17 @@ public final class ServedStore implements AutoCloseable {
   /** The condition that the node reports, with one alarm. */
   public static final NodeCondition CONDITION =
       new NodeCondition(
-          7,
-          61_500,
-          4_096,
-          1 << 20,
-          5_000,
-          1_700_000_000_000L,
-          41,
-          "8f6d",
-          List.of(new Alarm("store_full", "delete keys", 1_700_000_001_000L)),
-          List.of("12ab"));
+              7,
+              61_500,
+              4_096,
+              1 << 30,
+              5_000,
+              1_700_000_000_000L,
+              41,
+              "8f6d",
+              List.of(new Alarm("store_full", "delete keys", 1_700_000_001_000L)),
+              List.of("12ab"))
+          .withLimitAndCommit(1 << 20, "0123abcd");
 
   private final class Node implements NodeStatusProvider {
     private final ReplicatedStore store;

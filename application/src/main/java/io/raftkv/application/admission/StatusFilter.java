@@ -52,7 +52,7 @@ public final class StatusFilter {
   public Memory memory(StoreStatistics all, Shards shards) {
     Key root = callerShards.caller().root();
     if (root == null || !callerShards.isTenant()) {
-      return new Memory(all.memoryBytes(), all.quotaBytes());
+      return new Memory(all.memoryBytes(), all.limitBytes());
     }
     long bytes = access.bytesOutside(KeyRange.prefix(root.toByteArray()));
     for (Shards.View shard : shards(shards)) {
@@ -182,6 +182,8 @@ public final class StatusFilter {
         "",
         alarms,
         List.of(),
-        all.leaderPreference());
+        all.leaderPreference(),
+        0,
+        all.commit());
   }
 }

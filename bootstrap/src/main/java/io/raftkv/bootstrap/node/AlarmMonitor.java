@@ -15,6 +15,7 @@ import io.raftkv.application.shard.routing.ShardedStatistics;
 import io.raftkv.bootstrap.access.SecretFingerprints;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.MemberSettings;
+import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
@@ -116,7 +117,9 @@ final class AlarmMonitor {
             statistics.stateHash(),
             alarms.all(),
             secretFingerprints,
-            leaderPreference));
+            leaderPreference,
+            statistics.limitBytes(),
+            NodeVersion.commit()));
   }
 
   private void compare() {

@@ -69,6 +69,10 @@ final class NodeMeters implements AutoCloseable {
         "what they may take",
         () -> status.statistics().quotaBytes());
     series.gauge(
+        "raftkv_storage_limit_bytes",
+        "the size at which the keys reach their quota or that of the heap",
+        () -> status.statistics().limitBytes());
+    series.gauge(
         "raftkv_storage_heap_bytes",
         "what the keys take in the heap",
         () -> status.statistics().heap().bytes());

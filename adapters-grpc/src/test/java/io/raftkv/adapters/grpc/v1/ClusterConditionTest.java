@@ -20,16 +20,17 @@ import org.junit.jupiter.api.Test;
 final class ClusterConditionTest {
   private static final NodeCondition CONDITION =
       new NodeCondition(
-          7,
-          61_500,
-          4_096,
-          1 << 20,
-          -1,
-          0,
-          41,
-          "8f6d",
-          List.of(new Alarm("store_full", "delete keys", 9)),
-          List.of("12ab"));
+              7,
+              61_500,
+              4_096,
+              1 << 20,
+              -1,
+              0,
+              41,
+              "8f6d",
+              List.of(new Alarm("store_full", "delete keys", 9)),
+              List.of("12ab"))
+          .withLimitAndCommit(1 << 19, "0123abcd");
 
   @Test
   void statusAndMembersHaveTheConditionIfItIsKnown() throws IOException {
@@ -43,7 +44,8 @@ final class ClusterConditionTest {
               new Cluster.Member("n2", "", true, "unreachable", null, null, 9, 9, 0, null));
       Condition own = client.status(StatusRequest.getDefaultInstance()).getCondition();
       assertEquals(61, own.getUptimeSeconds());
-      assertEquals(1 << 20, own.getQuotaBytes());
+      assertEquals(1 << 19, own.getQuotaBytes());
+      assertEquals("0123abcd", own.getCommit());
       assertFalse(own.hasDiskFreeBytes());
       assertFalse(own.hasLastBackupAtMillis());
       assertEquals("8f6d", own.getStateHash());

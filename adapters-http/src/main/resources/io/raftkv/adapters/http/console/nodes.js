@@ -74,9 +74,9 @@ class Row {
   }
 }
 
-/** Returns the member's version and how long it runs, as far as they are known. */
-function running({ version, uptime_seconds: seconds }) {
-  return [version && `version ${version}`, seconds !== undefined && `up ${remaining(seconds * 1000)}`]
+/** Returns the member's version and commit, and how long it runs, as far as they are known. */
+function running({ version, commit, uptime_seconds: seconds }) {
+  return [version && `version ${version}`, commit && `commit ${commit}`, seconds !== undefined && `up ${remaining(seconds * 1000)}`]
     .filter(Boolean).join(', ');
 }
 

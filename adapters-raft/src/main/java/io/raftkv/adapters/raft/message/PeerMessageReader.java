@@ -175,6 +175,10 @@ final class PeerMessageReader {
     if (condition != null && in.hasRemaining()) {
       condition = condition.with(LeaderPreference.ofCode(text()));
     }
+    List<String> securitySettings = in.hasRemaining() ? texts() : List.of();
+    if (condition != null && in.hasRemaining()) {
+      condition = condition.withLimitAndCommit(in.getLong(), text());
+    }
     return new PeerStatus(
         nodeId,
         release,
@@ -195,7 +199,7 @@ final class PeerMessageReader {
         clockMillis,
         lastLogTerm,
         condition,
-        in.hasRemaining() ? texts() : List.of());
+        securitySettings);
   }
 
   /** Reads the addresses of further APIs: names and addresses by turns. */

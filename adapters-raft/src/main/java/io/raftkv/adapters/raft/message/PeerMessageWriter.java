@@ -329,6 +329,10 @@ final class PeerMessageWriter {
       text(condition.leaderPreference().code());
     }
     texts(report.securitySettings()); // at the end, where older versions skip it
+    if (condition != null) {
+      out.writeLong(condition.limitBytes());
+      text(condition.commit());
+    }
   }
 
   private void condition(NodeCondition condition) throws IOException {

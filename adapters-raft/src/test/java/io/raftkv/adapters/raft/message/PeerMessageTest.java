@@ -225,7 +225,20 @@ final class PeerMessageTest {
     byte[] bytes = report.toBytes();
     assertEquals(report, PeerMessage.of(bytes));
 
-    int missing = Integer.BYTES + Integer.BYTES + "avoid".length();
+    assertConditionWithout(Long.BYTES + 3 * Integer.BYTES + "avoid".length(), bytes);
+  }
+
+  @Test
+  void anOlderVersionHasNoCommitAndItsQuotaAsItsLimit() throws MalformedBytesException {
+    NodeCondition newer =
+        Objects.requireNonNull(CONDITION.condition()).withLimitAndCommit(2, "0123abcd");
+    PeerMessage report = new PeerMessage.Report(PeerStatuses.with(REPORT, newer));
+    assertEquals(report, PeerMessage.of(report.toBytes()));
+    assertConditionWithout(Long.BYTES + Integer.BYTES + newer.commit().length(), report.toBytes());
+  }
+
+  private static void assertConditionWithout(int missing, byte[] bytes)
+      throws MalformedBytesException {
     ByteBuffer older = ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length - missing));
     older.putInt(2, older.getInt(2) - missing);
     assertEquals(new PeerMessage.Report(CONDITION), PeerMessage.of(older.array()));

@@ -19,6 +19,9 @@ import java.util.List;
  * @param secretFingerprints the fingerprints of secrets by which nodes find out whether they accept
  *     each other's tokens. They are not for clients. The list is empty if the node checks no
  *     credentials.
+ * @param limitBytes the size at which the node refuses writes; below the quota if the heap fills
+ *     first
+ * @param commit the commit from which the node was built; empty for an older version
  */
 public record NodeCondition(
     long term,
@@ -31,10 +34,41 @@ public record NodeCondition(
     String stateHash,
     List<Alarm> alarms,
     List<String> secretFingerprints,
-    LeaderPreference leaderPreference) {
+    LeaderPreference leaderPreference,
+    long limitBytes,
+    String commit) {
   public NodeCondition {
     alarms = List.copyOf(alarms);
     secretFingerprints = List.copyOf(secretFingerprints);
+  }
+
+  /** Creates the condition of a node that reports no commit, and no limit but its quota. */
+  public NodeCondition(
+      long term,
+      long uptimeMillis,
+      long sizeBytes,
+      long quotaBytes,
+      long diskFreeBytes,
+      long lastBackupMillis,
+      long stateIndex,
+      String stateHash,
+      List<Alarm> alarms,
+      List<String> secretFingerprints,
+      LeaderPreference leaderPreference) {
+    this(
+        term,
+        uptimeMillis,
+        sizeBytes,
+        quotaBytes,
+        diskFreeBytes,
+        lastBackupMillis,
+        stateIndex,
+        stateHash,
+        alarms,
+        secretFingerprints,
+        leaderPreference,
+        quotaBytes,
+        "");
   }
 
   /** Creates the condition of a node that neither prefers nor avoids the leadership. */
@@ -76,6 +110,26 @@ public record NodeCondition(
         stateHash,
         alarms,
         secretFingerprints,
-        preference);
+        preference,
+        limitBytes,
+        commit);
+  }
+
+  /** Returns the same condition with this limit and commit. */
+  public NodeCondition withLimitAndCommit(long newLimitBytes, String newCommit) {
+    return new NodeCondition(
+        term,
+        uptimeMillis,
+        sizeBytes,
+        quotaBytes,
+        diskFreeBytes,
+        lastBackupMillis,
+        stateIndex,
+        stateHash,
+        alarms,
+        secretFingerprints,
+        leaderPreference,
+        newLimitBytes,
+        newCommit);
   }
 }

@@ -52,6 +52,15 @@ public record StoreStatistics(
         new Heap(memoryBytes, quotaBytes));
   }
 
+  /**
+   * Returns the size at which the store refuses writes, if it keeps its mix of small and large
+   * values. Small values fill the heap long before the quota for the disk.
+   */
+  public long limitBytes() {
+    double sizePerHeapByte = heap.bytes() == 0 ? 1 : (double) memoryBytes / heap.bytes();
+    return Math.min(quotaBytes, (long) (sizePerHeapByte * heap.quotaBytes()));
+  }
+
   /** Returns the same statistics with the unknown revision. */
   public StoreStatistics withoutRevision() {
     return new StoreStatistics(

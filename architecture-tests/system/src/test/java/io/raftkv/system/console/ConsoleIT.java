@@ -4,14 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.bootstrap.config.NodeVersion;
+import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.InProcessServer;
 import io.raftkv.system.harness.ServerClient;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -83,6 +87,11 @@ final class ConsoleIT {
   void aFollowerShowsTheWholeCluster() throws IOException {
     browser.awaitText("leads, and all 3 nodes serve.");
     browser.awaitText("this node");
+    String commit = Pattern.quote("commit " + NodeVersion.commit());
+    Await.until(
+        Duration.ofMinutes(1),
+        "each node has its commit",
+        () -> browser.text().split(commit, -1).length == NAMES.size() + 1);
     browser.awaitText("Heap in use");
     browser.assertAccessible();
     browser.press("Take a snapshot");
@@ -123,13 +132,13 @@ final class ConsoleIT {
   void theOverviewShowsAlarmsVersionsUptimesAndTheQuota() {
     String more =
         """
-        ,"uptime_seconds":90061,"size_bytes":1048576,"quota_bytes":1073741824,
+        ,"commit":"0123abcd","uptime_seconds":90061,"size_bytes":1048576,"quota_bytes":1073741824,
         "alarms":[{"code":"store_full","message":"the store is full; delete keys"}]\
         """;
     browser.stubResponses(FakeClusterResponses.of("", more, "follower", "leader", "follower"));
     browser.awaitText("m1, m2, m3: The store is full; delete keys.");
     assertEquals("rgb(179, 38, 30)", browser.colour("m1, m2, m3"));
-    browser.awaitText("version 9.8.7, up 1d 1h");
+    browser.awaitText("version 9.8.7, commit 0123abcd, up 1d 1h");
     browser.awaitText("1 MiB of 1 GiB");
     browser.stubResponses(
         FakeClusterResponses.of("", ",\"quota_bytes\":0", "follower", "leader", "follower"));

@@ -35,6 +35,9 @@ public final class ClusterRoutes {
                     writeMember(json, member);
                     NodeCondition condition = member.condition();
                     if (condition != null) {
+                      if (!condition.commit().isEmpty()) {
+                        json.writeStringField("commit", condition.commit());
+                      }
                       json.writeNumberField("term", condition.term());
                       ConditionJson.write(json, condition, call.reachesAllKeys());
                     }

@@ -76,7 +76,8 @@ final class ClusterRoutesTest extends HttpTestCase {
                 "n1", "", true, "leader", null, "1", 42, 41, 1, null, ServedStore.CONDITION));
     server.condition = ServedStore.CONDITION;
     String nodes = get("/cluster/nodes").text();
-    assertTrue(nodes.contains("\"version\":\"1\",\"term\":7," + condition), nodes);
+    assertTrue(
+        nodes.contains("\"version\":\"1\",\"commit\":\"0123abcd\",\"term\":7," + condition), nodes);
     String leadership = get("/cluster/leadership").text();
     assertTrue(leadership.endsWith("\"leadership_changes\":0," + condition + "\n"), leadership);
     for (String path : List.of("/", "/health", "/ready")) {

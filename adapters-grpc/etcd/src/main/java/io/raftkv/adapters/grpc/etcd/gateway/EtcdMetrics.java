@@ -43,13 +43,9 @@ final class EtcdMetrics {
 
   /**
    * Returns the size at which the node refuses writes, which alerts compare with the present size.
-   * Small values fill the heap long before the quota for the disk.
    */
   static long quotaBytes(StoreStatistics store, boolean isFull) {
-    StoreStatistics.Heap heap = store.heap();
-    double sizePerHeapByte = heap.bytes() == 0 ? 1 : (double) store.memoryBytes() / heap.bytes();
-    long limit = isFull ? store.memoryBytes() : (long) (sizePerHeapByte * heap.quotaBytes());
-    return Math.min(store.quotaBytes(), limit);
+    return isFull ? Math.min(store.quotaBytes(), store.memoryBytes()) : store.limitBytes();
   }
 
   private void add(String name, String type, long value) {

@@ -9,6 +9,8 @@ import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.io.TextTable;
 import io.raftkv.client.cli.transport.HttpTransport;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -23,6 +25,7 @@ import picocli.CommandLine.Parameters;
 public final class ClusterCommands {
   private static final String NODE_ID = "node_id";
   private static final String TARGET = "target_node_id";
+  private static final String WIDE = "also show the commit from which each node was built";
 
   private final CliContext cli;
 
@@ -45,6 +48,15 @@ public final class ClusterCommands {
     return text.isEmpty() ? "-" : text;
   }
 
+  /** Adds a row. A wide one has the commit before its last cell, which may be empty. */
+  private static void addRow(TextTable table, boolean wide, String commit, String... cells) {
+    List<String> row = new ArrayList<>(List.of(cells));
+    if (wide) {
+      row.add(cells.length - 1, commit);
+    }
+    table.add(row.toArray(String[]::new));
+  }
+
   @Command(
       name = "nodes",
       description = {
@@ -54,6 +66,9 @@ public final class ClusterCommands {
             + " requests, or else whether it prefers or avoids leading."
       })
   final class Nodes implements Runnable {
+    @Option(names = "--wide", description = WIDE)
+    private boolean wide;
+
     @Override
     public void run() {
       JsonNode reply = cli.call("GET", "/cluster/nodes");
@@ -62,9 +77,14 @@ public final class ClusterCommands {
         return;
       }
       TextTable table = new TextTable();
-      table.add("NODE", "STATE", "VOTE", "ADDRESS", "HTTP", "VERSION", "APPLIED", "LAG", "NOTE");
+      addRow(
+          table, wide, "COMMIT", "NODE", "STATE", "VOTE", "ADDRESS", "HTTP", "VERSION", "APPLIED",
+          "LAG", "NOTE");
       for (JsonNode node : reply.path("nodes")) {
-        table.add(
+        addRow(
+            table,
+            wide,
+            node.path("commit").asText("-"),
             node.path("id").asText(),
             node.path("state").asText(),
             node.path("suffrage").asText().equals("Voter") ? "yes" : "no",
@@ -121,6 +141,9 @@ public final class ClusterCommands {
             + " the same hash."
       })
   final class Status implements Runnable {
+    @Option(names = "--wide", description = WIDE)
+    private boolean wide;
+
     @Override
     public void run() {
       JsonNode reply;
@@ -149,12 +172,26 @@ public final class ClusterCommands {
       }
     }
 
-    private static TextTable members(JsonNode nodes) {
+    private TextTable members(JsonNode nodes) {
       TextTable table = new TextTable();
-      table.add("NODE", "STATE", "TERM", "SIZE", "QUOTA", "DISK FREE", "LAST BACKUP", "HASH@ENTRY");
+      addRow(
+          table,
+          wide,
+          "COMMIT",
+          "NODE",
+          "STATE",
+          "TERM",
+          "SIZE",
+          "QUOTA",
+          "DISK FREE",
+          "LAST BACKUP",
+          "HASH@ENTRY");
       for (JsonNode node : nodes) {
         String hash = node.path("state_hash").asText();
-        table.add(
+        addRow(
+            table,
+            wide,
+            node.path("commit").asText("-"),
             node.path("id").asText(),
             node.path("state").asText(),
             orDash(node.path("term").asText()),

@@ -23,7 +23,7 @@ final class ClusterCommandsTest {
   private static final String NODES =
       "{\"nodes\":[{\"id\":\"n1\",\"address\":\"a:7001\",\"suffrage\":\"Voter\",\"state\":\"Leader\","
           + "\"http_addr\":\"a:8081\",\"match_index\":9,\"lag\":0,\"applied_index\":9,"
-          + "\"version\":\"1.0.0\"},"
+          + "\"version\":\"1.0.0\",\"commit\":\"0123abcd\"},"
           + "{\"id\":\"n2\",\"address\":\"b:7001\",\"suffrage\":\"Nonvoter\",\"state\":\"Follower\","
           + "\"http_addr\":\"\",\"match_index\":7,\"lag\":2,\"applied_index\":7,"
           + "\"obstacle\":\"it cannot be \\u001Breached\"}],\"count\":2}";
@@ -54,6 +54,19 @@ final class ClusterCommandsTest {
     assertEquals(new Ended(0, table, ""), runWithResponse(NODES, "cluster", "nodes"));
     assertEquals(
         new Ended(0, NODES + "\n", ""), runWithResponse(NODES, "--json", "cluster", "nodes"));
+  }
+
+  @Test
+  void wideTablesHaveTheCommit() throws IOException {
+    String table =
+        """
+        NODE  STATE     VOTE  ADDRESS  HTTP    VERSION  APPLIED  LAG  COMMIT    NOTE
+        n1    Leader    yes   a:7001   a:8081  1.0.0    9        0    0123abcd
+        n2    Follower  no    b:7001   -       -        7        2    -         it cannot be ?reached
+        """;
+    assertEquals(new Ended(0, table, ""), runWithResponse(NODES, "cluster", "nodes", "--wide"));
+    String status = runWithResponse(NODES, "cluster", "status", "--wide").out();
+    assertTrue(status.matches("(?s).*COMMIT +HASH@ENTRY\nn1 .* 0123abcd .*"), status);
   }
 
   @Test
