@@ -121,7 +121,7 @@ groups:
           severity: warning
         annotations:
           summary: "The keys of {{ $labels.instance }} take {{ $value | humanizePercentage }} of what they may"
-          description: "At 100 %, all nodes refuse writes that add data (507 store_full). Delete keys that nobody needs, or give all nodes a larger heap (-Xmx) or disk quota."
+          description: "At 100 %, all nodes refuse writes that add data (507 store_full). Delete keys that nobody needs, or raise the limit that the alarm in kvcli cluster status names."
           runbook_url: docs/runbook.md#storealmostfull
 
       # If nodes share a place for backups, the node that looked last knows the age best, so the smallest age

@@ -68,12 +68,12 @@ public final class AlarmRules {
    * Evaluates the size of the store.
    *
    * @param refusedForRoom the number of writes that were refused because the store was full
+   * @param cure what raises the limits that the store is near
    */
-  public void store(StoreStatistics store, long refusedForRoom) {
+  public void store(StoreStatistics store, long refusedForRoom, String cure) {
     StoreStatistics.Heap heap = store.heap();
     long ofHeap = percent(heap.bytes(), heap.quotaBytes());
     long share = Math.max(ofHeap, percent(store.memoryBytes(), store.quotaBytes()));
-    boolean isDisk = share > ofHeap;
     if (refusedForRoom > refused && share >= FULL_FOR_SOME) {
       fullFrom = Math.min(share, fullFrom);
     }
@@ -82,11 +82,9 @@ public final class AlarmRules {
         "keys and values take "
             + share
             + " % of the "
-            + (isDisk ? store.quotaBytes() : heap.quotaBytes()) / MIB
+            + Math.ceilDiv(store.limitBytes(), MIB)
             + " MiB that they may take; ";
-    String advice =
-        "delete keys, or raise "
-            + (isDisk ? "storage.disk_quota_bytes" : "storage.quota_bytes and the heap");
+    String advice = "delete keys, or " + cure;
     boolean full = exceeds(AlarmCode.STORE_FULL, share, fullFrom);
     fullFrom = full ? fullFrom : FULL;
     boolean almost =
@@ -160,7 +158,10 @@ public final class AlarmRules {
             ? null
             : Quorum.names(away)
                 + (away.size() == 1 ? " does not answer; start it" : " do not answer; start them")
-                + ", or repair the network; remove a member that is lost for good");
+                + ", or repair the network; "
+                + (hasLeader
+                    ? "remove a member that is lost for good"
+                    : "if the quorum is lost for good, see raftkv recover"));
   }
 
   /**
@@ -255,14 +256,8 @@ public final class AlarmRules {
                 + " node restarts");
   }
 
-  /** Evaluates the ports by the warning about a full one; null if none is full. */
-  public void connections(@Nullable String warning) {
-    alarms.set(
-        AlarmCode.CONNECTIONS_FULL,
-        warning == null
-            ? null
-            : warning
-                + ", so new ones are refused; close connections, or raise"
-                + " performance.max_connections");
+  /** Evaluates the ports by the message about a full one; null if none is full. */
+  public void connections(@Nullable String message) {
+    alarms.set(AlarmCode.CONNECTIONS_FULL, message);
   }
 }

@@ -67,7 +67,7 @@ public final class GroupMaintenance {
     HistoryCompactor.Eviction eviction = compactor.pollEviction();
     if (eviction != null) {
       evictions.accept(eviction);
-      warnIfEarly(eviction.age());
+      warnIfEarly(eviction.age(), eviction.byCount());
     }
     if (retention.isPositive()) {
       PeriodicTask.logFailure(
@@ -78,7 +78,7 @@ public final class GroupMaintenance {
     }
   }
 
-  private void warnIfEarly(Duration age) {
+  private void warnIfEarly(Duration age, boolean byCount) {
     long now = host.nanoTime();
     if (age.compareTo(retention) < 0 && now - warnedNanos >= BETWEEN_WARNINGS.toNanos()) {
       warnedNanos = now;
@@ -89,7 +89,10 @@ public final class GroupMaintenance {
               + " s instead of the "
               + retention.toSeconds()
               + " s of storage.history_retention;"
-              + " see storage.history_bytes, storage.history_revisions and storage.disk_quota_bytes");
+              + (byCount
+                  ? " raise storage.history_revisions"
+                  : " raise storage.history_bytes, with a heap of eight times as much, and for"
+                      + " values on disk also storage.disk_quota_bytes"));
     }
   }
 }

@@ -37,7 +37,9 @@ public final class Problems {
           new Problem(
               Kind.NO_ROOM,
               "store_full",
-              "the store is full; delete what nobody needs, or give its servers more memory or disk quota");
+              "the store is full; delete what nobody needs, or raise the heap,"
+                  + " storage.quota_bytes or storage.disk_quota_bytes; the alarm in kvcli cluster"
+                  + " status says which");
       case OVER_QUOTA ->
           new Problem(
               Kind.NO_ROOM,

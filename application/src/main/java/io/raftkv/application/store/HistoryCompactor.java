@@ -67,7 +67,7 @@ public final class HistoryCompactor {
    *
    * @param age the age of the last of them
    */
-  public record Eviction(long revisions, Duration age) {}
+  public record Eviction(long revisions, Duration age, boolean byCount) {}
 
   /**
    * Creates a compactor that compares the times in the history with the clock.
@@ -156,6 +156,6 @@ public final class HistoryCompactor {
       return null;
     }
     long age = Math.max(0, clock.millis() - history.evictedAtMillis());
-    return new Eviction(evicted - before, Duration.ofMillis(age));
+    return new Eviction(evicted - before, Duration.ofMillis(age), history.evictedByCount());
   }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 final class AlarmRulesTest {
   private static final Instant BEGIN = Instant.parse("2026-12-22T08:00:00Z");
+  private static final String CURE = "raise the quota";
 
   private Instant now = BEGIN;
   private final List<String> lines = new ArrayList<>();
@@ -64,37 +65,37 @@ final class AlarmRulesTest {
 
   @Test
   void storeIsReportedBeforeItIsFullAndUntilItHasRoom() {
-    rules.store(store(74), 0);
+    rules.store(store(74), 0, CURE);
     assertEquals("", codes());
-    rules.store(store(75), 0);
+    rules.store(store(75), 0, CURE);
     assertEquals("store_almost_full", codes());
     assertTrue(message().startsWith("keys and values take 75 % of the 100 MiB"), message());
     now = now.plusSeconds(60);
-    rules.store(store(101), 0);
+    rules.store(store(101), 0, CURE);
     assertEquals("store_almost_full store_full", codes());
-    rules.store(store(98), 0);
+    rules.store(store(98), 0, CURE);
     assertEquals("store_almost_full store_full", codes(), "a little less is not worth a line");
     assertEquals(BEGIN.toEpochMilli(), alarms.all().getFirst().sinceMillis());
-    rules.store(store(90), 0);
+    rules.store(store(90), 0, CURE);
     assertEquals("store_almost_full", codes());
-    rules.store(store(10), 0);
+    rules.store(store(10), 0, CURE);
     assertEquals("", codes());
-    rules.store(store(100), 0);
+    rules.store(store(100), 0, CURE);
     assertEquals("store_full", codes(), "one event, one line");
   }
 
   @Test
   void storeIsFullAsSoonAsItRefusesWrites() {
-    rules.store(store(80), 1);
+    rules.store(store(80), 1, CURE);
     assertEquals("store_almost_full", codes(), "one large value is no full store");
     now = now.plusSeconds(60);
-    rules.store(store(95), 2);
+    rules.store(store(95), 2, CURE);
     assertEquals("store_almost_full store_full", codes());
-    rules.store(store(94), 2);
+    rules.store(store(94), 2, CURE);
     assertEquals("store_almost_full store_full", codes());
-    rules.store(store(89), 2);
+    rules.store(store(89), 2, CURE);
     assertEquals("store_almost_full", codes());
-    rules.store(store(96), 2);
+    rules.store(store(96), 2, CURE);
     assertEquals("store_almost_full", codes(), "no write was refused since");
   }
 
@@ -109,6 +110,9 @@ final class AlarmRulesTest {
         "the cluster has no leader and takes no writes: n2 and n3 do not answer; 2 of 3 members are"
             + " needed, and only n1 answers; start the others, or repair the network to them",
         message());
+    evaluateFor(false, members, AlarmRules.SILENT);
+    String silent = alarms.all().getLast().message();
+    assertTrue(silent.endsWith("see raftkv recover"), "a removal needs a quorum: " + silent);
     evaluateFor(
         true, List.of(member("n1", true), member("n2", true), member("n3", true)), Duration.ZERO);
     assertEquals("", codes());

@@ -158,7 +158,7 @@ final class HistoryCompactorTest {
     machine.retain(new Retention(101, 1 << 20));
     write(3);
     assertEquals(
-        new HistoryCompactor.Eviction(3, Duration.ofSeconds(101)), compactor.pollEviction());
+        new HistoryCompactor.Eviction(3, Duration.ofSeconds(101), true), compactor.pollEviction());
     assertNull(compactor.pollEviction());
   }
 }

@@ -52,6 +52,13 @@ public final class ConnectionMonitor {
     String text() {
       return "all " + limit.max() + " connections to the " + name + " port are taken";
     }
+
+    /** No setting changes the limit of the port for other nodes. */
+    String advice() {
+      return name.equals("peer")
+          ? "let only the cluster's nodes connect to raft.raft_addr"
+          : "close connections, or raise performance.max_connections and the limit of open files";
+    }
   }
 
   /**
@@ -97,9 +104,9 @@ public final class ConnectionMonitor {
         if (!one.full) {
           one.full = true;
           LOG.warn(
-              "{}: new ones are refused, except for health checks by HTTP; close connections, or"
-                  + " raise performance.max_connections and the limit of open files",
-              one.text());
+              "{}: new ones are refused, except for health checks by HTTP; {}",
+              one.text(),
+              one.advice());
         }
       } else if (one.full && now - one.crowdedNanos > OVER.toNanos()) {
         one.full = false;
@@ -116,5 +123,14 @@ public final class ConnectionMonitor {
       }
     }
     return null;
+  }
+
+  /** Returns the warning with what to do about it; null if no port is full. */
+  public @Nullable String alarm() {
+    return listeners.stream()
+        .filter(one -> one.full)
+        .map(one -> one.text() + ", so new ones are refused; " + one.advice())
+        .findFirst()
+        .orElse(null);
   }
 }

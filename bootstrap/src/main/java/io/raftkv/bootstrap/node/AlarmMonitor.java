@@ -14,9 +14,11 @@ import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.shard.routing.ShardedStatistics;
 import io.raftkv.bootstrap.access.SecretFingerprints;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.StoreBudget;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.BackupMeters;
@@ -40,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 final class AlarmMonitor {
   private final List<String> secrets;
   private final LeaderPreference leaderPreference;
+  private final StoreBudget budget;
+  private final HeapBudget heap;
   private final AccessControl access;
   private final LatestCondition condition;
   private final ReplicaHost groups;
@@ -59,6 +63,8 @@ final class AlarmMonitor {
   @Inject
   AlarmMonitor(
       Configuration configuration,
+      NodeValues values,
+      HeapBudget heap,
       AccessControl access,
       LatestCondition condition,
       ReplicaHost groups,
@@ -72,6 +78,8 @@ final class AlarmMonitor {
     this.secrets = configuration.value(Settings.JWT_SECRET);
     this.leaderPreference =
         LeaderPreference.ofCode(configuration.value(MemberSettings.LEADER_PREFERENCE));
+    this.budget = values.budget();
+    this.heap = heap;
     this.access = access;
     this.condition = condition;
     this.groups = groups;
@@ -97,11 +105,14 @@ final class AlarmMonitor {
     StoreStatistics statistics = ShardedStatistics.of(groups);
     long freeBytes = disk == null ? -1 : disk.freeBytes();
     if (groups.first().store().isOpen()) { // while the log is replayed, the size is one of the past
-      rules.store(statistics, ShardedStatistics.refusedForRoom(groups));
+      rules.store(
+          statistics,
+          ShardedStatistics.refusedForRoom(groups),
+          budget.cure(heap, statistics.memoryBytes(), statistics.heap().bytes()));
     }
     rules.disk(freeBytes, disk == null || freeBytes < 0 ? -1 : disk.sizeBytes());
     rules.diskFull(groups.first().isDiskFull());
-    rules.connections(connections.warning());
+    rules.connections(connections.alarm());
     tls.expiresAt().ifPresent(end -> rules.certificate(end, clock.instant()));
     rules.masterKey(encryption.problem());
     compare();

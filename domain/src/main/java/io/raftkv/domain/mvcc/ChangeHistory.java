@@ -37,6 +37,7 @@ public final class ChangeHistory {
   private final AtomicLong bytes = new AtomicLong(); // other threads only read it
   private final AtomicLong evicted = new AtomicLong();
   private volatile long evictedAtMillis;
+  private volatile boolean evictedByCount;
   private Consumer<Changes> onEviction = _ -> {};
   private final CompactedChanges compacted = new CompactedChanges();
 
@@ -225,6 +226,11 @@ public final class ChangeHistory {
     return evictedAtMillis;
   }
 
+  /** Returns whether the limit in revisions, not that in bytes, caused the last eviction. */
+  public boolean evictedByCount() {
+    return evictedByCount;
+  }
+
   /** Passes the versions before and after each change to the visitor. Any thread may call this. */
   @DomainOnly
   public void forEachVersion(BiConsumer<Key, VersionedValue> visitor) {
@@ -307,6 +313,7 @@ public final class ChangeHistory {
       Changes oldest = at(floor + 1);
       if (oldest != null) {
         evictedAtMillis = oldest.atMillis();
+        evictedByCount = count > retention.revisions();
         evicted.incrementAndGet();
         onEviction.accept(oldest);
       }

@@ -335,6 +335,8 @@ public final class RequestBody {
 
   static RequestException tooLarge(int bytesMax) {
     return new RequestException(
-        413, "request_too_large", "the request body is longer than " + bytesMax + " bytes");
+        413,
+        "request_too_large",
+        "the request body is longer than " + bytesMax + " bytes; see performance.max_request_size");
   }
 }

@@ -14,7 +14,7 @@ const OBSTACLES = {
   log_failed: 'cannot write its log. See its own log for the reason, then restart it',
   log_stalled: 'gets no new file for its log. See its own log for the reason',
   recovering: 'is catching up with the others',
-  diverged: 'has a state that differs from the others, and serves nobody. Remove it and join it anew',
+  diverged: 'has a state that differs from the others, and serves nobody. Remove it, and join it anew with empty folders',
   removed: 'was removed from the cluster',
   outdated: 'is of an older version than the others. Install theirs, and it goes on',
   shutting_down: 'is stopping',

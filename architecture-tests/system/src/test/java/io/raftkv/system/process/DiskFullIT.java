@@ -109,6 +109,15 @@ final class DiskFullIT {
     assertEquals(201, put().status());
   }
 
+  private void awaitAlarms(boolean raised) {
+    for (String code : List.of("disk_full", "disk_almost_full")) {
+      Await.until(
+          Duration.ofMinutes(1),
+          code + " is " + raised,
+          () -> client.get("/health").text().contains(code) == raised);
+    }
+  }
+
   private double reserveReached() throws IOException {
     return Exposition.of(client.get("/metrics").text()).sum("raftkv_disk_reserve_reached");
   }
@@ -156,8 +165,10 @@ final class DiskFullIT {
     fill();
     assertTrue(acknowledged.size() > 20, "the disk was full from the start");
     assertWritesRefusedFor(Duration.ofSeconds(3));
+    awaitAlarms(true);
     Files.delete(ballast);
     awaitWrites();
+    awaitAlarms(false);
     assertEquals(200, client.call("POST", "/admin/snapshot", "").status());
     checkKeys();
 

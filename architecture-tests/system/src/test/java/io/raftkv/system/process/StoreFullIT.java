@@ -118,6 +118,15 @@ final class StoreFullIT {
     assertEquals(0, server.terminate());
     assertEquals("", server.err());
     assertASmallerHeapIsRefused();
+    assertTheAdvisedHeapIsEnough();
+  }
+
+  private void assertTheAdvisedHeapIsEnough() throws IOException {
+    String advised = server.err().replaceAll("(?s).*KVSTORE_OPTS=(-Xmx[0-9]+m).*", "$1");
+    end();
+    launch(advised);
+    client = new ServerClient(server.awaitReady());
+    assertEquals(value(kept.getLast()), client.get("/keys/" + kept.getLast()).text());
   }
 
   private void assertASmallerHeapIsRefused() throws Exception {

@@ -1,5 +1,7 @@
 package io.raftkv.bootstrap.config;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -85,6 +87,30 @@ public record StoreBudget(
             && !configuration
                 .value(Settings.INITIAL_CLUSTER)
                 .containsKey(configuration.value(Settings.NODE_ID)));
+  }
+
+  /**
+   * Returns what an operator does to give a store of these sizes more room. It names each limit
+   * that is two thirds used, because that one would raise the next alarm.
+   */
+  public String cure(HeapBudget heap, long storeBytes, long bytesInHeap) {
+    String larger = "a larger heap (-Xmx in KVSTORE_OPTS)";
+    List<String> needs = new ArrayList<>();
+    if (isOnDisk() && storeBytes >= quotaBytes / 3 * 2) {
+      needs.add("storage.disk_quota_bytes above " + quotaBytes);
+    }
+    if (bytesInHeap >= heapQuotaBytes / 3 * 2) {
+      needs.add(
+          heap.configuration().value(Settings.QUOTA_BYTES) == 0
+              ? larger
+              : "storage.quota_bytes above "
+                  + heapQuotaBytes
+                  + "; more than "
+                  + heap.safeQuotaBytes()
+                  + " needs "
+                  + larger);
+    }
+    return "restart each node with " + String.join(" and ", needs);
   }
 
   /** Returns whether large values lie in files. */

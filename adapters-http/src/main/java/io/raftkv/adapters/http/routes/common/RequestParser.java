@@ -42,7 +42,12 @@ public final class RequestParser {
     }
     if (bytes.length > maxBytes || bytes.length > Key.MAX_BYTES) {
       throw RequestException.badRequest(
-          "key_too_large", "a key has at most " + maxBytes + " bytes, not " + bytes.length);
+          "key_too_large",
+          "a key has at most "
+              + maxBytes
+              + " bytes, not "
+              + bytes.length
+              + "; see performance.max_key_size");
     }
     return Key.wrap(bytes);
   }
