@@ -16,8 +16,8 @@ public final class Folders {
   private final byte[] delimiter;
 
   /** Creates the folders. With an empty delimiter, no key has a folder. */
-  public Folders(String prefix, String delimiter) {
-    this.prefixBytes = prefix.getBytes(StandardCharsets.UTF_8).length;
+  public Folders(byte[] prefix, String delimiter) {
+    this.prefixBytes = prefix.length;
     this.delimiter = delimiter.getBytes(StandardCharsets.UTF_8);
   }
 

@@ -171,9 +171,10 @@ public final class Dispatcher implements HttpHandler {
         entry.rule(),
         () -> {
           if (match.keyStart() > 0) {
-            call.key(
+            byte[] written =
                 PercentDecoding.decode(
-                    path, match.keyStart(), match.keyEnd(), false, "invalid_key"));
+                    path, match.keyStart(), match.keyEnd(), false, "invalid_key");
+            call.key(match.route().takesSlashes() ? call.query().key(written, "the key") : written);
           }
           if (entry.refusesUnknownParameters()) {
             call.query().refuseUnknown(entry.parameters(), call.name());

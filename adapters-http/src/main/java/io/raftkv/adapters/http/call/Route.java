@@ -1,5 +1,6 @@
 package io.raftkv.adapters.http.call;
 
+import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestException;
 import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
@@ -69,7 +70,11 @@ public final class Route {
   /** Adds a method whose query parameters are named in a set. */
   public Route on(
       HttpString method, Rule rule, String purpose, Action action, Set<String> parameters) {
-    entries.put(method, new Entry(rule, purpose, action, parameters));
+    Set<String> all = new TreeSet<>(parameters);
+    if (withSlashes || parameters.contains("prefix")) { // the address names keys
+      all.add(Query.KEY_ENCODING);
+    }
+    entries.put(method, new Entry(rule, purpose, action, Set.copyOf(all)));
     return this;
   }
 

@@ -48,7 +48,9 @@ public final class PercentDecoding {
     byte[] bytes = length == out.length ? out : Arrays.copyOf(out, length);
     if (!ascii && utf8(bytes) == null) {
       throw RequestException.badRequest(
-          code, "the text is not UTF-8; percent-encode its UTF-8 bytes");
+          code,
+          "the text is not UTF-8; percent-encode its UTF-8 bytes, or send a binary key with"
+              + " key_encoding=base64url");
     }
     return bytes;
   }

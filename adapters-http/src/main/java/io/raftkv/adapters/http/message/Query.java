@@ -2,6 +2,7 @@ package io.raftkv.adapters.http.message;
 
 import io.raftkv.application.syntax.DidYouMean;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The query parameters, strictly decoded. If one is repeated, its first value counts. */
 public final class Query {
+  /** The parameter that says how the keys in the path and in the query are written. */
+  public static final String KEY_ENCODING = "key_encoding";
+
   private static final Query EMPTY = new Query(Map.of());
 
   private final Map<String, String> values;
@@ -96,5 +100,32 @@ public final class Query {
       case "", "false", "0" -> false;
       default -> throw RequestException.badRequest("invalid_query", name + " is true or false");
     };
+  }
+
+  /** Returns the key or prefix in a parameter; no bytes if the parameter is missing. */
+  public byte[] key(String name) {
+    return key(text(name).getBytes(StandardCharsets.UTF_8), name);
+  }
+
+  /**
+   * Decodes a key as {@link #KEY_ENCODING} says. Base64 names the keys that are not UTF-8, and the
+   * keys {@code .} and {@code ..}, which browsers remove from a path.
+   *
+   * @throws RequestException 400
+   */
+  public byte[] key(byte[] written, String name) {
+    String encoding = get(KEY_ENCODING);
+    if (encoding == null) {
+      return written;
+    }
+    if (!encoding.equals("base64url")) {
+      throw RequestException.badRequest("invalid_query", "key_encoding is base64url, or left out");
+    }
+    try {
+      return Base64.getUrlDecoder().decode(written);
+    } catch (IllegalArgumentException _) {
+      throw RequestException.badRequest(
+          "invalid_key", name + " is not base64url, which has - and _ instead of + and /");
+    }
   }
 }

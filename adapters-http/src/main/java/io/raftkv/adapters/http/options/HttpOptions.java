@@ -56,4 +56,11 @@ public record HttpOptions(
   public String toString() {
     return "HttpOptions[host=" + host + ", port=" + port + ", version=" + version + "]";
   }
+
+  /**
+   * Returns the longest key that can be read or deleted. etcd's API writes longer ones than HTTP.
+   */
+  public int storedKeyBytesMax() {
+    return Math.max(maxKeyBytes, etcdRequestBytes);
+  }
 }

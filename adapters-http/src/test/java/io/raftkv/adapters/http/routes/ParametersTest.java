@@ -19,12 +19,12 @@ final class ParametersTest extends HttpTestCase {
   @CsvSource(
       delimiter = '|',
       value = {
-        "PUT    | /keys/a?tll=5s | , tll; did you mean ttl? PUT /keys/{key} has lease, ttl",
-        "PUT    | /keys/a?TTL=5s | , TTL; did you mean ttl? PUT /keys/{key} has lease, ttl",
-        "GET    | /keys/a?rev=1  | , rev; GET /keys/{key} has at, consistency, revision",
+        "PUT    | /keys/a?tll=5s | , tll; did you mean ttl? PUT /keys/{key} has key_encoding, lease, ttl",
+        "PUT    | /keys/a?TTL=5s | , TTL; did you mean ttl? PUT /keys/{key} has key_encoding, lease, ttl",
+        "GET    | /keys/a?rev=1  | , rev; GET /keys/{key} has at, consistency, key_encoding, revision",
         "GET    | /keys?prefx=a  | , prefx; did you mean prefix? GET /keys has at, consistency, count,",
         "GET    | /watch?startRevision=1 | , startRevision; did you mean start_revision? GET /watch",
-        "DELETE | /keys/a?if=1   | , if; DELETE /keys/{key} has no parameters",
+        "DELETE | /keys/a?if=1   | , if; DELETE /keys/{key} has key_encoding",
         "POST   | /batch?%C3%A9  | ; POST /batch has no parameters",
       })
   void unknownParameterIsRefusedWithTheNearestName(String method, String target, String message)

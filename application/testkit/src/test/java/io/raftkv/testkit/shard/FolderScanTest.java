@@ -52,7 +52,12 @@ final class FolderScanTest extends ShardsTestCase {
     return assertInstanceOf(
         PageReply.Page.class,
         new FolderScan(
-                store, new Folders("", "/"), all, false, isInOneShard, ForkJoinPool.commonPool())
+                store,
+                new Folders(new byte[0], "/"),
+                all,
+                false,
+                isInOneShard,
+                ForkJoinPool.commonPool())
             .run()
             .join());
   }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes of {@code /cluster/shards}, which show and change the shards. */
 public final class ShardRoutes {
-  private static final Set<String> FIELDS = Set.of("prefix", "from", "to");
+  private static final Set<String> FIELDS = Ranges.fieldsAnd();
 
   private final Shards shards;
 
@@ -203,7 +203,7 @@ public final class ShardRoutes {
   private void keepTogether(HttpCall call) {
     change(
         call,
-        Set.of("prefix", "from", "to", "quota_bytes", "own_shard"),
+        Ranges.fieldsAnd("quota_bytes", "own_shard"),
         body ->
             new Shards.KeepTogether(
                 Ranges.of(call, body),

@@ -26,8 +26,8 @@ record RoleRoutes(Roles roles) {
   private static final String PERMISSIONS = "permissions";
   private static final Set<String> ROLE_FIELDS = Set.of("name", PERMISSIONS);
   private static final Set<String> PERMISSION_FIELDS =
-      Set.of(ACCESS, "key", "prefix", "from", "to");
-  private static final Set<String> RANGE_FIELDS = Set.of("key", "prefix", "from", "to");
+      Ranges.fieldsAnd(ACCESS, "key", "key_base64");
+  private static final Set<String> RANGE_FIELDS = Ranges.fieldsAnd("key", "key_base64");
 
   /** The approximate size of a role or a permission as JSON, without the keys. */
   private static final int PART_BYTES = 128;

@@ -9,12 +9,17 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Writes keys with their values as JSON. */
 public final class EntryJson {
   /** The most bytes of JSON of an entry, without its key and value. */
   private static final long ENTRY_BYTES = 256;
+
+  /** The most bytes of JSON around a key in base64. */
+  private static final long BINARY_FIELD_BYTES = 32;
 
   private EntryJson() {}
 
@@ -33,14 +38,56 @@ public final class EntryJson {
    * wrong bytes, so the field {@code key_base64} has the real ones.
    */
   public static void writeKey(JsonGenerator json, Key key) throws IOException {
-    String name = key.utf8();
-    json.writeStringField("key", name);
-    if (hasReplacement(name)) {
-      byte[] bytes = key.toByteArray();
-      if (PercentDecoding.utf8(bytes) == null) {
-        json.writeBinaryField("key_base64", bytes);
+    writeKey(json, "key", key);
+  }
+
+  /**
+   * Writes a key in the same way into another field. The open end of a range is null, and gives an
+   * empty text.
+   */
+  public static void writeKey(JsonGenerator json, String field, @Nullable Key key)
+      throws IOException {
+    String name = key == null ? "" : key.utf8();
+    json.writeStringField(field, name);
+    if (key != null && isBinary(key, name)) {
+      json.writeBinaryField(field + "_base64", key.toByteArray());
+    }
+  }
+
+  /**
+   * Writes an array of keys. If some are not UTF-8, the object in the field with the ending {@code
+   * _base64} has their bytes by their indexes.
+   */
+  public static void writeKeys(JsonGenerator json, String field, List<Key> keys)
+      throws IOException {
+    List<Integer> binary = new ArrayList<>();
+    json.writeArrayFieldStart(field);
+    for (int i = 0; i < keys.size(); i++) {
+      String name = keys.get(i).utf8();
+      json.writeString(name);
+      if (isBinary(keys.get(i), name)) {
+        binary.add(i);
       }
     }
+    json.writeEndArray();
+    if (!binary.isEmpty()) {
+      json.writeObjectFieldStart(field + "_base64");
+      for (int i : binary) {
+        json.writeBinaryField(Integer.toString(i), keys.get(i).toByteArray());
+      }
+      json.writeEndObject();
+    }
+  }
+
+  private static boolean isBinary(Key key, String name) {
+    return hasReplacement(name) && PercentDecoding.utf8(key.toByteArray()) == null;
+  }
+
+  /** Returns the most bytes that a key takes, in both its forms. */
+  public static long printedBytes(Key key) {
+    String name = key.utf8();
+    return Json.printedBytes(name)
+        + (hasReplacement(name) ? BINARY_FIELD_BYTES + 2L * key.size() : 0);
   }
 
   /** Returns the most bytes that the entries take. */

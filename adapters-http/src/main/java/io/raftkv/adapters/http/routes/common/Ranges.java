@@ -7,10 +7,20 @@ import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /** Parses and writes ranges of keys as JSON. Parsing throws {@link RequestException} 400. */
 public final class Ranges {
   private Ranges() {}
+
+  /** Returns the fields that name a range, and the others. */
+  public static Set<String> fieldsAnd(String... others) {
+    Set<String> all = new HashSet<>(List.of(others));
+    all.addAll(List.of("prefix", "prefix_base64", "from", "from_base64", "to", "to_base64"));
+    return Set.copyOf(all);
+  }
 
   /** Refuses fields that only ordered transactions have. */
   public static void refuseUnordered(JsonNode object, String... fields) {
@@ -30,10 +40,10 @@ public final class Ranges {
 
   /** Returns the range that {@code key}, {@code prefix}, or {@code from} and {@code to} name. */
   public static KeyRange ofKeys(HttpCall call, JsonNode object) {
-    if (!RequestParser.hasKey(object)) {
+    if (!RequestParser.has(object, "key")) {
       return of(call, object, "key, ");
     }
-    if (object.has("prefix") || isInterval(object)) {
+    if (RequestParser.has(object, "prefix") || isInterval(object)) {
       throw choice("key, ");
     }
     return KeyRange.of(RequestParser.key(call, object));
@@ -45,10 +55,10 @@ public final class Ranges {
   }
 
   private static KeyRange of(HttpCall call, JsonNode object, String otherChoice) {
-    if (object.has("prefix") == isInterval(object)) {
+    if (RequestParser.has(object, "prefix") == isInterval(object)) {
       throw choice(otherChoice);
     }
-    if (object.has("prefix")) {
+    if (RequestParser.has(object, "prefix")) {
       return KeyRange.prefix(bound(call, object, "prefix"));
     }
     KeyRange range = KeyRange.ALL;
@@ -67,7 +77,7 @@ public final class Ranges {
   }
 
   private static boolean isInterval(JsonNode object) {
-    return object.has("from") || object.has("to");
+    return RequestParser.has(object, "from") || RequestParser.has(object, "to");
   }
 
   private static RequestException choice(String otherChoice) {
@@ -81,19 +91,23 @@ public final class Ranges {
     Key from = range.from();
     Key to = range.to();
     if (sole != null) {
-      json.writeStringField("key", sole.utf8());
+      EntryJson.writeKey(json, sole);
     } else if (range.equals(KeyRange.prefix(from == null ? new byte[0] : from.toByteArray()))) {
-      json.writeStringField("prefix", from == null ? "" : from.utf8());
+      EntryJson.writeKey(json, "prefix", from);
     } else {
-      json.writeStringField("from", from == null ? "" : from.utf8());
-      json.writeStringField("to", to == null ? "" : to.utf8());
+      EntryJson.writeKey(json, "from", from);
+      EntryJson.writeKey(json, "to", to);
     }
   }
 
   /** Returns the bytes of a text with which keys are compared; none if it is missing. */
   private static byte[] bound(HttpCall call, JsonNode object, String name) {
     String text = RequestParser.text(object, name);
-    byte[] bytes = RequestParser.bytes(text == null ? "" : text, name);
+    String encoded = name + "_base64";
+    byte[] bytes =
+        object.has(encoded)
+            ? RequestParser.eitherBytes(object, name, encoded)
+            : RequestParser.bytes(text == null ? "" : text, name);
     int most = call.options().maxKeyBytes();
     if (bytes.length > most) {
       throw RequestException.badRequest(

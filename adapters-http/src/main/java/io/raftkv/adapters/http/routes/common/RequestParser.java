@@ -36,6 +36,16 @@ public final class RequestParser {
     return key(call.rawKey(), call.options().maxKeyBytes());
   }
 
+  /** Returns the key in the path of a request that creates no key. */
+  public static Key storedKey(HttpCall call) {
+    return key(call.rawKey(), call.options().storedKeyBytesMax());
+  }
+
+  /** Returns the key of an operation that creates no key. */
+  public static Key storedKey(HttpCall call, JsonNode element) {
+    return key(element, call.options().storedKeyBytesMax());
+  }
+
   public static Key key(byte[] bytes, int maxBytes) {
     if (bytes.length == 0) {
       throw RequestException.badRequest("invalid_key", "a key has at least one byte");
@@ -54,16 +64,20 @@ public final class RequestParser {
 
   /** Returns the key that the element names. */
   public static Key key(HttpCall call, JsonNode element) {
-    if (!hasKey(element)) {
+    return key(element, call.options().maxKeyBytes());
+  }
+
+  private static Key key(JsonNode element, int maxBytes) {
+    if (!has(element, "key")) {
       throw RequestException.badRequest("invalid_request", "key is missing");
     }
     byte[] name = eitherBytes(element, "key", "key_base64");
-    return key(name, call.options().maxKeyBytes());
+    return key(name, maxBytes);
   }
 
-  /** Returns whether the element names a key, as text or in base64. */
-  static boolean hasKey(JsonNode element) {
-    return element.has("key") || element.has("key_base64");
+  /** Returns whether the element has the field, as text or in base64. */
+  static boolean has(JsonNode element, String name) {
+    return element.has(name) || element.has(name + "_base64");
   }
 
   /** Returns the id by which a retry of the request is recognised, or null if it has none. */

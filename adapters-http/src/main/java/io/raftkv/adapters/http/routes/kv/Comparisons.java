@@ -28,12 +28,9 @@ final class Comparisons {
           "value",
           "value_base64");
   private static final Set<String> ORDERED_FIELDS =
-      Set.of(
+      Ranges.fieldsAnd(
           "key",
           "key_base64",
-          "prefix",
-          "from",
-          "to",
           "relation",
           "version",
           "create_revision",
@@ -49,7 +46,9 @@ final class Comparisons {
     Ranges.refuseUnordered(comparison, "prefix", "from", "to", "lease");
     RequestParser.refuseUnknown(comparison, FIELDS);
     return new Comparison(
-        RequestParser.key(call, comparison), relation(comparison), operand(comparison, FIELDS));
+        RequestParser.storedKey(call, comparison),
+        relation(comparison),
+        operand(comparison, FIELDS));
   }
 
   /** Parses a condition of an ordered transaction, which can compare all keys of a range. */

@@ -36,7 +36,7 @@ public record KeyDetailRoutes(Deadlines deadlines) {
       Set.of("expected_version", "new_value", "new_value_base64", "ttl", "lease");
 
   public void ttl(HttpCall call) {
-    Key key = RequestParser.key(call);
+    Key key = RequestParser.storedKey(call);
     call.await(
         KeyRoutes.read(call, key),
         reply -> {
@@ -62,7 +62,7 @@ public record KeyDetailRoutes(Deadlines deadlines) {
     call.json(
         200,
         json -> {
-          json.writeStringField("key", key.utf8());
+          EntryJson.writeKey(json, key);
           json.writeStringField("ttl", GoDuration.format(left));
           json.writeNumberField("ttl_seconds", left.toSeconds());
           EntryJson.writeLease(json, found);
@@ -74,7 +74,7 @@ public record KeyDetailRoutes(Deadlines deadlines) {
     call.json(
         200,
         json -> {
-          json.writeStringField("key", key.utf8());
+          EntryJson.writeKey(json, key);
           json.writeNullField("ttl");
           json.writeStringField("message", message);
           if (found != null) {
@@ -106,7 +106,7 @@ public record KeyDetailRoutes(Deadlines deadlines) {
   private static void setTtl(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
     RequestId id = RequestParser.id(call);
-    Key key = RequestParser.key(call);
+    Key key = RequestParser.storedKey(call);
     if (call.query().get("ttl") == null) {
       throw RequestParser.invalidTtl().adding(call.route().endingHint());
     }
@@ -127,7 +127,7 @@ public record KeyDetailRoutes(Deadlines deadlines) {
           call.json(
               200,
               json -> {
-                json.writeStringField("key", key.utf8());
+                EntryJson.writeKey(json, key);
                 json.writeStringField("ttl", GoDuration.format(ttl));
                 json.writeStringField("message", "TTL updated successfully");
               });
@@ -137,7 +137,7 @@ public record KeyDetailRoutes(Deadlines deadlines) {
   }
 
   public void version(HttpCall call) {
-    Key key = RequestParser.key(call);
+    Key key = RequestParser.storedKey(call);
     call.await(
         call.reservation()
             .read(
@@ -160,13 +160,12 @@ public record KeyDetailRoutes(Deadlines deadlines) {
   private static void version(HttpCall call, Key key, VersionedValue found) {
     byte[] bytes = found.value().toByteArray();
     String text = PercentDecoding.utf8(bytes);
-    String name = key.utf8();
     long value = text != null ? Json.printedBytes(text) : 4L * ((bytes.length + 2) / 3);
     LongResponses.json(
         call,
-        FRAME_BYTES + Json.printedBytes(name) + value,
+        FRAME_BYTES + EntryJson.printedBytes(key) + value,
         json -> {
-          json.writeStringField("key", name);
+          EntryJson.writeKey(json, key);
           if (text != null) {
             json.writeStringField("value", text);
           } else {

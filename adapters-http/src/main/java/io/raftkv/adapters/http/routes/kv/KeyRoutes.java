@@ -83,7 +83,7 @@ public final class KeyRoutes {
 
   public void delete(HttpCall call) {
     RequestId id = RequestParser.id(call);
-    Key key = RequestParser.key(call);
+    Key key = RequestParser.storedKey(call);
     Precondition precondition = Preconditions.ofDelete(call.requestHeaders());
     call.await(
         call.store().delete(key, precondition, id),
@@ -98,7 +98,7 @@ public final class KeyRoutes {
   }
 
   public void get(HttpCall call) {
-    Key key = RequestParser.key(call);
+    Key key = RequestParser.storedKey(call);
     Preconditions.OfGet conditions = Preconditions.ofGet(call.requestHeaders());
     call.await(
         call.reservation().read(() -> read(call, key), ResponseSizes::of, ResponseValues::of),

@@ -69,8 +69,9 @@ public final class ListRoute {
     boolean reverse = query.flag("reverse");
     boolean values = query.flag("values");
     int limit = limit(query, "limit");
-    boolean byFolder = bound(query, "delimiter", call.options().maxKeyBytes()).length > 0;
-    KeyRange range = range(query, call.options().maxKeyBytes());
+    byte[] delimiter = query.text("delimiter").getBytes(StandardCharsets.UTF_8);
+    boolean byFolder = limited(delimiter, "delimiter", call.options().maxKeyBytes()).length > 0;
+    KeyRange range = range(query, call.options().storedKeyBytesMax());
     Key last = cursor(query, reverse);
     PageQuery page =
         new PageQuery(
@@ -113,7 +114,7 @@ public final class ListRoute {
   }
 
   private static Folders folders(Query query) {
-    return new Folders(query.text("prefix"), query.text("delimiter"));
+    return new Folders(query.key("prefix"), query.text("delimiter"));
   }
 
   private static CompletableFuture<PageReply> scanFolders(
@@ -179,7 +180,10 @@ public final class ListRoute {
    * Returns the bytes of a text with which keys are compared, or an empty array if it is missing.
    */
   public static byte[] bound(Query query, String name, int maxKeyBytes) {
-    byte[] bytes = query.text(name).getBytes(StandardCharsets.UTF_8);
+    return limited(query.key(name), name, maxKeyBytes);
+  }
+
+  private static byte[] limited(byte[] bytes, String name, int maxKeyBytes) {
     if (bytes.length > maxKeyBytes) {
       throw RequestException.badRequest(
           "key_too_large", name + " is longer than any key: " + maxKeyBytes + " bytes at most");
@@ -190,13 +194,12 @@ public final class ListRoute {
   /**
    * The part of a page that fits into one response.
    *
-   * @param names the keys and folders to send, as text
+   * @param count the number of keys and folders to send
    * @param bytes the approximate length of the JSON, never too small
    */
-  private record Cut(
-      PageReply.Page page, List<String> names, boolean values, boolean hasMore, long bytes) {
+  private record Cut(PageReply.Page page, int count, boolean values, boolean hasMore, long bytes) {
     List<KeyEntry> entries() {
-      return page.entries().subList(0, names.size());
+      return page.entries().subList(0, count);
     }
   }
 
@@ -206,26 +209,25 @@ public final class ListRoute {
     bytes += Json.printedBytes(call.query().text("end"));
     bytes += Json.printedBytes(call.query().text("delimiter"));
     long cursor = 0;
-    List<String> names = new ArrayList<>();
+    int count = 0;
     for (KeyEntry entry : page.entries()) {
-      String name = entry.key().utf8();
-      long more = printedBytes(name, values ? entry.versioned().value().size() : -1);
+      long more = printedBytes(entry.key(), values ? entry.versioned().value().size() : -1);
       long cursorBehind = 2L * entry.key().size();
-      if (!names.isEmpty() && bytes + more + cursorBehind > PAGE_BYTES_MAX) {
+      if (count > 0 && bytes + more + cursorBehind > PAGE_BYTES_MAX) {
         break;
       }
-      names.add(name);
+      count++;
       bytes += more;
       cursor = cursorBehind;
     }
-    boolean hasMore = page.hasMore() || names.size() < page.entries().size();
-    return new Cut(page, names, values, hasMore, bytes + (hasMore ? cursor : 0));
+    boolean hasMore = page.hasMore() || count < page.entries().size();
+    return new Cut(page, count, values, hasMore, bytes + (hasMore ? cursor : 0));
   }
 
   /** Returns the most bytes of JSON for one key. A negative {@code valueBytes} means no value. */
-  private static long printedBytes(String name, int valueBytes) {
-    long key = 1 + Json.printedBytes(name);
-    return valueBytes < 0 ? key : key + EntryJson.printedBytes(name, valueBytes);
+  private static long printedBytes(Key name, int valueBytes) {
+    long key = 1 + EntryJson.printedBytes(name);
+    return valueBytes < 0 ? key : key + EntryJson.printedBytes(name.utf8(), valueBytes);
   }
 
   private void respond(HttpCall call, PageQuery query, Cut cut) {
@@ -243,7 +245,7 @@ public final class ListRoute {
           }
           echo(json, call.query(), query.reverse());
           if (cut.hasMore()) {
-            Key last = cut.page().entries().get(cut.names().size() - 1).key();
+            Key last = cut.page().entries().get(cut.count() - 1).key();
             json.writeStringField("next_cursor", ListCursor.after(last, query.reverse()));
           }
           if (cut.values()) {
@@ -261,21 +263,17 @@ public final class ListRoute {
       throws IOException {
     Folders folders = folders(query);
     List<KeyEntry> keys = new ArrayList<>();
-    List<String> folderNames = new ArrayList<>();
-    json.writeArrayFieldStart("keys");
-    for (int i = 0; i < cut.names().size(); i++) {
-      KeyEntry entry = cut.page().entries().get(i);
+    List<Key> folderNames = new ArrayList<>();
+    for (KeyEntry entry : cut.entries()) {
       if (folders.of(entry.key()) == null) {
         keys.add(entry);
-        json.writeString(cut.names().get(i));
       } else {
-        folderNames.add(cut.names().get(i));
+        folderNames.add(entry.key());
       }
     }
-    json.writeEndArray();
+    EntryJson.writeKeys(json, "keys", keys.stream().map(KeyEntry::key).toList());
     if (!query.text("delimiter").isEmpty()) {
-      json.writeFieldName("folders");
-      json.writeArray(folderNames.toArray(String[]::new), 0, folderNames.size());
+      EntryJson.writeKeys(json, "folders", folderNames);
     }
     return keys;
   }

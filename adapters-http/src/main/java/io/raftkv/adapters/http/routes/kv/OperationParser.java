@@ -81,7 +81,7 @@ final class OperationParser {
       case "delete" -> new Operation.Write(delete(call, operation));
       case "get" -> {
         RequestParser.refuseUnknown(operation, KEY_FIELDS);
-        yield new Operation.Read(RequestParser.key(call, operation));
+        yield new Operation.Read(RequestParser.storedKey(call, operation));
       }
       case "range", "delete_range", "txn" -> throw Ranges.unordered("op " + name);
       default -> throw RequestException.badRequest("invalid_request", "op is put, delete or get");
@@ -108,6 +108,6 @@ final class OperationParser {
 
   private static Command.Delete delete(HttpCall call, JsonNode operation) {
     RequestParser.refuseUnknown(operation, KEY_FIELDS);
-    return new Command.Delete(RequestParser.key(call, operation), Precondition.NONE);
+    return new Command.Delete(RequestParser.storedKey(call, operation), Precondition.NONE);
   }
 }

@@ -32,8 +32,8 @@ final class OrderedOperations {
           "lease",
           "keep_lease");
   private static final Set<String> RANGE_FIELDS =
-      Set.of("op", "prefix", "from", "to", "limit", "reverse", "count");
-  private static final Set<String> DELETE_FIELDS = Set.of("op", "prefix", "from", "to", "all");
+      Ranges.fieldsAnd("op", "limit", "reverse", "count");
+  private static final Set<String> DELETE_FIELDS = Ranges.fieldsAnd("op", "all");
 
   private final Deadlines deadlines;
   private final OperationParser operations;
@@ -70,7 +70,7 @@ final class OrderedOperations {
 
   private static KeyRange soleKey(HttpCall call, JsonNode operation) {
     RequestParser.refuseUnknown(operation, OperationParser.KEY_FIELDS);
-    return KeyRange.of(RequestParser.key(call, operation));
+    return KeyRange.of(RequestParser.storedKey(call, operation));
   }
 
   private Write put(HttpCall call, JsonNode operation) {

@@ -3,7 +3,6 @@ package io.raftkv.adapters.http.routes.kv;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
-import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.routes.common.EntryJson;
 import io.raftkv.application.api.Deadlines;
@@ -78,7 +77,7 @@ final class OrderedTxnJson {
     long bytes = TxnRoute.RESULT_BYTES;
     for (int i = 0; i < operations.size(); i++) {
       Key key = soleKey(operations.get(i));
-      bytes += TxnRoute.RESULT_BYTES + (key == null ? 0 : Json.printedBytes(key.utf8()));
+      bytes += TxnRoute.RESULT_BYTES + (key == null ? 0 : EntryJson.printedBytes(key));
       if (chosen.results().get(i) instanceof Result.Read read) {
         bytes += EntryJson.printedBytes(read.entries());
       } else if (chosen.results().get(i) instanceof Result.Nested(Chosen inner)

@@ -43,7 +43,7 @@ public final class PrefixDeletionRoute {
     boolean previous = call.query().flag("previous");
     RangeDeletion deletion =
         new RangeDeletion(
-            List.of(range(call.query(), call.options().maxKeyBytes())),
+            List.of(range(call.query(), call.options().storedKeyBytesMax())),
             0,
             previous ? PREVIOUS_BYTES_MAX : 0);
     call.await(

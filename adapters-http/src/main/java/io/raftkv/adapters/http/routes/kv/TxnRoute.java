@@ -106,7 +106,7 @@ public final class TxnRoute {
     List<Operation> chosen = transaction.chosen(done.succeeded());
     long bytes = RESULT_BYTES;
     for (int i = 0; i < chosen.size(); i++) {
-      bytes += RESULT_BYTES + Json.printedBytes(chosen.get(i).key().utf8());
+      bytes += RESULT_BYTES + EntryJson.printedBytes(chosen.get(i).key());
       if (done.results().get(i) instanceof Result.Read(VersionedValue found) && found != null) {
         bytes += 4L * ((found.value().size() + 2) / 3);
       }

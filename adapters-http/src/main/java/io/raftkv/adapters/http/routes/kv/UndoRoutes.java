@@ -104,7 +104,7 @@ public final class UndoRoutes {
   }
 
   private static void history(HttpCall call) {
-    Key key = RequestParser.key(call);
+    Key key = RequestParser.storedKey(call);
     long before = RequestParser.revision(call.query(), "before");
     int limit = Math.min(EVENTS_MAX, ListRoute.limit(call.query(), "limit"));
     ReadConsistency consistency = RequestParser.consistency(call.query());
@@ -153,7 +153,8 @@ public final class UndoRoutes {
     long revision = RequestParser.revision(query);
     boolean values = query.flag("values");
     boolean keepCreated = query.flag("keep_created");
-    KeyRange all = KeyRange.prefix(ListRoute.bound(query, "prefix", call.options().maxKeyBytes()));
+    KeyRange all =
+        KeyRange.prefix(ListRoute.bound(query, "prefix", call.options().storedKeyBytesMax()));
     if (since == 0 && revision == 0) {
       throw RequestException.badRequest("invalid_time", "give one of since and revision");
     }

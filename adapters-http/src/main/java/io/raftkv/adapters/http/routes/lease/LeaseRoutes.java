@@ -4,11 +4,11 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
-import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.routes.auth.AuthResponses;
+import io.raftkv.adapters.http.routes.common.EntryJson;
 import io.raftkv.adapters.http.routes.common.LeaseId;
 import io.raftkv.adapters.http.routes.common.RequestParser;
 import io.raftkv.adapters.http.routes.kv.KeyDetailRoutes;
@@ -110,15 +110,14 @@ public final class LeaseRoutes {
   }
 
   private static void show(HttpCall call, Leases.LeaseDetails shown) {
-    List<String> names = new ArrayList<>();
+    List<Key> names = new ArrayList<>();
     long bytes = LEASE_BYTES;
     for (Key key : shown.keys()) {
-      String name = key.utf8();
-      bytes += 1 + Json.printedBytes(name);
+      bytes += 1 + EntryJson.printedBytes(key);
       if (bytes > ListRoute.PAGE_BYTES_MAX) {
         break;
       }
-      names.add(name);
+      names.add(key);
     }
     boolean hasMore = shown.hasMoreKeys() || names.size() < shown.keys().size();
     LongResponses.json(
@@ -126,7 +125,7 @@ public final class LeaseRoutes {
         bytes,
         json -> {
           write(json, shown.lease());
-          Json.writeStrings(json, "keys", names);
+          EntryJson.writeKeys(json, "keys", names);
           json.writeBooleanField("has_more", hasMore);
         });
   }

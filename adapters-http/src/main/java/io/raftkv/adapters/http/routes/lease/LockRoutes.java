@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.call.DisconnectWatcher;
 import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
-import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.routes.auth.AuthResponses;
+import io.raftkv.adapters.http.routes.common.EntryJson;
 import io.raftkv.adapters.http.routes.common.LeaseId;
 import io.raftkv.adapters.http.routes.common.RequestParser;
 import io.raftkv.adapters.http.routes.kv.KeyDetailRoutes;
@@ -227,19 +227,17 @@ public final class LockRoutes {
   }
 
   private static long printedBytes(Key name, Locks.Queue queue) {
-    long bytes = CONTENDER_BYTES + Json.printedBytes(name.utf8());
+    long bytes = CONTENDER_BYTES + EntryJson.printedBytes(name);
     for (Contender contender : shown(queue)) {
       bytes +=
-          CONTENDER_BYTES
-              + Json.printedBytes(contender.key().utf8())
-              + 2L * contender.value().size();
+          CONTENDER_BYTES + EntryJson.printedBytes(contender.key()) + 2L * contender.value().size();
     }
     return bytes;
   }
 
   private static void write(JsonGenerator json, Key name, Locks.Queue queue) throws IOException {
     List<Contender> shown = shown(queue);
-    json.writeStringField("name", name.utf8());
+    EntryJson.writeKey(json, "name", name);
     if (!shown.isEmpty()) {
       json.writeObjectFieldStart("holder");
       write(json, shown.getFirst());
@@ -258,7 +256,7 @@ public final class LockRoutes {
 
   private static void write(JsonGenerator json, Key name, Locks.Acquired acquired)
       throws IOException {
-    json.writeStringField("name", name.utf8());
+    EntryJson.writeKey(json, "name", name);
     write(json, acquired.contender());
     Leases.Held lease = acquired.lease();
     if (lease != null) {
@@ -268,7 +266,7 @@ public final class LockRoutes {
 
   private static void write(JsonGenerator json, Contender contender) throws IOException {
     json.writeStringField("lease", LeaseId.format(contender.lease()));
-    json.writeStringField("key", contender.key().utf8());
+    EntryJson.writeKey(json, contender.key());
     json.writeNumberField("token", contender.token());
     json.writeNumberField("revision", contender.revision());
     json.writeBinaryField("value_base64", contender.value().toByteArray());

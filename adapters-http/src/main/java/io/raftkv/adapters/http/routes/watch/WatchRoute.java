@@ -14,7 +14,6 @@ import io.raftkv.application.syntax.WatchOperations;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.undertow.util.HttpString;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -55,7 +54,7 @@ public final class WatchRoute {
 
   private static WatchQuery query(HttpCall call) {
     Query query = call.query();
-    KeyRange range = range(query, call.options().maxKeyBytes());
+    KeyRange range = range(query, call.options().storedKeyBytesMax());
     Set<KeyChange.Kind> kinds = kinds(query.text("operations"));
     boolean initial = query.flag("send_initial_value");
     String header = call.requestHeaders().getFirst(LAST_EVENT_ID);
@@ -76,14 +75,13 @@ public final class WatchRoute {
 
   private static KeyRange range(Query query, int maxKeyBytes) {
     byte[] prefix = ListRoute.bound(query, "prefix", maxKeyBytes);
-    String key = query.get("key");
-    if (key == null) {
+    if (query.get("key") == null) {
       return KeyRange.prefix(prefix);
     }
     if (prefix.length > 0) {
       throw RequestException.badRequest("invalid_request", "give one of key and prefix");
     }
-    return KeyRange.of(RequestParser.key(key.getBytes(StandardCharsets.UTF_8), maxKeyBytes));
+    return KeyRange.of(RequestParser.key(query.key("key"), maxKeyBytes));
   }
 
   private static Duration progressInterval(Query query) {

@@ -1,0 +1,129 @@
+package io.raftkv.adapters.http.routes;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.adapters.http.HttpTestCase;
+import io.raftkv.adapters.http.RawHttp;
+import io.raftkv.adapters.http.ServedStore;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/** Takes unusual keys through the routes. Each character of a key here is one byte. */
+final class EveryKeyTest extends HttpTestCase {
+  static final List<String> TEXTS =
+      List.of(
+          ".",
+          "..",
+          "/",
+          "/a//b/",
+          "a/../b",
+          "%2F?#+&=; ",
+          "a\r\nb\0",
+          "<b>\"",
+          "ttl",
+          "a/ttl",
+          "a/cas",
+          "a/version",
+          "\1".repeat(4_096));
+  static final List<String> BINARY =
+      List.of("\377", "a/\303/b", "\355\240\200", "\376".repeat(4_096));
+  private static final String ENCODED = "key_encoding=base64url";
+
+  private static String base64(String key) {
+    return Base64.getEncoder().encodeToString(key.getBytes(ISO_8859_1));
+  }
+
+  private static void assertNames(String key, JsonNode text, JsonNode encoded) {
+    assertEquals(base64(key), encoded.asText(base64(text.asText())));
+  }
+
+  private static void assertNames(String key, JsonNode object) {
+    assertNames(key, object.path("key"), object.path("key_base64"));
+  }
+
+  private static void assertLists(String key, JsonNode page) {
+    assertNames(key, page.at("/keys/0"), page.at("/keys_base64/0"));
+  }
+
+  private RawHttp.Response send(String path, String body) throws IOException {
+    return post(path, body.replace('\'', '"'));
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @FieldSource("TEXTS")
+  void textIsPercentEncoded(String key) throws IOException {
+    useAllRoutes(key, URLEncoder.encode(key, ISO_8859_1).replace("+", "%20"), "");
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @FieldSource({"TEXTS", "BINARY"})
+  void base64NamesEveryKey(String key) throws IOException {
+    useAllRoutes(key, Base64.getUrlEncoder().encodeToString(key.getBytes(ISO_8859_1)), ENCODED);
+  }
+
+  private void useAllRoutes(String key, String name, String encoding) throws IOException {
+    String path = "/keys/" + name;
+    String prefix = "?prefix=" + name + "&" + encoding;
+    put("/keys/other", "");
+    send("/leases", "{'ttl':'1h','id':'ab'}");
+    assertEquals(201, put(path + "?lease=ab&" + encoding, "one").status());
+    assertLists(key, json(get("/leases/ab")));
+    assertEquals(
+        200, send(path + "/cas?" + encoding, "{'expected_version':1,'new_value':'two'}").status());
+    assertEquals("two", get(path + "?" + encoding).text());
+    assertNames(key, json(put(path + "/ttl?ttl=1h&" + encoding, "")));
+    assertNames(key, json(get(path + "/ttl?" + encoding)));
+    assertNames(key, json(get(path + "/version?" + encoding)));
+    assertEquals(3, json(get("/history/" + name + "?" + encoding)).path("events").size());
+    assertLists(key, json(get("/keys" + prefix + "&delimiter=/&start=" + name + "&end=" + name)));
+    assertNames(key, json(get("/diff" + prefix + "&revision=1")).at("/changes/0"));
+    String range = "{'ordered':true,'then':[{'op':'range','prefix_base64':'" + base64(key) + "'}]}";
+    assertNames(key, json(send("/txn", range)).at("/results/0/entries/0"));
+    assertEquals(204, delete(path + "?" + encoding).status());
+    assertEquals(201, put(path + "?" + encoding, "three", "If-None-Match: *").status());
+    assertEquals(1, json(delete("/keys" + prefix)).path("deleted").asInt());
+    assertEquals("[\"other\"]", json(get("/keys")).path("keys").toString());
+  }
+
+  @Test
+  void foldersAndLocksMayHaveBinaryNames() throws IOException {
+    JsonNode holder = json(send("/locks/_w?" + ENCODED, "{'ttl':'1h'}"));
+    assertEquals("/w==", holder.path("name_base64").asText());
+    assertTrue(holder.has("key_base64"));
+    assertEquals(
+        "/w==", json(get("/locks?prefix=_w&" + ENCODED)).at("/locks/0/name_base64").asText());
+    assertEquals(base64("\377/"), json(get("/keys?delimiter=/")).at("/folders_base64/0").asText());
+  }
+
+  @Test
+  void aLongKeyOfEtcdIsReadAndDeletedButNotCreated() throws IOException {
+    stopServer();
+    server = new ServedStore(new ServedStore.Setup().with(setup -> setup.etcdBytesMax = 3 << 19));
+    http = server.connect();
+    String key = "k".repeat(10_000);
+    assertError(400, "key_too_large", put("/keys/" + key, "v"));
+    assertEquals(204, send("/import", "{'op':'put','key':'" + key + "','value':'v'}").status());
+    assertEquals("v", get("/keys/" + key).text());
+    assertEquals(200, get("/history/" + key).status());
+    assertLists(key, json(get("/keys?start=" + key)));
+    assertNames(
+        key, json(send("/txn", "{'then':[{'op':'get','key':'" + key + "'}]}")).at("/results/0"));
+    assertEquals(204, delete("/keys/" + key).status());
+    assertEquals(404, get("/keys/" + key).status());
+  }
+
+  @Test
+  void aWrongEncodingIsRefused() throws IOException {
+    assertError(400, "invalid_query", put("/keys/YQ?key_encoding=hex", ""));
+    assertError(400, "invalid_key", put("/keys/a+b?" + ENCODED, ""));
+    assertError(400, "invalid_key", delete("/keys?prefix=a&" + ENCODED));
+  }
+}
