@@ -15,6 +15,7 @@ import io.raftkv.adapters.http.routes.admin.StandbyRoutes;
 import io.raftkv.adapters.http.routes.admin.StoredBackupRoutes;
 import io.raftkv.adapters.http.routes.auth.AuthRoutes;
 import io.raftkv.adapters.http.routes.kv.BatchRoute;
+import io.raftkv.adapters.http.routes.kv.CopyRoutes;
 import io.raftkv.adapters.http.routes.kv.ImportRoutes;
 import io.raftkv.adapters.http.routes.kv.KeyDetailRoutes;
 import io.raftkv.adapters.http.routes.kv.KeyRoutes;
@@ -47,6 +48,7 @@ public final class AllRoutes {
     addStore(routes, useCases.deadlines());
     new ImportRoutes(useCases).addTo(routes);
     UndoRoutes.addTo(routes, useCases.standbyFeed().changes()::storeId);
+    CopyRoutes.addTo(routes);
     addLeases(routes);
     addLocks(routes);
     addNode(routes, options, useCases, new NodeRoutes(useCases, metrics));

@@ -50,6 +50,8 @@ final class RulesTest extends LockedTestCase {
       READ   GET /diff
       READ   GET /revert
       WRITE  POST /revert
+      WRITE  POST /copy
+      WRITE  POST /rename
       READ   GET /leases
       WRITE  POST /leases
       READ   GET /leases/{id}

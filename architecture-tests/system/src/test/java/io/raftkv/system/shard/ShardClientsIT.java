@@ -85,6 +85,23 @@ final class ShardClientsIT {
       }
       checkResumed(cluster.without(stranger, host).getFirst(), halfWay);
     }
+    checkRenameOverShards(stranger.client());
+  }
+
+  private static void checkRenameOverShards(NodeClient client) throws IOException {
+    String value = "x".repeat(1 << 20);
+    String rename = "{\"key\":\"%s\",\"to\":\"%s\"}";
+    assertEquals(201, client.post("/leases", "{\"ttl\":\"1h\",\"id\":\"ab\"}").status());
+    assertEquals(201, client.put("b?lease=ab&ttl=1h", value).status());
+    assertEquals("key_exists", client.post("/rename", rename.formatted("b", "m/z")).code());
+    assertEquals("key_exists", client.post("/rename", rename.formatted("m/z", "b")).code());
+    assertEquals("", client.post("/rename", rename.formatted("b", "m/b")).body());
+    assertEquals("", client.post("/rename", rename.formatted("m/b", "m/y")).body());
+    assertEquals(404, client.read("b").status());
+    assertEquals(404, client.read("m/b").status());
+    assertEquals(value, client.read("m/y").body());
+    String life = client.get("/keys/m/y/ttl").body();
+    assertTrue(life.matches("(?s).*\"ttl\":\"5.m.*\"lease\":\"0+ab\".*"), life);
   }
 
   private static EventLines open(ClusterNode node, String lastEventId) {

@@ -104,7 +104,7 @@ public final class ImportRoutes {
                             KeyRoutes.applied(call, reply, outcome -> respond(call, outcome)))));
   }
 
-  private static void respond(HttpCall call, Outcome outcome) {
+  static void respond(HttpCall call, Outcome outcome) {
     if (!(outcome instanceof Outcome.BatchApplied applied)) {
       throw KeyRoutes.unexpected(outcome);
     }
@@ -128,14 +128,18 @@ public final class ImportRoutes {
     }
     RequestParser.refuseUnknown(body, OperationParser.PUT_FIELDS);
     Command.Put put = operations.put(key, body);
-    int most = valueBytesMax(call, key);
+    refuseTooLarge(call, put);
+    return put;
+  }
+
+  static void refuseTooLarge(HttpCall call, Command.Put put) {
+    int most = valueBytesMax(call, put.key());
     if (put.value().size() > most) {
       throw new RequestException(
           413,
           "request_too_large",
           "the value is longer than " + most + " bytes; see performance.max_request_size");
     }
-    return put;
   }
 
   private void limits(HttpCall call) {

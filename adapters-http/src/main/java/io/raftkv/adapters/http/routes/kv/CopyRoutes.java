@@ -1,0 +1,110 @@
+package io.raftkv.adapters.http.routes.kv;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.adapters.http.call.HttpCall;
+import io.raftkv.adapters.http.call.LongResponses;
+import io.raftkv.adapters.http.call.Route;
+import io.raftkv.adapters.http.call.Routes;
+import io.raftkv.adapters.http.call.Rule;
+import io.raftkv.adapters.http.message.Json;
+import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.adapters.http.routes.common.Preconditions;
+import io.raftkv.adapters.http.routes.common.RequestParser;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.budget.ResponseSizes;
+import io.raftkv.application.budget.ResponseValues;
+import io.raftkv.application.problem.Problems;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.undertow.util.Methods;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * {@code POST /copy} and {@code POST /rename}. A client's own transaction could neither hold the
+ * largest values nor keep the exact deadline. Neither route overwrites a key, so a retry does no
+ * harm.
+ */
+public final class CopyRoutes {
+  private static final Set<String> FIELDS =
+      Set.of("key", "key_base64", "to", "to_base64", "mod_revision");
+
+  private CopyRoutes() {}
+
+  public static void addTo(Routes routes) {
+    routes.add(
+        Route.at("/copy")
+            .on(Methods.POST, Rule.WRITE_KEYS, "copy a key", call -> post(call, false)));
+    routes.add(
+        Route.at("/rename")
+            .on(
+                Methods.POST,
+                Rule.WRITE_KEYS,
+                "rename a key atomically",
+                call -> post(call, true)));
+  }
+
+  private static void post(HttpCall call, boolean renames) {
+    Preconditions.refuse(call.requestHeaders());
+    call.body(bytes -> call.onWorker(() -> read(call, bytes, renames)));
+  }
+
+  private static void read(HttpCall call, byte[] bytes, boolean renames) {
+    RequestParser.refuseEncoded(call);
+    JsonNode body = Json.parseObject(bytes);
+    RequestParser.refuseUnknown(body, FIELDS);
+    Key from = RequestParser.storedKey(call, body);
+    Key to =
+        RequestParser.key(
+            RequestParser.eitherBytes(body, "to", "to_base64"), call.options().maxKeyBytes());
+    long expected = body.has("mod_revision") ? RequestParser.number(body, "mod_revision") : -1;
+    if (from.equals(to)) {
+      throw RequestException.badRequest("duplicate_key", "the new name is the same as the old one");
+    }
+    call.awaitOnWorker(
+        call.reservation()
+            .read(() -> KeyRoutes.read(call, from), ResponseSizes::of, ResponseValues::of),
+        granted -> {
+          VersionedValue found = KeyRoutes.found(call, LongResponses.granted(granted));
+          if (found == null) {
+            return;
+          }
+          if (expected >= 0 && expected != found.modRevision()) {
+            Outcome changed =
+                new Outcome.PreconditionFailed(0, found.version(), found.modRevision());
+            throw RequestException.of(Problems.of(new WriteReply.Applied(changed)));
+          }
+          Command.Change put = call.store().deadlines().toLocal(put(call, to, found));
+          Command.Change delete =
+              new Command.Delete(from, new Precondition.RevisionIn(List.of(found.modRevision())));
+          call.awaitOnWorker(
+              call.store().batch(renames ? List.of(put, delete) : List.of(put), null),
+              reply -> respond(call, reply));
+        });
+  }
+
+  private static Command.Put put(HttpCall call, Key to, VersionedValue found) {
+    Value value = Value.wrap(found.value().toByteArray()); // a value on disk belongs to its key
+    Command.Put put =
+        new Command.Put(
+            to, value, found.deadlineMillis(), new Precondition.Absent(), found.lease());
+    ImportRoutes.refuseTooLarge(call, put);
+    return put;
+  }
+
+  private static void respond(HttpCall call, WriteReply reply) {
+    call.responseHeaders().remove(KeyRoutes.REVISION); // that of the read
+    if (reply instanceof WriteReply.Applied(Outcome.PreconditionFailed failed)
+        && failed.change() == 0) {
+      throw new RequestException(
+          409,
+          "key_exists",
+          "a key with the new name exists; choose another name, or delete that key");
+    }
+    KeyRoutes.applied(call, reply, outcome -> ImportRoutes.respond(call, outcome));
+  }
+}
