@@ -4,6 +4,7 @@ import { json } from './api.js';
 import { attempt, confirm, copier, show, tell } from './dialogs.js';
 import { button, el, keyText, refill } from './dom.js';
 import { moment } from './format.js';
+import { fromField, toField } from './names.js';
 import { roleChoice, rolesTable } from './roles.js';
 import { current, may } from './session.js';
 import { Table } from './table.js';
@@ -120,14 +121,14 @@ function rights({ role, scopes, root }, choices) {
   return [
     { name: 'role', label: 'Role', type: 'select', choices, value: role },
     root === undefined && {
-      name: 'scopes', label: 'Only keys that begin with', type: 'lines', value: scopes.join('\n'),
+      name: 'scopes', label: 'Only keys that begin with', type: 'lines', value: scopes.map(toField).join('\n'),
       hint: 'One beginning to a line, such as team-a/. Leave it empty for all keys.',
     },
   ].filter(Boolean);
 }
 
 function scopesOf(text) {
-  return text.split(/\r?\n/).filter((scope) => scope !== '');
+  return text.split(/\r?\n/).filter((scope) => scope !== '').map(fromField);
 }
 
 function askNewUser(namedRoles, load) {
@@ -164,7 +165,7 @@ function askUser(user, namedRoles, load) {
         await json('PUT', `${path}/role`, { body: { role } });
       }
       if (role !== 'none' && scopes !== undefined
-        && (user.role === 'none' || scopes.replaceAll('\r\n', '\n') !== user.scopes.join('\n'))) {
+        && (user.role === 'none' || scopes !== user.scopes.map(toField).join('\n'))) {
         await json('PUT', `${path}/scopes`, { body: { scopes: scopesOf(scopes) } });
       }
       if (rank(role) > rank(user.role)) {

@@ -1,9 +1,13 @@
 // Sends requests to the server. The console uses the same routes as every client and has none of
 // its own.
 
+import { toBase64 } from './bytes.js';
+import { nameBytes, parseJson, printJson } from './names.js';
+
 /** The URL of the API: next to /ui, also behind a proxy that serves both below another path. */
 const ROOT = new URL('../', import.meta.url);
 const PATIENCE_MILLIS = 20_000;
+const KEY_PARAMETERS = ['key', 'prefix', 'start', 'end'];
 
 let credential = {};
 let refused = () => false;
@@ -33,18 +37,30 @@ export function whenever({ signedOut, reachable }) {
   heard = reachable;
 }
 
-/** Returns the path of a key. */
-export function keyPath(key) {
-  return `keys/${encodeURIComponent(key)}`;
+/** Returns whether a name can be a segment of a path. Browsers remove . and .. there. */
+export function isReachable(name) {
+  return name !== '.' && name !== '..';
+}
+
+/** Returns the URL of a request. Its keys are in Base64 only if need be, because older nodes lack that. */
+function urlOf(path, key, query) {
+  const named = KEY_PARAMETERS.filter((name) => name in query);
+  const isText = isReachable(key) && [key, ...named.map((name) => query[name])].every((name) => name.isWellFormed());
+  const encoded = (name) => toBase64(nameBytes(name)).replaceAll('+', '-').replaceAll('/', '_');
+  const url = new URL(path.replace('{key}', encodeURIComponent(isText ? key : encoded(key))), ROOT);
+  url.search = new URLSearchParams(isText
+    ? query
+    : { ...query, ...Object.fromEntries(named.map((name) => [name, encoded(query[name])])), key_encoding: 'base64url' });
+  return url;
 }
 
 /**
  * Sends a request and returns the response if it is successful. Throws Refused for other responses,
- * and AbortError if the signal aborts. Requests time out unless they are patient.
+ * and AbortError if the signal aborts. Requests time out unless they are patient. The key replaces
+ * {key} in the path.
  */
-export async function ask(method, path, { query = {}, headers = {}, body, signal, patient } = {}) {
-  const url = new URL(path, ROOT);
-  url.search = new URLSearchParams(query);
+export async function ask(method, path, { key = '', query = {}, headers = {}, body, signal, patient } = {}) {
+  const url = urlOf(path, key, query);
   const limits = [signal, patient ? null : AbortSignal.timeout(PATIENCE_MILLIS)].filter(Boolean);
   const shown = Object.keys(credential).length > 0;
   let response;
@@ -77,9 +93,9 @@ export async function ask(method, path, { query = {}, headers = {}, body, signal
 
 /** Sends a request with an optional JSON body, and returns the JSON of the response. */
 export async function json(method, path, { body, ...more } = {}) {
-  const sent = body === undefined ? undefined : JSON.stringify(body);
+  const sent = body === undefined ? undefined : printJson(body);
   const response = await ask(method, path, { body: sent, ...more });
-  return response.status === 204 ? null : response.json();
+  return response.status === 204 ? null : parseJson(await response.text());
 }
 
 /**

@@ -76,6 +76,11 @@ export function field({ name, label, type = 'text', choices = [], hint = null, v
     el('label', { for: id }, label), input, hint && el('p', { class: 'hint', id: `${id}-hint` }, hint));
 }
 
+/** Returns the values of a form's fields by their names. FormData would change the names of binary keys. */
+export function valuesOf(form) {
+  return Object.fromEntries([...form.querySelectorAll('[name]')].map(({ name, value }) => [name, value]));
+}
+
 /**
  * Asks a question in a dialog, and passes the values of its fields to act. If act fails, the dialog
  * shows the fault and keeps the values. Resolves to whether act succeeded, even if the dialog was
@@ -97,7 +102,7 @@ export function confirm({ title, text = null, fields = [], yes, danger = false, 
       go.disabled = true;
       refill(fault);
       try {
-        await act(Object.fromEntries(new FormData(form)));
+        await act(valuesOf(form));
         answered(true);
         dialog.close();
       } catch (refused) {

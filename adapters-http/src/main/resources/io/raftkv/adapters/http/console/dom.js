@@ -1,6 +1,8 @@
 // Creates the elements of the console. Strings are only inserted as text, so stored data can never
 // become markup.
 
+import { RAW_BYTE, toQuery } from './names.js';
+
 const SVG = 'http://www.w3.org/2000/svg';
 
 /** Attributes that must be set as properties of the element. */
@@ -81,11 +83,11 @@ export function named(row, columns) {
 }
 
 /** Characters that are invisible, or that change the direction of the text after them. */
-const UNSEEN = /[\u0000-\u001f\u007f-\u00a0\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/u;
+const UNSEEN = /[\u0000-\u001f\u007f-\u00a0\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff\udc00-\udcff]/u;
 
 /**
- * Creates an element that shows a key. Invisible characters appear as their codes, so no two keys
- * look alike.
+ * Creates an element that shows a key. Invisible characters and raw bytes appear as their codes, so
+ * no two keys look alike.
  */
 export function keyText(key) {
   const parts = [];
@@ -98,11 +100,12 @@ export function keyText(key) {
 }
 
 function codeOf(character) {
-  return character.codePointAt(0).toString(16).toUpperCase().padStart(2, '0');
+  const code = character.codePointAt(0).toString(16).toUpperCase().padStart(2, '0');
+  return RAW_BYTE.test(character) ? `\\x${code.slice(2)}` : code;
 }
 
 /** Returns the address of a page of the console. */
 export function linkTo(page, parameters = {}) {
-  const query = new URLSearchParams(parameters).toString();
+  const query = toQuery(parameters);
   return `#/${page}${query && `?${query}`}`;
 }

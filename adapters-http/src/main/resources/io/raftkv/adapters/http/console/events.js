@@ -1,6 +1,7 @@
 // Watches changes. EventSource cannot be used, because it cannot send credentials.
 
 import { ask, isLeft, sentence } from './api.js';
+import { parseJson } from './names.js';
 import { seen, wait } from './poll.js';
 
 /** The longest silence of a working stream: the server sends a message every ten seconds. */
@@ -126,7 +127,7 @@ class Lines {
     if (line === '') {
       const { event, id, data } = this.#event;
       this.#event = {};
-      this.#tell({ name: event, id, data: JSON.parse(data) });
+      this.#tell({ name: event, id, data: parseJson(data) });
       return;
     }
     const colon = line.indexOf(': ');

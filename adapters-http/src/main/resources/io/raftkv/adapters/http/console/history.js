@@ -4,9 +4,9 @@ import { json } from './api.js';
 import { difference } from './diff.js';
 import { confirm, tell } from './dialogs.js';
 import { button, el, refill } from './dom.js';
-import { bytes as size, count } from './format.js';
+import { bytes as size, count, lifeOf } from './format.js';
 import { zonedTime } from './moment.js';
-import { isReachable, leftUntil, readAt, write } from './store.js';
+import { leftUntil, readAt, write } from './store.js';
 
 /** The number of changes to load at a time. */
 const AT_ONCE = 20;
@@ -48,7 +48,7 @@ export class Past {
     if (this.#entry === null) {
       refill(this.#first, now.version === 1 && 'This is its first value. ');
       if (!this.#first.isConnected) {
-        refill(this.#end, this.#first, isReachable(this.#key) && this.#start);
+        refill(this.#end, this.#first, this.#start);
       }
     } else if (this.#entry.revision !== now.revision && !this.#note.hasChildNodes()) {
       refill(this.#note, el('p', { class: 'note' }, 'The key has changed since you opened this. ',
@@ -76,8 +76,8 @@ export class Past {
     const entry = this.#entry;
     refill(this.#end, 'Reading…');
     try {
-      const page = await json('GET', `history/${encodeURIComponent(this.#key)}`,
-        { query: { limit: AT_ONCE, ...(this.#before && { before: this.#before }) }, signal: this.#signal });
+      const page = await json('GET', 'history/{key}',
+        { key: this.#key, query: { limit: AT_ONCE, ...(this.#before && { before: this.#before }) }, signal: this.#signal });
       if (entry !== this.#entry) {
         return; // the history was opened again in the meantime
       }
@@ -125,7 +125,8 @@ export class Past {
   #askBack(earlier, entry) {
     confirm({
       title: `Bring back version ${earlier.version}?`,
-      text: 'It is written as a new version. The present value stays in the history.',
+      text: ['It is written as a new version. The present value stays in the history. ',
+        `Its old time to live does not come back: the key lives ${lifeOf(entry)}.`],
       yes: 'Bring it back',
       act: async () => {
         const life = { ttl: leftUntil(entry.deadline), lease: entry.lease };

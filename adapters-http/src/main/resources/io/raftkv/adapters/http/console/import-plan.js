@@ -3,6 +3,7 @@
 import { ask, json } from './api.js';
 import { asLatin1, fromText, toBase64 } from './bytes.js';
 import { count } from './format.js';
+import { nameBytes } from './names.js';
 import { BadLine, bytesOf } from './records.js';
 import { mayWrite, reaches } from './session.js';
 
@@ -11,9 +12,6 @@ const BATCH_BYTES = 256 * 1024;
 const FRAME_BYTES = '{"operations":[]}'.length;
 const PAGE = 10_000;
 
-/** The character that stands for bytes that are not UTF-8. */
-const REPLACEMENT = '\ufffd';
-
 /**
  * Returns {records, requests}, or throws BadLine for the first record that the server would refuse.
  * Each record learns whether its key exists: true, false, or null if the user cannot find out.
@@ -21,7 +19,7 @@ const REPLACEMENT = '\ufffd';
 export async function plan(records, prefix, signal) {
   const limits = await json('GET', 'import', { signal });
   records.forEach((record) => check(record, prefix, limits));
-  const isListable = ({ key, id }) => reaches(key) && !key.includes(REPLACEMENT) && id.length <= limits.max_key_size;
+  const isListable = ({ key, id }) => reaches(key) && id.length <= limits.max_key_size;
   const existing = await existingKeys(records.filter(isListable), signal);
   records.forEach((record) => (record.exists = isListable(record) ? existing.has(record.key) : null));
   return { records, requests: requestsFor(records, limits) };
@@ -52,7 +50,7 @@ async function existingKeys(records, signal) {
   for (let at = 0; at < sorted.length;) {
     const page = await json('GET', 'keys', { query: { start: sorted[at].key, end: sorted.at(-1).key, limit: PAGE }, signal });
     const listed = new Set(page.keys);
-    const last = asLatin1(fromText(page.keys.findLast((key) => !key.includes(REPLACEMENT)) ?? ''));
+    const last = asLatin1(nameBytes(page.keys.at(-1) ?? ''));
     do {
       if (listed.has(sorted[at].key)) {
         existing.add(sorted[at].key);

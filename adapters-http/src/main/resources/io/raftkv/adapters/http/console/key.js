@@ -9,7 +9,7 @@ import { count, lifeOf } from './format.js';
 import { Past } from './history.js';
 import { lastStep, trail } from './keys.js';
 import { mayWrite, reaches } from './session.js';
-import { isReachable, read, remove, setTimeToLive } from './store.js';
+import { read, remove, setTimeToLive } from './store.js';
 import { ValueView } from './value.js';
 
 const TICK_MILLIS = 500;
@@ -180,13 +180,11 @@ class KeyPage {
     if (!mayWrite(this.#key)) {
       return [];
     }
-    return isReachable(this.#key)
-      ? [
-          button('Time to live…', () => this.#askTime()),
-          button('Delete…', () => this.#askDelete(), { look: 'danger' }),
-          button('Edit', () => this.#edit(), { look: 'main' }),
-        ]
-      : [el('span', { class: 'quiet' }, 'Browsers cannot name this key in an address: change it by kvcli.')];
+    return [
+      button('Time to live…', () => this.#askTime()),
+      button('Delete…', () => this.#askDelete(), { look: 'danger' }),
+      button('Edit', () => this.#edit(), { look: 'main' }),
+    ];
   }
 
   #tick() {
@@ -221,7 +219,9 @@ class KeyPage {
       title: 'How long is this key to live?',
       fields: [{
         name: 'ttl', label: 'Time to live', placeholder: '30s, 15m, 1h30m',
-        hint: 'From now on. Leave it empty for ever.',
+        hint: this.#entry.lease === null
+          ? 'From now on. Leave it empty for ever.'
+          : 'From now on. The key also ends with its lease, even if you leave this empty.',
       }],
       yes: 'Set',
       act: async ({ ttl }) => {

@@ -30,7 +30,7 @@ export function keysPage(main, parameters, signal) {
   const list = new List(signal);
   const search = el('input', {
     type: 'search', value: parameters.get('search') ?? '', placeholder: 'Search names, not values', input: typed,
-    'aria-label': prefix === '' ? 'Search the names of all keys' : `Search the names of keys below ${prefix}`,
+    'aria-label': prefix === '' ? 'Search the names of all keys' : `Search the names of keys below ${prefix.toWellFormed()}`,
     autocomplete: 'off', spellcheck: 'false',
   });
   const exporting = button('Export', () => busy(exporting, () => exportFolder(prefix)));

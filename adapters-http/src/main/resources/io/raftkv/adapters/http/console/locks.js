@@ -5,6 +5,7 @@ import { asText, fromBase64 } from './bytes.js';
 import { el, icon, keyText, linkTo, refill } from './dom.js';
 import { bytes as size, count, many } from './format.js';
 import { leaseLink } from './leases.js';
+import { fromField, toField } from './names.js';
 import { PagedTable } from './table.js';
 
 const PAGE = 50;
@@ -28,13 +29,13 @@ export function locksPage(main, parameters, signal) {
     };
   });
   const search = el('input', {
-    type: 'search', value: prefix, placeholder: 'Names that begin with', 'aria-label': 'Names that begin with',
+    type: 'search', value: toField(prefix), placeholder: 'Names that begin with', 'aria-label': 'Names that begin with',
     autocomplete: 'off', spellcheck: 'false',
   });
 
   function filter(event) {
     event.preventDefault();
-    location.hash = linkTo('locks', { prefix: search.value });
+    location.hash = linkTo('locks', { prefix: fromField(search.value) });
   }
 
   refill(main,

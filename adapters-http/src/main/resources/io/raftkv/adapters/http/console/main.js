@@ -10,6 +10,7 @@ import { keyPage } from './key.js';
 import { keysPage } from './keys.js';
 import { leasePage, leasesPage } from './leases.js';
 import { locksPage } from './locks.js';
+import { fromQuery } from './names.js';
 import { newKeyPage } from './new-key.js';
 import { overviewPage } from './overview.js';
 import { wait } from './poll.js';
@@ -101,7 +102,7 @@ function turn() {
   leave = new AbortController();
   shown = location.href;
   const { signal } = leave;
-  const [name, query] = location.hash.replace(/^#\/?/, '').split('?');
+  const [name, query = ''] = location.hash.replace(/^#\/?/, '').split(/\?(.*)/);
   const page = PAGES[name] ?? PAGES.overview;
   for (const link of document.querySelectorAll('[data-page]')) {
     if (link.dataset.page === page.under) {
@@ -112,8 +113,8 @@ function turn() {
   }
   refill(main);
   try {
-    const title = page.make(main, new URLSearchParams(query), signal);
-    document.title = `${title} · RaftKV`;
+    const title = page.make(main, fromQuery(query), signal);
+    document.title = `${title.toWellFormed()} · RaftKV`;
   } catch (fault) {
     tell(fault.message, { fault: true });
   }

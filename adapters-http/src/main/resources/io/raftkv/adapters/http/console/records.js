@@ -3,6 +3,7 @@
 
 import { asLatin1, fromBase64, fromText } from './bytes.js';
 import { bytes as size, count } from './format.js';
+import { nameOf } from './names.js';
 
 /** The largest file, and the most keys of an import. The page holds all of them in memory. */
 export const FILE_BYTES_MAX = 128 * 1024 * 1024;
@@ -15,7 +16,6 @@ const UNIT_MILLIS = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
 const TTL_MILLIS_MAX = 9_223_372_036_854;
 const LINE_FEED = 10;
 const LINE_DECODER = new TextDecoder('utf-8', { fatal: true }); // drops a byte order mark
-const NAME_DECODER = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** Returns the line for a key from a watch, in UTF-8. */
 export function lineOf({ key, key_base64: keyBase64, value, value_base64: valueBase64, ttl }) {
@@ -89,7 +89,7 @@ function parseLine(bytes, line) {
   if (name.length === 0) {
     throw new BadLine({ line }, 'The key is empty.');
   }
-  const record = { line, key: NAME_DECODER.decode(name), id: asLatin1(name), fields };
+  const record = { line, key: nameOf(name), id: asLatin1(name), fields };
   const unknown = Object.keys(fields).find((field) => !FIELDS.includes(field));
   if (unknown !== undefined) {
     throw new BadLine(record, `The field ${JSON.stringify(unknown.slice(0, 40))} is unknown. The fields are ${FIELDS.join(', ')}.`);

@@ -1,11 +1,11 @@
 // Named roles: their table, the form for their permissions, and the choice of a user's roles.
 
-import { json } from './api.js';
+import { isReachable, json } from './api.js';
 import { confirm } from './dialogs.js';
 import { button, el, keyText } from './dom.js';
 import { count, many } from './format.js';
+import { fromField, toField } from './names.js';
 import { isBefore } from './session.js';
-import { isReachable } from './store.js';
 import { Table } from './table.js';
 
 const ACCESS = { read: 'read', write: 'write', readwrite: 'read and write' };
@@ -160,7 +160,7 @@ class PermissionRow {
     const select = (label, choices, value, change) => el('select', { 'aria-label': label, change },
       Object.entries(choices).map(([choice, words]) => el('option', { value: choice, selected: choice === value }, words)));
     const input = (label, value) => el('input', {
-      'aria-label': label, value, input: () => this.#edit(), autocomplete: 'off', spellcheck: 'false', autocapitalize: 'off',
+      'aria-label': label, value: toField(value ?? ''), input: () => this.#edit(), autocomplete: 'off', spellcheck: 'false', autocapitalize: 'off',
     });
     this.#given = given;
     this.#access = select('Access', ACCESS, given.access);
@@ -190,12 +190,11 @@ class PermissionRow {
   }
 
   permission() {
-    // A field drops line breaks, so its text counts only after an edit.
     return { ...(this.#isEdited ? this.#range() : this.#given), access: this.#access.value };
   }
 
   #range() {
-    const [kind, from, to] = [this.#kind.value, this.#first.value, this.#last.value];
+    const [kind, from, to] = [this.#kind.value, fromField(this.#first.value), fromField(this.#last.value)];
     if (kind !== 'range') {
       return kind === 'all' ? { prefix: '' } : { [kind]: from };
     }

@@ -1,6 +1,7 @@
 // The user of the console and the user's rights.
 
 import { json, present } from './api.js';
+import { nameBytes } from './names.js';
 
 /**
  * The session's name in the tab's own storage. It ends with the tab, and no other tab can read it.
@@ -45,7 +46,7 @@ function allows(access, key) {
 
 /** Compares keys as the store does, by their UTF-8. */
 export function isBefore(one, other) {
-  const [left, right] = [one, other].map((key) => new TextEncoder().encode(key));
+  const [left, right] = [one, other].map(nameBytes);
   const at = left.findIndex((byte, index) => byte !== right[index]);
   return at < 0 ? left.length < right.length : left[at] < right[at];
 }

@@ -1,10 +1,7 @@
 // Reads and writes keys with the API.
 
-import { ask, json, keyPath } from './api.js';
+import { ask, json } from './api.js';
 import { fromBase64 } from './bytes.js';
-
-/** Keys that cannot be part of a URL, because the browser removes such path segments. */
-const UNREACHABLE = ['.', '..'];
 
 /**
  * Reads a key as {bytes, version, revision, created, deadline, lease}, or null if it does not exist.
@@ -16,7 +13,7 @@ export async function read(key, signal) {
     query: { start: key, end: key, values: true, limit: 1 },
     signal,
   });
-  if (page.count === 0) {
+  if (page.keys[0] !== key) { // an empty name lists all keys
     return null;
   }
   const [entry] = page.entries;
@@ -32,7 +29,7 @@ export async function read(key, signal) {
 
 /** Reads a key at an earlier revision, as {bytes, version, revision}. */
 export async function readAt(key, revision, signal) {
-  const response = await ask('GET', keyPath(key), { query: { revision }, signal });
+  const response = await ask('GET', 'keys/{key}', { key, query: { revision }, signal });
   return {
     bytes: new Uint8Array(await response.arrayBuffer()),
     version: Number(response.headers.get('X-Raft-Version')),
@@ -44,11 +41,6 @@ function revisionOf(response) {
   return Number(response.headers.get('ETag').replaceAll('"', ''));
 }
 
-/** Returns whether a browser can send the key in a URL. Other keys can only be read. */
-export function isReachable(key) {
-  return !UNREACHABLE.includes(key);
-}
-
 /**
  * Writes the value if the key still has this revision, or does not exist if the revision is 0.
  * Otherwise the server refuses with 412.
@@ -57,7 +49,8 @@ export function isReachable(key) {
  * @param lease the lease to which the key belongs from now on, or null
  */
 export async function write(key, bytes, revision, { ttl, lease }) {
-  return revisionOf(await ask('PUT', keyPath(key), {
+  return revisionOf(await ask('PUT', 'keys/{key}', {
+    key,
     query: { ...(ttl !== null && { ttl }), ...(lease !== null && { lease }) },
     headers: revision === 0 ? { 'If-None-Match': '*' } : { 'If-Match': `"${revision}"` },
     body: bytes,
@@ -66,12 +59,12 @@ export async function write(key, bytes, revision, { ttl, lease }) {
 
 /** Deletes the key if it still has this revision. Otherwise the server refuses with 412. */
 export async function remove(key, revision) {
-  await ask('DELETE', keyPath(key), { headers: { 'If-Match': `"${revision}"` } });
+  await ask('DELETE', 'keys/{key}', { key, headers: { 'If-Match': `"${revision}"` } });
 }
 
 /** Returns the number of keys in a folder, as far as the user may see them. */
-export async function countFolder(prefix) {
-  const { total } = await json('GET', 'keys', { query: { prefix, limit: 1, count: true } });
+export async function countFolder(prefix, signal) {
+  const { total } = await json('GET', 'keys', { query: { prefix, limit: 1, count: true }, signal });
   return total;
 }
 
@@ -83,7 +76,7 @@ export async function removeFolder(prefix) {
 
 /** Sets the time to live of a key; 0s removes it. */
 export async function setTimeToLive(key, ttl) {
-  await ask('PUT', `${keyPath(key)}/ttl`, { query: { ttl } });
+  await ask('PUT', 'keys/{key}/ttl', { key, query: { ttl } });
 }
 
 /**

@@ -1,11 +1,12 @@
 // The page that compares a folder with its past, and reverts it.
 
 import { json } from './api.js';
-import { confirm, field } from './dialogs.js';
+import { confirm, field, valuesOf } from './dialogs.js';
 import { button, el, keyText, linkTo, refill } from './dom.js';
 import { count, many } from './format.js';
 import { trail } from './keys.js';
 import { pastOf, pastText } from './moment.js';
+import { fromField, toField } from './names.js';
 import { deletePlan, planOwner, savedPlans, savePlan, sendPages } from './plans.js';
 import { may } from './session.js';
 
@@ -33,7 +34,7 @@ export function undoPage(main, parameters, signal) {
   const view = { result, unfinished };
   const go = el('button', { class: 'button main' }, 'Compare');
   const form = el('form', { submit },
-    field({ name: 'prefix', label: 'Folder', value: prefix, hint: 'It may have been deleted. Empty means all keys.' }),
+    field({ name: 'prefix', label: 'Folder', value: toField(prefix), hint: 'It may have been deleted. Empty means all keys.' }),
     field({ name: 'since', label: 'Since', value: '10m', required: true,
       hint: 'A duration such as 10m, a time such as 14:05 or 2026-03-01 14:05, or a revision. '
         + "Revisions of etcd's API are higher by one than the console's; write them as etcd:4712." }),
@@ -44,11 +45,11 @@ export function undoPage(main, parameters, signal) {
 
   async function submit(event) {
     event.preventDefault();
-    const given = Object.fromEntries(new FormData(form));
+    const given = valuesOf(form);
     go.disabled = true;
     refill(result, el('p', {}, 'Comparing…'));
     try {
-      const query = { prefix: given.prefix, keep_created: given.keep, ...pastOf(given.since.trim()) };
+      const query = { prefix: fromField(given.prefix), keep_created: given.keep, ...pastOf(given.since.trim()) };
       showPlan(view, await compare(query, signal));
     } catch (fault) {
       refill(result, el('p', { class: 'fault' }, fault.message));

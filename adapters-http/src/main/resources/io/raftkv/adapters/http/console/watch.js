@@ -5,6 +5,7 @@ import { fromBase64 } from './bytes.js';
 import { button, el, keyText, linkTo, refill } from './dom.js';
 import { follow } from './events.js';
 import { bytes as size, count, many, remaining, time } from './format.js';
+import { fromField, toField } from './names.js';
 
 const SHOWN_MAX = 500;
 const HELD_MAX = 5_000;
@@ -35,7 +36,7 @@ class Tail {
     this.#prefix = prefix;
     this.#signal = signal;
     this.#input = el('input', {
-      type: 'search', value: prefix, placeholder: 'All keys', 'aria-label': 'Keys that begin with',
+      type: 'search', value: toField(prefix), placeholder: 'All keys', 'aria-label': 'Keys that begin with',
       autocomplete: 'off', spellcheck: 'false',
     });
     this.#boxes = Object.entries(OPERATIONS).map(([name, words]) =>
@@ -60,7 +61,7 @@ class Tail {
 
   #choose(event) {
     event.preventDefault();
-    this.#prefix = this.#input.value;
+    this.#prefix = fromField(this.#input.value);
     history.replaceState(null, '', linkTo('watch', this.#prefix === '' ? {} : { prefix: this.#prefix }));
     this.#clear();
     this.#follow();

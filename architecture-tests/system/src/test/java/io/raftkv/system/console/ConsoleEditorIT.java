@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.system.harness.InProcessServer;
 import io.raftkv.system.harness.ServerClient;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -272,5 +275,72 @@ final class ConsoleEditorIT {
     browser.press("Leave");
     browser.awaitText("Nothing has changed since you came.");
     assertEquals("second", user.value("draft"));
+  }
+
+  /** Each character of a key here is one byte. The row of a list shows it as the second text. */
+  @Test
+  void everyKeyIsOpenedEditedAndDeleted() throws IOException {
+    for (List<String> each :
+        List.of(
+            List.of("..", ".."),
+            List.of("/odd//\377\n?#%+/ttl", "/odd//\\xFF0A?#%+/ttl"),
+            List.of("\376".repeat(4_096), "\\xFE".repeat(4_096)))) {
+      String path = encoded(each.getFirst());
+      assertEquals(201, user.call("PUT", "/keys/" + path, "first").status());
+      user.openPage("keys?flat=true");
+      browser.press(each.getLast());
+      browser.press("Edit");
+      browser.fill("Value", "second");
+      browser.press("Save");
+      browser.awaitText("Last written");
+      assertEquals("second", user.value(path));
+      user.call("PUT", "/keys/" + path, "by the watch");
+      browser.awaitText("by the watch");
+      browser.press("Show its history");
+      browser.press("Version 1");
+      browser.awaitText("What has changed since:");
+      browser.press("Delete…");
+      browser.press("Delete");
+      browser.awaitText("New key");
+      assertEquals(404, user.call("GET", "/keys/" + path, "").status());
+    }
+  }
+
+  @Test
+  void fieldsKeepTheLineBreaksAndBytesOfAFolder() throws IOException {
+    String time = Instant.now().toString();
+    user.openPage("new-key?prefix=raw%0A%FF/");
+    browser.awaitText("Any text.");
+    browser.type(Keys.END, "a");
+    browser.fill("Value", "typed");
+    browser.press("Save");
+    browser.awaitText("Last written");
+    assertEquals("typed", user.value(encoded("raw\n\377/a")));
+    browser.press("raw0A\\xFF/");
+    browser.press("Changes…");
+    browser.fill("Since", time);
+    browser.press("Compare");
+    browser.press("Revert…");
+    browser.press("Write the old values");
+    browser.awaitText("Reverted 1 key, skipped 0");
+    assertTrue(user.value(encoded("raw\n\377/a")).contains("key_not_found"));
+  }
+
+  @Test
+  void aPermissionForBinaryKeysIsShownAndRevoked() throws IOException {
+    String role = "{'name':'raw','permissions':[{'access':'read','from':'a','to_base64':'Yf8='}]}";
+    assertEquals(201, user.call("POST", "/auth/roles", role.replace('\'', '"')).status());
+    user.openPage("access");
+    browser.awaitText("a\\xFF");
+    browser.press("Edit raw");
+    browser.press("Remove");
+    browser.press("Save");
+    browser.awaitNoText("a\\xFF");
+    assertTrue(user.call("GET", "/auth/roles/raw", "").text().contains("\"permissions\":[]"));
+  }
+
+  private static String encoded(String key) {
+    return Base64.getUrlEncoder().encodeToString(key.getBytes(StandardCharsets.ISO_8859_1))
+        + "?key_encoding=base64url";
   }
 }
