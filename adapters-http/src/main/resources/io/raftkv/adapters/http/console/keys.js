@@ -4,7 +4,7 @@ import { isLeft } from './api.js';
 import { attempt, busy, confirm, tell } from './dialogs.js';
 import { button, el, icon, keyText, linkTo, refill } from './dom.js';
 import { exportFolder } from './export.js';
-import { count, many } from './format.js';
+import { many } from './format.js';
 import { Folders, Search } from './listing.js';
 import { may } from './session.js';
 import { countFolder, removeFolder } from './store.js';
@@ -172,14 +172,14 @@ class List {
     }
   }
 
-  #row({ key, folder, keys, more }) {
+  #row({ key, folder, keys }) {
     if (folder === undefined) {
       const shown = this.#text === '' ? key.slice(this.#prefix.length) || key : key;
       return el('li', {}, el('a', { href: linkTo('key', { key }) }, icon('key'), keyText(shown)));
     }
     return el('li', {}, el('a', { href: linkTo('keys', { prefix: folder }) }, icon('folder'),
       keyText(folder.slice(this.#prefix.length)),
-      el('small', {}, more ? `${count(keys)}+ keys` : many(keys, 'key'))));
+      keys !== null && el('small', {}, many(keys, 'key'))));
   }
 
   /** Shows below the last row whether there are more. */

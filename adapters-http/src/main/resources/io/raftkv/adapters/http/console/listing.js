@@ -1,6 +1,7 @@
 // Lists any number of keys, grouped into folders or filtered by a search.
 
 import { json } from './api.js';
+import { countFolder } from './store.js';
 
 const PAGE = 1_000;
 const SEARCH_PAGE = 10_000;
@@ -41,8 +42,8 @@ export class Folders {
   }
 
   /**
-   * Returns more results: {key}, or {folder, keys, more} with the number of keys found in the
-   * folder.
+   * Returns more results: {key}, or {folder, keys} with the number of keys in the folder, which is
+   * null if the server failed to count them.
    */
   async more(signal) {
     const found = [];
@@ -59,7 +60,8 @@ export class Folders {
       if (!got.has_more) {
         this.done = true;
       } else if (last.folder !== undefined) {
-        last.more = true;
+        last.keys = await countFolder(last.folder, signal).catch(() => null);
+        signal.throwIfAborted();
         this.#next = { start: `${last.folder.slice(0, -1)}0` };
       } else {
         this.#next = { cursor: got.next_cursor };
@@ -79,7 +81,7 @@ export class Folders {
     if (last?.folder === folder) {
       last.keys += 1;
     } else {
-      found.push({ folder, keys: 1, more: false });
+      found.push({ folder, keys: 1 });
     }
   }
 }

@@ -276,7 +276,7 @@ final class ConsoleIT {
     assertFalse(browser.text().contains("pear"));
   }
 
-  /** The console counts only a large folder's first keys, and still finds the keys after it. */
+  /** The console reads only a large folder's first keys, and still shows their true number. */
   @Test
   void aLargeFolderIsOneRow() throws IOException {
     for (String half : List.of("a", "b")) {
@@ -287,11 +287,12 @@ final class ConsoleIT {
       String body = "{\"operations\":[" + operations + "]}";
       assertEquals(200, user.call("POST", "/batch", body).status());
     }
+    user.put("many/before/a", "x");
     user.put("many/last", "x");
     user.openPage("keys?prefix=many/");
-    browser.awaitText("1,000+ keys");
+    browser.awaitText("2,000 keys");
     browser.awaitText("last");
-    browser.awaitText("2 entries");
+    browser.awaitText("3 entries");
     browser.press("As one list");
     browser.awaitText("in/a0");
     browser.press("in/a0");
