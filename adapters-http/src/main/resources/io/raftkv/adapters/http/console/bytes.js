@@ -91,6 +91,19 @@ function isJson(text) {
   }
 }
 
+/** Returns why a new value is not JSON, if the old one is a JSON object or array. Otherwise returns null. */
+export function brokenJson(old, bytes) {
+  const decoder = new TextDecoder(); // drops a byte order mark
+  try {
+    if (isJson(decoder.decode(old))) {
+      JSON.parse(decoder.decode(bytes));
+    }
+    return null;
+  } catch (fault) {
+    return fault.message;
+  }
+}
+
 /**
  * Returns the line break that a text uses, because a text area only keeps "\n" and the original
  * must be restored. Returns null if the text mixes line breaks, which a text area would destroy.

@@ -1,9 +1,9 @@
 // Edits a value without damage to its bytes, and without overwriting changes that others made in
 // the meantime.
 
-import { asHex, asJson, asText, fromHex, fromText, lineBreak } from './bytes.js';
+import { asHex, asJson, asText, brokenJson, fromHex, fromText, lineBreak } from './bytes.js';
 import { difference } from './diff.js';
-import { field } from './dialogs.js';
+import { confirm, field } from './dialogs.js';
 import { button, el, refill } from './dom.js';
 import { lifeOf } from './format.js';
 import { leftUntil, read, write } from './store.js';
@@ -204,6 +204,16 @@ export function editor({ entry, name, before = null, saved, dropped }) {
     refill(conflict);
     try {
       const bytes = await content.bytes();
+      const broken = base && brokenJson(base.bytes, bytes);
+      if (broken && !await confirm({
+        title: 'Replace valid JSON with broken JSON?',
+        text: `Programs that read this key may fail. ${broken}`,
+        yes: 'Save anyway',
+        danger: true,
+      })) {
+        content.focus();
+        return;
+      }
       try {
         const revision = await write(name(), bytes, base?.revision ?? 0, life.get());
         keep(null);

@@ -1,6 +1,6 @@
 // The page of one key, with its value, time to live and history.
 
-import { isLeft } from './api.js';
+import { isLeft, json } from './api.js';
 import { attempt, confirm, copier, tell } from './dialogs.js';
 import { button, el, keyText, linkTo, refill } from './dom.js';
 import { editor } from './editor.js';
@@ -8,7 +8,8 @@ import { follow } from './events.js';
 import { count, lifeOf } from './format.js';
 import { Past } from './history.js';
 import { lastStep, trail } from './keys.js';
-import { mayWrite, reaches } from './session.js';
+import { fromField, toField } from './names.js';
+import { may, mayWrite, reaches } from './session.js';
 import { read, remove, setTimeToLive } from './store.js';
 import { ValueView } from './value.js';
 
@@ -27,6 +28,12 @@ const PAUSE_MILLIS = 250;
 export function keyPage(main, parameters, signal) {
   new KeyPage(parameters.get('key') ?? '', signal).begin(main);
   return parameters.get('key') ?? '';
+}
+
+function explainConflict(fault) {
+  throw fault.status === 412
+    ? new Error('Somebody has changed it meanwhile. Close this, look at the new value, then decide.')
+    : fault;
 }
 
 class KeyPage {
@@ -177,10 +184,13 @@ class KeyPage {
   }
 
   #changes() {
+    const copy = button('Copy to…', () => this.#askName('copy', 'Copy this key', 'Make the copy', 'Copied.'));
     if (!mayWrite(this.#key)) {
-      return [];
+      return may('write') ? [copy] : [];
     }
     return [
+      copy,
+      button('Rename…', () => this.#askName('rename', 'Rename this key', 'Rename', 'Renamed.')),
       button('Time to live…', () => this.#askTime()),
       button('Delete…', () => this.#askDelete(), { look: 'danger' }),
       button('Edit', () => this.#edit(), { look: 'main' }),
@@ -231,6 +241,24 @@ class KeyPage {
     });
   }
 
+  #askName(route, title, yes, done) {
+    const { revision } = this.#entry;
+    confirm({
+      title,
+      fields: [{
+        name: 'name', label: 'New name', value: toField(this.#key), required: true,
+        hint: 'The new key gets the value, the time to live and the lease. The history stays with the old name.',
+      }],
+      yes,
+      act: async ({ name }) => {
+        const to = fromField(name);
+        await json('POST', route, { body: { key: this.#key, to, mod_revision: revision } }).catch(explainConflict);
+        tell(done);
+        location.hash = linkTo('key', { key: to });
+      },
+    });
+  }
+
   #askDelete() {
     const { revision } = this.#entry;
     confirm({
@@ -239,11 +267,7 @@ class KeyPage {
       yes: 'Delete',
       danger: true,
       act: async () => {
-        await remove(this.#key, revision).catch((fault) => {
-          throw fault.status === 412
-            ? new Error('Somebody has changed it meanwhile. Close this, look at the new value, then decide.')
-            : fault;
-        });
+        await remove(this.#key, revision).catch(explainConflict);
         tell('Deleted.');
         location.hash = linkTo('keys', { prefix: this.#key.slice(0, this.#key.lastIndexOf('/') + 1) });
       },

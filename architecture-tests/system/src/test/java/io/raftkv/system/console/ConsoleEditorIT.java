@@ -343,4 +343,58 @@ final class ConsoleEditorIT {
     return Base64.getUrlEncoder().encodeToString(key.getBytes(StandardCharsets.ISO_8859_1))
         + "?key_encoding=base64url";
   }
+
+  @Test
+  void brokenJsonReplacesValidJsonOnlyAfterAWarning() throws IOException {
+    user.put("settings", "{\"a\":1}");
+    user.openKey("settings");
+    browser.press("Edit");
+    browser.fill("Value", "{\"a\":2,}");
+    browser.press("Save");
+    browser.awaitText("Replace valid JSON with broken JSON?");
+    browser.assertAccessible();
+    browser.type(Keys.ESCAPE);
+    browser.awaitNoText("Replace valid JSON");
+    assertEquals("{\"a\":1}", user.value("settings"));
+    browser.press("Save");
+    browser.press("Save anyway");
+    browser.awaitText("Last written");
+    assertEquals("{\"a\":2,}", user.value("settings"));
+
+    browser.press("Edit");
+    browser.fill("Value", "still no JSON");
+    browser.press("Save");
+    browser.awaitText("Last written");
+    assertEquals("still no JSON", user.value("settings"));
+  }
+
+  @Test
+  void aKeyIsCopiedAndRenamedUnlessThatLosesAWrite() throws IOException {
+    user.put("original", "first");
+    user.openKey("original");
+    browser.press("Copy to…");
+    browser.fill("New name", "twin");
+    browser.assertAccessible();
+    browser.press("Make the copy");
+    browser.awaitNoText("original");
+    browser.press("Rename…");
+    browser.fill("New name", "original");
+    browser.press("Rename");
+    browser.awaitText("A key with the new name exists");
+    assertEquals("first", user.value("twin"));
+    String onDisk = "second".repeat(1_000);
+    user.put("twin", onDisk);
+    browser.fill("New name", "moved");
+    browser.press("Rename");
+    browser.awaitText("Somebody has changed it meanwhile.");
+    browser.press("Cancel");
+    browser.awaitText("secondsecond");
+    browser.press("Rename…");
+    browser.fill("New name", "moved");
+    browser.press("Rename");
+    browser.awaitAddressEndsWith("key=moved");
+    assertEquals(onDisk, user.value("moved"));
+    assertEquals("first", user.value("original"));
+    assertEquals(404, user.call("GET", "/keys/twin", "").status());
+  }
 }
