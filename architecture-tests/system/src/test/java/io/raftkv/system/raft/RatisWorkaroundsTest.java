@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.ReplicatedLog;
 import io.raftkv.application.port.log.ReplicatedState;
@@ -214,6 +215,12 @@ final class RatisWorkaroundsTest {
     assertEquals(Refusal.DIVERGED, nodes.get("n3").node().barrier().unavailableReason());
     applied(log, put("after", 1));
     assertNull(nodes.get("n1").node().barrier().reach().join().refusal());
+
+    assertEquals(new ChangeReply.Done("n3"), nodes.get("n1").node().cluster().remove("n3").join());
+    for (String name : List.of("n1", "n2")) {
+      TestNodes.await(
+          "the alarm is over", () -> nodes.get(name).node().participation().mismatches() == 0);
+    }
   }
 
   /**

@@ -1,0 +1,179 @@
+package io.raftkv.system.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkv.application.health.AlarmCode;
+import io.raftkv.bootstrap.config.Setting;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.client.cli.KvCli;
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.system.harness.ToolRun;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import picocli.CommandLine;
+
+/** Checks that what the messages of the server, its console and its alerts name exists. */
+final class MessagesTest {
+  private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+  private static final Pattern SOURCE =
+      Pattern.compile(
+          "(?!.*/(testkit|benchmarks|client)/)"
+              + "(adapters|application|bootstrap).*/src/main/.*\\.(java|js)"
+              + "|deploy/monitoring/rules/.*");
+  private static final List<String> MESSAGES = new ArrayList<>();
+
+  @BeforeAll
+  static void readMessages() {
+    read(ROOT);
+  }
+
+  private static void read(Path path) {
+    try {
+      if (SOURCE.matcher(ROOT.relativize(path).toString()).matches()) {
+        String code = Files.readString(path).replaceAll("(?m)^ *(/\\*|\\*|//).*|\"\\s+\\+ \"", "");
+        Pattern.compile(path.toString().endsWith(".js") ? "'.*?'|`.*?`" : "\".*?(?<!\\\\)\"")
+            .matcher(code)
+            .results()
+            .map(MatchResult::group)
+            .map(text -> text.replaceAll("\\$\\{.*?}", ""))
+            .filter(text -> text.contains(" "))
+            .forEach(MESSAGES::add);
+      } else if (Files.isDirectory(path) && !path.endsWith("target") && !path.endsWith(".git")) {
+        try (Stream<Path> children = Files.list(path)) {
+          children.forEach(MessagesTest::read);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void assertAllExist(String regex, Predicate<String> exists) {
+    Pattern pattern = Pattern.compile(regex);
+    List<String> named =
+        MESSAGES.stream()
+            .flatMap(text -> pattern.matcher(text).results())
+            .map(MatchResult::group)
+            .distinct()
+            .toList();
+    assertFalse(named.isEmpty(), regex);
+    assertEquals(List.of(), named.stream().filter(exists.negate()).toList());
+  }
+
+  @Test
+  void settingsExist() {
+    Set<String> names = Settings.all().stream().map(Setting::name).collect(Collectors.toSet());
+    String sections =
+        names.stream()
+            .map(name -> name.split("\\.", 2)[0])
+            .distinct()
+            .collect(Collectors.joining("|"));
+    assertAllExist(
+        "(?<![\\w./])(" + sections + ")\\.(?!rkv)[a-z0-9_-]+(\\.[a-z_-]+)?",
+        name -> names.contains(name.replace('-', '_')));
+  }
+
+  @Test
+  void routesExist() throws IOException {
+    JsonNode paths =
+        new ObjectMapper()
+            .readTree(
+                ROOT.resolve(
+                        "adapters-http/src/main/resources/io/raftkv/adapters/http/routes/openapi.json")
+                    .toFile())
+            .path("paths");
+    assertAllExist(
+        "(GET|PUT|POST|DELETE) /[a-z/{}-]*",
+        route -> {
+          String[] parts = route.toLowerCase(Locale.ROOT).split(" ", 2);
+          return paths.path(parts[1]).has(parts[0]);
+        });
+  }
+
+  @Test
+  void commandsOfKvcliExistWithTheirOptions() {
+    CommandLine all =
+        new KvCli(
+                new CliContext(
+                    InputStream.nullInputStream(), System.out, System.err, _ -> null, Map.of()))
+            .commands();
+    assertAllExist(
+        "(?<=kvcli )(?!and )[a-z]+( (?!for )[a-z][a-z-]+)?( [A-Z]+| --[a-z-]+)*",
+        line -> {
+          CommandLine command = all;
+          for (String word : line.split(" ", -1)) {
+            if (word.startsWith("--")) {
+              if (command.getCommandSpec().findOption(word) == null) {
+                return false;
+              }
+            } else if (!command.getSubcommands().isEmpty()) {
+              command = command.getSubcommands().get(word);
+              if (command == null) {
+                return false;
+              }
+            }
+          }
+          return true;
+        });
+  }
+
+  @Test
+  void offlineToolsExistWithTheirOptions() {
+    assertAllExist(
+        "(?<= raftkv )[a-z]+( [A-Z]+| --[a-z-]+)*",
+        line -> {
+          List<String> words = List.of(line.split(" ", -1));
+          String help = ToolRun.of(words.getFirst(), "--help").out();
+          return help.contains("Usage: raftkv " + words.getFirst())
+              && words.stream().filter(word -> word.startsWith("--")).allMatch(help::contains);
+        });
+  }
+
+  /** A new alarm does not compile here until it names the test that follows its advice. */
+  @Test
+  void theAdviceOfEachAlarmIsFollowed() {
+    for (AlarmCode code : AlarmCode.values()) {
+      String test =
+          switch (code) {
+            case STORE_FULL, STORE_ALMOST_FULL ->
+                "process.AdviceIT#aStoreThatFillsItsHeapNeedsALargerOneOrFewerKeys";
+            case DISK_FULL, DISK_ALMOST_FULL ->
+                "process.DiskFullIT#writesAreRefusedUntilTheDiskHasSpaceAndNothingIsLost";
+            case NO_LEADER ->
+                "cluster.FailoverIT#withoutAQuorumRequestsFailInTimeAndStaleReadsWork";
+            case MEMBER_SILENT, JWT_SECRET_DIFFERS ->
+                "process.AdviceIT#aMemberIsStartedWithTheCommonSecretOrRemoved";
+            case STATE_DIFFERS -> "raft.RatisWorkaroundsTest#nodeWithADivergedStateStopsServing";
+            case CLOCK_WRONG -> "raft.WrongClockTest#leaderWithAWrongClockUsesTheTimeOfTheOthers";
+            case CERTIFICATE_EXPIRING, CERTIFICATE_EXPIRED, MASTER_KEY_UNUSABLE ->
+                "process.AdviceIT#aCertificateAndAMasterKeyAreRepairedWithoutARestart";
+            case CONNECTIONS_FULL -> "process.AdviceIT#aFullPortNeedsAHigherLimit";
+          };
+      assertTrue(
+          DiscoverySelectors.selectMethod("io.raftkv.system." + test)
+              .getJavaMethod()
+              .isAnnotationPresent(Test.class),
+          test);
+    }
+  }
+}
