@@ -144,11 +144,11 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
 
   @Override
   public boolean has(ByteString key) {
-    StringBuilder path = new StringBuilder("/keys/");
-    for (byte each : key.toByteArray()) {
-      path.append('%').append(HexFormat.of().withUpperCase().toHexDigits(each));
-    }
-    HttpReply reply = call("HEAD", path.toString(), NOTHING);
+    String name =
+        key.isValidUtf8()
+            ? HttpTransport.escaped(key.toStringUtf8())
+            : Base64.getUrlEncoder().encodeToString(key.toByteArray()) + "?key_encoding=base64url";
+    HttpReply reply = call("HEAD", "/keys/" + name, NOTHING);
     return reply.status() != NOT_FOUND && reply.orFail().status() > 0;
   }
 

@@ -3,6 +3,7 @@ package io.raftkv.client.cli.command.data;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.raftkv.client.cli.Ended;
 import io.raftkv.client.cli.io.StopSignals;
 import io.raftkv.client.cli.migrate.CopiedLeases;
@@ -92,6 +93,15 @@ final class EtcdExportTest {
       assertTrue(
           server.requests().contains("GET /watch?progress=1s&start_revision=10&prefix= "),
           server.requests().toString());
+    }
+  }
+
+  @Test
+  void aComparisonLooksUpABinaryKeyInBase64() throws IOException {
+    try (CannedServer server = CannedServer.http("127.0.0.1", "");
+        RaftKvStore raftkv = new RaftKvStore(EtcdImportTest.quiet(server)::connect)) {
+      assertTrue(raftkv.has(ByteString.fromHex("ff")));
+      assertEquals("HEAD /keys/_w==?key_encoding=base64url", server.requests().getLast().strip());
     }
   }
 }
