@@ -93,7 +93,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
             .setTerm(known.term())
             .setUptimeSeconds(known.uptimeMillis() / 1_000)
             .setSizeBytes(known.sizeBytes())
-            .setQuotaBytes(known.limitBytes())
+            .setQuotaBytes(known.quotaBytes())
+            .setLimitBytes(known.limitBytes())
             .setCommit(known.commit())
             .setStateHash(showsHash ? known.stateHash() : "")
             .setStateIndex(showsHash ? known.stateIndex() : 0);

@@ -44,7 +44,8 @@ final class ClusterConditionTest {
               new Cluster.Member("n2", "", true, "unreachable", null, null, 9, 9, 0, null));
       Condition own = client.status(StatusRequest.getDefaultInstance()).getCondition();
       assertEquals(61, own.getUptimeSeconds());
-      assertEquals(1 << 19, own.getQuotaBytes());
+      assertEquals(1 << 20, own.getQuotaBytes());
+      assertEquals(1 << 19, own.getLimitBytes());
       assertEquals("0123abcd", own.getCommit());
       assertFalse(own.hasDiskFreeBytes());
       assertFalse(own.hasLastBackupAtMillis());

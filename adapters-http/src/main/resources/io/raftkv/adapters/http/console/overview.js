@@ -90,7 +90,7 @@ class Facts {
     refill(this.#numbers.keys, count(stats.key_count));
     this.#numbers.memory.parentElement.hidden = !own?.quota_bytes;
     if (own?.quota_bytes) { // older servers do not tell it, and a user with a root gets 0
-      refill(this.#numbers.memory, `${bytes(own.size_bytes)} of ${bytes(own.quota_bytes)}`);
+      refill(this.#numbers.memory, `${bytes(own.size_bytes)} of ${bytes(own.limit_bytes ?? own.quota_bytes)}`);
     }
     refill(this.#numbers.revision, stats.revision === null ? 'unknown' : count(stats.revision));
     refill(this.#numbers.leader, leadership.leader_id || 'none');

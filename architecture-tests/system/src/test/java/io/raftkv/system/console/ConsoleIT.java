@@ -132,7 +132,8 @@ final class ConsoleIT {
   void theOverviewShowsAlarmsVersionsUptimesAndTheQuota() {
     String more =
         """
-        ,"commit":"0123abcd","uptime_seconds":90061,"size_bytes":1048576,"quota_bytes":1073741824,
+        ,"commit":"0123abcd","uptime_seconds":90061,"size_bytes":1048576,"quota_bytes":9999999999,
+        "limit_bytes":1073741824,
         "alarms":[{"code":"store_full","message":"the store is full; delete keys"}]\
         """;
     browser.stubResponses(FakeClusterResponses.of("", more, "follower", "leader", "follower"));

@@ -110,7 +110,7 @@ final class AdviceIT {
     }
     assertEquals("store_full", write(client, -1_000, valueBytes).code());
     String message = awaitAlarm(client, "store_full");
-    assertNearLimit(client.get("/cluster/nodes").text(), "\"size_bytes", "\"quota_bytes");
+    assertNearLimit(client.get("/cluster/nodes").text(), "\"size_bytes", "\"limit_bytes");
     assertNearLimit(
         client.get("/metrics").text(),
         "\nkvstore_storage_memory_bytes",

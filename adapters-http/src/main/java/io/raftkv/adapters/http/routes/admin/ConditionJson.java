@@ -20,7 +20,8 @@ final class ConditionJson {
       throws IOException {
     json.writeNumberField("uptime_seconds", condition.uptimeMillis() / 1_000);
     json.writeNumberField("size_bytes", condition.sizeBytes());
-    json.writeNumberField("quota_bytes", condition.limitBytes());
+    json.writeNumberField("quota_bytes", condition.quotaBytes());
+    json.writeNumberField("limit_bytes", condition.limitBytes());
     if (condition.diskFreeBytes() >= 0) {
       json.writeNumberField("disk_free_bytes", condition.diskFreeBytes());
     }

@@ -82,7 +82,8 @@ public final class CopyRoutes {
           Command.Change delete =
               new Command.Delete(from, new Precondition.RevisionIn(List.of(found.modRevision())));
           call.awaitOnWorker(
-              call.store().batch(renames ? List.of(put, delete) : List.of(put), null),
+              call.store()
+                  .batch(renames ? List.of(put, delete) : List.of(put), RequestParser.id(call)),
               reply -> respond(call, reply));
         });
   }

@@ -66,7 +66,8 @@ final class ClusterRoutesTest extends HttpTestCase {
   @Test
   void conditionAndAlarmsAreShown() throws IOException {
     String condition =
-        "\"uptime_seconds\":61,\"size_bytes\":4096,\"quota_bytes\":1048576,"
+        "\"uptime_seconds\":61,\"size_bytes\":4096,\"quota_bytes\":1073741824,"
+            + "\"limit_bytes\":1048576,"
             + "\"disk_free_bytes\":5000,\"last_backup_at\":\"2023-11-14T22:13:20Z\","
             + "\"state_index\":41,\"state_hash\":\"8f6d\",\"alarms\":[{\"code\":\"store_full\","
             + "\"message\":\"delete keys\",\"since\":\"2023-11-14T22:13:21Z\"}]}";

@@ -60,6 +60,16 @@ final class CopyRoutesTest extends LockedTestCase {
   }
 
   @Test
+  void aRetriedCopyIsAppliedOnce() throws IOException {
+    put("/keys/a", "1", AS_ADMIN);
+    String headers = AS_ADMIN + "\r\nIdempotency-Key: c/1";
+    assertEquals(204, ask("/copy", "{'key':'a','to':'b'}", headers).status());
+    delete("/keys/b", AS_ADMIN);
+    assertEquals(204, ask("/copy", "{'key':'a','to':'b'}", headers).status());
+    assertStore("[a]", 3);
+  }
+
+  @Test
   void onlyOneOfTwoConcurrentRenamesSucceeds() throws IOException {
     try (RawHttp other = server.connect()) {
       for (int round = 0; round < 50; round++) {

@@ -196,7 +196,7 @@ public final class ClusterCommands {
             node.path("state").asText(),
             orDash(node.path("term").asText()),
             size(node.path("size_bytes")),
-            size(node.path("quota_bytes")),
+            size(node.path(node.has("limit_bytes") ? "limit_bytes" : "quota_bytes")),
             size(node.path("disk_free_bytes")),
             orDash(node.path("last_backup_at").asText()),
             hash.isEmpty()

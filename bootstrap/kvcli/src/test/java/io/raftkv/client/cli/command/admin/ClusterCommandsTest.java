@@ -93,7 +93,7 @@ final class ClusterCommandsTest {
   void statusShowsEachMemberAndAllAlarms() throws IOException {
     String nodes =
         "[{\"id\":\"n1\",\"state\":\"leader\",\"term\":3,\"size_bytes\":4096,"
-            + "\"quota_bytes\":1073741824,\"disk_free_bytes\":5242880,"
+            + "\"quota_bytes\":9999999999,\"limit_bytes\":1073741824,\"disk_free_bytes\":5242880,"
             + "\"last_backup_at\":\"2026-12-22T08:00:00Z\",\"state_index\":9,"
             + "\"state_hash\":\"8f6d12ab00\",\"alarms\":[{\"code\":\"member_silent\","
             + "\"message\":\"n2 does not answer\",\"since\":\"2026-12-22T08:24:35Z\"}]},"
