@@ -139,6 +139,8 @@
     <slf4j.version>2.0.18</slf4j.version>
     <smallrye.version>2.14.0</smallrye.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <!-- The oldest version that the starter supports. .ci/frameworks also tries the newest. -->
+    <spring-boot.version>3.5.9</spring-boot.version>
     <undertow.version>2.4.4.Final</undertow.version>
     <!-- The version that Undertow pulls in has no module name, and jboss-threads requires org.wildfly.common. -->
     <wildfly-common.version>2.0.1</wildfly-common.version>

@@ -21,6 +21,11 @@
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-benchmarks</artifactId></dependency>
+    <!-- japicmp loads the supertypes of the starter's classes. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId><artifactId>spring-boot</artifactId><version>${spring-boot.version}</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- The tests read the classes of these modules, so they must be built first. -->
     <dependency>
       <groupId>io.raftkv</groupId><artifactId>raftkv-embedded</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>

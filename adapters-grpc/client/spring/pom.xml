@@ -13,8 +13,6 @@
   <properties>
     <unpublished>false</unpublished>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The oldest version that the starter supports. .ci/frameworks also tries the newest. -->
-    <spring-boot.version>3.5.9</spring-boot.version>
   </properties>
 
   <dependencies>
