@@ -19,6 +19,7 @@
     <module>domain</module>
     <module>application</module>
     <module>application/testkit</module>
+    <module>application/time</module>
     <module>bootstrap/trust</module>
     <module>adapters-grpc/protocol</module>
     <module>adapters-grpc</module>
@@ -161,6 +162,7 @@
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bolt</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-time</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-terminal</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-keys</artifactId><version>${project.version}</version></dependency>

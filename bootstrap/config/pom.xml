@@ -11,6 +11,7 @@
   <name>RaftKV configuration</name>
 
   <dependencies>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-time</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-access</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-backup</artifactId></dependency>

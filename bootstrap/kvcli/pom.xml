@@ -13,6 +13,7 @@
   <properties><tests.parallelism>${concurrent.classes}</tests.parallelism></properties>
 
   <dependencies>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-time</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bolt</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-client</artifactId></dependency>

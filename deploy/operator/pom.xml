@@ -20,6 +20,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-time</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId></dependency>
     <dependency>
       <groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId><version>${operator-sdk.version}</version>

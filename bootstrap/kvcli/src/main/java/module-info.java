@@ -9,6 +9,7 @@ module io.raftkv.client.cli {
   requires io.raftkv.client;
   requires io.raftkv.protocol.etcd;
   requires io.raftkv.terminal;
+  requires io.raftkv.time;
   requires io.raftkv.trust;
   requires java.logging; // the log of JLine
   requires java.net.http;

@@ -48,6 +48,7 @@ final class House {
           "bootstrap/trust",
           "bootstrap/embedded",
           "application/testkit",
+          "application/time",
           "architecture-tests/history",
           "bootstrap/benchmarks");
 

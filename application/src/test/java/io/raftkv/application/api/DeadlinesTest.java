@@ -2,7 +2,6 @@ package io.raftkv.application.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.raftkv.application.syntax.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -27,6 +26,6 @@ final class DeadlinesTest {
 
   @Test
   void anyStoredDeadlineCanBePrinted() {
-    assertEquals("2562047h47m16.854s", GoDuration.format(deadlines.remaining(Long.MAX_VALUE)));
+    assertEquals(Duration.parse("PT2562047H47M16.854S"), deadlines.remaining(Long.MAX_VALUE));
   }
 }

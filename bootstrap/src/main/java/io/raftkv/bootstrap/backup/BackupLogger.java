@@ -2,9 +2,9 @@ package io.raftkv.bootstrap.backup;
 
 import io.raftkv.application.backup.BackupName;
 import io.raftkv.application.port.backup.BackupObserver;
-import io.raftkv.application.syntax.GoDuration;
 import io.raftkv.bootstrap.metrics.BackupMeters;
 import io.raftkv.bootstrap.problem.IoReason;
+import io.raftkv.time.GoDuration;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.health;
 
-import io.raftkv.application.syntax.GoDuration;
+import io.raftkv.time.GoDuration;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.raftkv.adapters.http.message;
 
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.budget.ByteBudget;
-import io.raftkv.application.syntax.GoDuration;
+import io.raftkv.time.GoDuration;
 import io.undertow.connector.PooledByteBuffer;
 import io.undertow.server.Connectors;
 import io.undertow.server.HttpServerExchange;

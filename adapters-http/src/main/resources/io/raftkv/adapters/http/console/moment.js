@@ -1,21 +1,28 @@
 // A past state of the store, as a user names it.
 
-const UNIT_MILLIS = { s: 1000, m: 60_000, h: 3_600_000 };
-const DAY_MILLIS = 24 * UNIT_MILLIS.h;
-const TIME = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d?\d)(:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d:?\d\d)?$/i;
+const UNIT_MILLIS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
+const DAY_MILLIS = UNIT_MILLIS.d;
+const TERM = /(\d+(?:\.\d*)?|\.\d+)(ms|[smhdw])/g;
+const TIME = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d?\d)(:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|GMT|[+-]\d\d(?::?\d\d)?)?$/i;
 
 /** Returns the query parameter of a diff for the user's text. A time of day means today. */
 export function pastOf(text) {
   if (/^(etcd:)?\d+$/.test(text)) {
     return { revision: text };
   }
-  const ago = /^(\d+)([smh])$/.exec(text);
+  const ago = text !== '' && text.replace(TERM, '') === '';
   const time = TIME.exec(text);
-  const millis = ago ? Date.now() - ago[1] * UNIT_MILLIS[ago[2]] : time && millisOf(time);
+  const millis = ago ? Date.now() - durationMillis(text) : time && millisOf(time);
   if (!(millis > 0)) {
     throw new Error('This is no duration, time or revision.');
   }
   return { since: new Date(millis).toISOString() };
+}
+
+/** Returns the milliseconds of a duration, such as 1d12h or 2m3.004s. */
+export function durationMillis(duration) {
+  return [...duration.matchAll(TERM)]
+    .reduce((sum, [, number, unit]) => sum + Math.round(number * UNIT_MILLIS[unit]), 0);
 }
 
 /** Returns a result of pastOf in words. */
@@ -39,7 +46,7 @@ function millisOf([, day = dayOf(Date.now() + offsetAt(Date.now())), hour, rest,
     return NaN;
   }
   if (zone) {
-    return Date.parse(local + zone);
+    return /\d/.test(zone) ? Date.parse(local + zone.padEnd(5, '0')) : asUtc;
   }
   const offsets = [...new Set([offsetAt(asUtc - DAY_MILLIS), offsetAt(asUtc + DAY_MILLIS)])];
   const valid = offsets.filter((offset) => offsetAt(asUtc - offset) === offset);

@@ -3,6 +3,7 @@
 
 import { asLatin1, fromBase64, fromText } from './bytes.js';
 import { bytes as size, count } from './format.js';
+import { durationMillis } from './moment.js';
 import { nameOf } from './names.js';
 
 /** The largest file, and the most keys of an import. The page holds all of them in memory. */
@@ -10,7 +11,6 @@ export const FILE_BYTES_MAX = 128 * 1024 * 1024;
 const KEYS_MAX = 200_000;
 
 const FIELDS = ['key', 'key_base64', 'value', 'value_base64', 'ttl'];
-const UNIT_MILLIS = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
 
 /** The longest time to live that the server takes, about 292 years. */
 const TTL_MILLIS_MAX = 9_223_372_036_854;
@@ -23,14 +23,8 @@ export function lineOf({ key, key_base64: keyBase64, value, value_base64: valueB
     ...(keyBase64 === undefined ? { key } : { key_base64: keyBase64 }),
     value,
     value_base64: valueBase64,
-    ttl: ttl && Math.max(1, millisOf(ttl)),
+    ttl: ttl && Math.max(1, durationMillis(ttl)),
   })}\n`);
-}
-
-/** Returns the milliseconds of a duration from the server, such as 1h2m3.004s. */
-function millisOf(duration) {
-  return [...duration.matchAll(/([\d.]+)(ms|h|m|s)/g)]
-    .reduce((sum, [, number, unit]) => sum + Math.round(number * UNIT_MILLIS[unit]), 0);
 }
 
 /** A fault in a line of a file. The key is null if the line is too damaged to have one. */

@@ -1,10 +1,10 @@
 package io.raftkv.system.chaos;
 
-import io.raftkv.application.syntax.GoDuration;
 import io.raftkv.history.HistoryRecorder;
 import io.raftkv.system.chaos.KeyExchange.Ending;
 import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.NodeResponse;
+import io.raftkv.time.GoDuration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

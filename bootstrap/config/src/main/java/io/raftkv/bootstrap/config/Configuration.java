@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.config;
 
-import io.raftkv.application.syntax.GoDuration;
+import io.raftkv.time.GoDuration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

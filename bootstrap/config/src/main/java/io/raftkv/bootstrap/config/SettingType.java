@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap.config;
 
 import io.raftkv.application.api.admin.Cluster;
-import io.raftkv.application.syntax.GoDuration;
+import io.raftkv.time.GoDuration;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.InvalidPathException;

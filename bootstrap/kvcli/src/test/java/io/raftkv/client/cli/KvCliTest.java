@@ -196,7 +196,7 @@ final class KvCliTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"put k v --ttl 5d", "put k v --ttl 0s", "put k v --ttl -1s", "ttl k --set soon"})
+  @CsvSource({"put k v --ttl 5y", "put k v --ttl 0s", "put k v --ttl -1s", "ttl k --set soon"})
   void refusesInvalidTimesToLive(String line) {
     assertTrue(refused(cli(line.split(" "))).contains(" must be a positive duration"));
   }

@@ -100,7 +100,7 @@ final class ContinuousToolsTest {
     assertEnds(1, "does not reach", "export", "--to=2026-12-29T18:26:01Z");
     assertEnds(1, "does not reach", "export", "--to=2026-12-29T18:26:14Z");
     assertEnds(1, "the store has shards", "export", "--to-revision=99");
-    assertEnds(2, "a time with its zone", "export", "--to=14:05");
+    assertEnds(2, "--to must be latest, a local time", "export", "--to=noon");
     assertEnds(2, "give either", "export", "--to=latest", "--to-revision=1");
     options = options.subList(0, 2);
     assertEnds(1, "--identity", "export", "--to=2026-12-29T18:26:09Z");

@@ -110,7 +110,13 @@ final class DefinitionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0s, PT0S", "1h30m, PT1H30M", "1s500ms, PT1.5S", "99999999999999999999999h, P36500D"})
+  @CsvSource({
+    "0s, PT0S",
+    "1d12h, PT36H",
+    "1h30m, PT1H30M",
+    "1s500ms, PT1.5S",
+    "99999999999999999999999h, P36500D"
+  })
   void readsDurations(String text, Duration expected) {
     assertEquals(expected, Durations.parse(text));
   }

@@ -6,17 +6,16 @@ import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.kv.ReadConsistency;
-import io.raftkv.application.syntax.GoDuration;
 import io.raftkv.application.syntax.Revisions;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.time.GoDuration;
+import io.raftkv.time.TimeText;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.Set;
 import java.util.TreeSet;
@@ -146,17 +145,14 @@ public final class RequestParser {
     if (query.get("revision") != null) {
       throw RequestException.badRequest("invalid_time", "give one of " + name + " and revision");
     }
-    try {
-      // The plus sign of an offset arrives as a space unless the client escapes it.
-      long millis = Instant.parse(text.replace(' ', '+')).toEpochMilli();
-      if (millis > 0) {
-        return millis;
-      }
-    } catch (DateTimeParseException | ArithmeticException _) {
-      // answered below, like a time that is too early
-    }
-    throw RequestException.badRequest(
-        "invalid_time", name + " is a time after 1970 in RFC 3339, such as 2026-03-01T14:05:00Z");
+    // A plus sign arrives as a space unless the client escapes it.
+    return TimeText.parseAbsolute(text.replaceAll("(^|:\\d\\d[.,]?\\d{0,9} ?) (?=\\d)", "$1+"))
+        .orElseThrow(
+            () ->
+                RequestException.badRequest(
+                    "invalid_time",
+                    name + " is a time after 1970 in RFC 3339, such as 2026-03-01T14:05:00Z"))
+        .toEpochMilli();
   }
 
   /** Parses a time to live; returns null for null. */

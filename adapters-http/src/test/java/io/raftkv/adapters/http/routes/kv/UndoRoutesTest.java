@@ -81,6 +81,9 @@ final class UndoRoutesTest extends HttpTestCase {
       assertTrue(get(target + gone).text().contains(oldest));
       assertEquals(200, get(target + oldest).status());
       assertError(400, "future_time", get(target + "2999-01-01T00:00:00+02:00"));
+      for (String typed : List.of("+00:00+UTC", "+00:00:00++0100", "%2000:00%2B01")) {
+        assertError(400, "future_time", get(target + "2999-01-01" + typed));
+      }
       assertError(400, "invalid_time", get(target + "14:05"));
       assertError(400, "invalid_time", get(target + "1970-01-01T00:00:00Z"));
       assertError(400, "invalid_time", get(target + oldest + "&revision=2"));

@@ -1,5 +1,6 @@
 package io.raftkv.client.cli.io;
 
+import io.raftkv.time.GoDuration;
 import org.jspecify.annotations.Nullable;
 
 /** A check of options that hold a time to live. */

@@ -9,10 +9,11 @@ import io.raftkv.client.WatchEvent;
 import io.raftkv.client.WatchQuery;
 import io.raftkv.client.WatchSignal;
 import io.raftkv.client.cli.io.CliException;
-import io.raftkv.client.cli.io.GoDuration;
 import io.raftkv.client.cli.io.JsonText;
 import io.raftkv.client.cli.io.TerminalText;
+import io.raftkv.time.GoDuration;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -152,7 +153,7 @@ public final class GrpcChanges implements ChangeFeed {
         .timeToLive()
         .ifPresent(
             left -> {
-              fields.put("ttl", GoDuration.format(left));
+              fields.put("ttl", GoDuration.format(left.truncatedTo(ChronoUnit.MILLIS)));
               fields.put("ttl_seconds", left.toSeconds());
             });
     return fields;

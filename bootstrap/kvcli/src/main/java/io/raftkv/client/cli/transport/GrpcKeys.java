@@ -13,10 +13,11 @@ import io.raftkv.client.RangeQuery;
 import io.raftkv.client.ReadOptions;
 import io.raftkv.client.Written;
 import io.raftkv.client.cli.io.CliException;
-import io.raftkv.client.cli.io.GoDuration;
 import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.time.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -166,7 +167,7 @@ public final class GrpcKeys implements KvTransport {
   }
 
   private static TimeLeft timeLeft(String key, Duration left, String name, Object value) {
-    String text = GoDuration.format(left);
+    String text = GoDuration.format(left.truncatedTo(ChronoUnit.MILLIS));
     return new TimeLeft(PlainJson.fields("key", key, "ttl", text, name, value), text);
   }
 

@@ -3,6 +3,7 @@ package io.raftkv.client.cli.io;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.raftkv.time.LocalZone;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,9 @@ final class MomentTest {
     "2026-03-01T14:05:00-01:00, 15:05:00"
   })
   void parses(String text, String utc) {
-    assertEquals(Instant.parse("2026-03-01T" + utc + "Z"), Moment.parseTime("--to", text, NOW));
+    assertEquals(
+        Instant.parse("2026-03-01T" + utc + "Z"),
+        Moment.parseTime("--to", text, NOW.toInstant(), new LocalZone(NOW.getZone())));
   }
 
   @ParameterizedTest
@@ -40,7 +43,9 @@ final class MomentTest {
   void asksForTheOffsetWhenTheClocksChange(String text, String choices) {
     ZonedDateTime now = ZonedDateTime.parse("2025-10-26T09:00+01:00[Europe/Berlin]");
     CliException error =
-        assertThrows(CliException.class, () -> Moment.parseTime("--to", text, now));
+        assertThrows(
+            CliException.class,
+            () -> Moment.parseTime("--to", text, now.toInstant(), new LocalZone(now.getZone())));
     assertEquals(choices, error.text().replaceFirst(".*; give ", ""));
   }
 }

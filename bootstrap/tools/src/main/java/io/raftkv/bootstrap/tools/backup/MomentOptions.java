@@ -6,9 +6,10 @@ import io.raftkv.application.archive.RestorePoints;
 import io.raftkv.application.syntax.Revisions;
 import io.raftkv.bootstrap.tools.context.ToolContext;
 import io.raftkv.bootstrap.tools.context.ToolException;
+import io.raftkv.time.LocalZone;
+import io.raftkv.time.TimeText;
 import java.io.IOException;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -16,12 +17,13 @@ import picocli.CommandLine.Option;
 final class MomentOptions {
   private static final String LATEST = "latest";
 
+  private final Instant started = Instant.now();
+
   @Option(
       names = "--to",
       paramLabel = "TIME",
       description =
-          "use the state of this moment, from the continuous backup: a time with its zone, such as"
-              + " 2026-12-17T14:05:00Z or 2026-12-17T15:05+01:00; or latest")
+          "use the state of this moment, from the continuous backup: latest, " + TimeText.FORMS)
   private @Nullable String time;
 
   @Option(
@@ -42,7 +44,7 @@ final class MomentOptions {
           ToolException.USAGE, "--to-revision must not be negative, and is a number or etcd:N");
     }
     if (time != null && !time.equals(LATEST)) {
-      var _ = millis(time);
+      var _ = parse(time);
     }
     return time != null || revision != null;
   }
@@ -55,7 +57,16 @@ final class MomentOptions {
         tools.say("Note", bothCounts(revision, own));
         return points.toRevision(own);
       }
-      return time == null || time.equals(LATEST) ? points.toLatest() : points.toTime(millis(time));
+      if (time == null || time.equals(LATEST)) {
+        return points.toLatest();
+      }
+      Instant moment = parse(time);
+      if (TimeText.parseAbsolute(time).isEmpty()) {
+        tools.say(
+            "Note",
+            "--to " + time + " is " + moment + "; give that time to get the same state again");
+      }
+      return points.toTime(moment.toEpochMilli());
     } catch (IOException e) {
       throw new ToolException(
           ToolException.FAILED,
@@ -70,14 +81,16 @@ final class MomentOptions {
             : ". If your number is from etcd's API, give --to-revision etcd:" + own);
   }
 
-  private static long millis(String text) {
+  private Instant parse(String text) {
     try {
-      return OffsetDateTime.parse(text.replace(' ', 'T')).toInstant().toEpochMilli();
-    } catch (DateTimeParseException | ArithmeticException e) {
-      throw new ToolException(
-          ToolException.USAGE,
-          "--to must be latest, or a time with its zone, such as 2026-12-17T14:05:00Z; not "
-              + text);
+      return TimeText.parse(text, started, LocalZone.current())
+          .orElseThrow(
+              () ->
+                  new ToolException(
+                      ToolException.USAGE,
+                      "--to must be latest, " + TimeText.FORMS + "; not " + text));
+    } catch (LocalZone.ClockChangeException e) {
+      throw new ToolException(ToolException.USAGE, String.valueOf(e.getMessage()));
     }
   }
 }

@@ -2,10 +2,10 @@ package io.raftkv.client.cli.command.bench;
 
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
-import io.raftkv.client.cli.io.GoDuration;
 import io.raftkv.client.cli.io.Interruption;
 import io.raftkv.client.cli.transport.HttpTransport;
 import io.raftkv.terminal.TaskProgress;
+import io.raftkv.time.GoDuration;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;

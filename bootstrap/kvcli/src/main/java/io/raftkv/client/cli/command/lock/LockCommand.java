@@ -2,9 +2,9 @@ package io.raftkv.client.cli.command.lock;
 
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
-import io.raftkv.client.cli.io.GoDuration;
 import io.raftkv.client.cli.io.StopSignals;
 import io.raftkv.client.cli.io.TimeToLive;
+import io.raftkv.time.GoDuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -287,7 +287,7 @@ final class AccountCommandsTest {
         "user scopes ann a --all       | give one or more of PREFIX, or --all",
         "user scopes ann a --root b/   | give one or more of PREFIX, or --all, or --root",
         "user add ann --role read --scope a --root b/ | give either --scope or --root",
-        "apikey create --role read --expires-in 5d | --expires-in must be a positive duration",
+        "apikey create --role read --expires-in 5y | --expires-in must be a positive duration",
         "apikey revoke rftkv_x         | that is the key itself",
       })
   void reportsUsageErrorsInOneLine(String line, String expected) {

@@ -1,4 +1,4 @@
-package io.raftkv.application.syntax;
+package io.raftkv.time;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,11 +1,11 @@
-package io.raftkv.application.syntax;
+package io.raftkv.time;
 
 import java.time.Duration;
 import java.util.Optional;
 
 /**
  * Reads and prints durations in Go's notation: {@code 10s}, {@code 1.5h}, {@code 1h30m}, {@code
- * 100ms}.
+ * 100ms}. It also reads days of 24 hours and weeks: {@code 1d12h}, {@code 2w}.
  *
  * <p>Source: the Go standard library's documentation of {@code time.ParseDuration} and {@code
  * time.Duration.String}. The range is that of 64-bit nanoseconds, about 292 years in both
@@ -108,6 +108,8 @@ public final class GoDuration {
         case "s" -> SECOND;
         case "m" -> MINUTE;
         case "h" -> HOUR;
+        case "d" -> 24 * HOUR;
+        case "w" -> 7 * 24 * HOUR;
         default -> throw new NumberFormatException(text);
       };
     }
