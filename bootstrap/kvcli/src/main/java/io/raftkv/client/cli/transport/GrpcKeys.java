@@ -106,6 +106,11 @@ public final class GrpcKeys implements KvTransport {
   }
 
   @Override
+  public boolean deleteExisting(String key) {
+    return call(() -> client.deleteIf(key, Precondition.exists())) instanceof Conditional.Applied;
+  }
+
+  @Override
   public DeletedRange deletePrefix(String prefix) {
     return call(() -> prefix.isEmpty() ? client.deleteAll() : client.deletePrefix(prefix));
   }

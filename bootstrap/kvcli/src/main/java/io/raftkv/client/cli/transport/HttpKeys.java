@@ -19,6 +19,7 @@ public final class HttpKeys implements KvTransport {
   private static final byte[] NOTHING = {};
   private static final int METHOD_NOT_ALLOWED = 405;
   private static final int CONFLICT = 409;
+  private static final int PRECONDITION_FAILED = 412;
   private static final String STALE = "consistency=stale";
 
   private final HttpTransport server;
@@ -88,6 +89,16 @@ public final class HttpKeys implements KvTransport {
   @Override
   public void delete(String key) {
     var _ = server.call("DELETE", path(key), NOTHING).orFail();
+  }
+
+  @Override
+  public boolean deleteExisting(String key) {
+    HttpReply reply = server.call("DELETE", path(key), NOTHING, Map.of("If-Match", "*"));
+    if (reply.status() == PRECONDITION_FAILED) {
+      return false;
+    }
+    var _ = reply.orFail();
+    return true;
   }
 
   @Override

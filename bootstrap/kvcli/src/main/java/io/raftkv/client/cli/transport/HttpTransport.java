@@ -106,12 +106,19 @@ public final class HttpTransport implements AutoCloseable {
    * @throws CliException if no server answers
    */
   public HttpReply call(String method, String target, byte[] body) {
+    return call(method, target, body, Map.of());
+  }
+
+  HttpReply call(String method, String target, byte[] body, Map<String, String> extraHeaders) {
     return callFirstReachable(
         method,
         target,
         body,
-        (server, request) ->
-            http.send(request.timeout(timeout).build(), HttpResponse.BodyHandlers.ofByteArray()));
+        (server, request) -> {
+          extraHeaders.forEach(request::setHeader);
+          return http.send(
+              request.timeout(timeout).build(), HttpResponse.BodyHandlers.ofByteArray());
+        });
   }
 
   /**

@@ -43,6 +43,9 @@ public interface KvTransport extends AutoCloseable {
   /** Removes a key, if it exists. */
   void delete(String key);
 
+  /** Removes a key, and returns whether it existed. This needs the right to read the key. */
+  boolean deleteExisting(String key);
+
   /** Deletes all keys with a prefix. An empty prefix deletes every key. */
   DeletedRange deletePrefix(String prefix);
 

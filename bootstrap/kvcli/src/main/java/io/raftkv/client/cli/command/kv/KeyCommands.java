@@ -6,12 +6,14 @@ import io.raftkv.client.cli.context.CommandModel;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.FileErrors;
 import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.io.TimeToLive;
 import io.raftkv.client.cli.transport.KvTransport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -105,6 +107,7 @@ public final class KeyCommands {
     private List<String> keys = List.of();
     private @Nullable String prefix;
     private boolean all;
+    private boolean mustExist;
 
     public Delete(CliContext cli) {
       this.cli = cli;
@@ -123,6 +126,11 @@ public final class KeyCommands {
               "delete all keys that begin with this text")
           .flag(
               "--all", all, given -> all = given, "allow an empty PREFIX, which deletes every key")
+          .flag(
+              "--must-exist",
+              mustExist,
+              given -> mustExist = given,
+              "exit with 1 if a KEY is missing, or if no key has the PREFIX")
           .spec();
     }
 
@@ -149,6 +157,10 @@ public final class KeyCommands {
       try (KvTransport server = cli.keys()) {
         deleted = server.deletePrefix(begin);
       }
+      if (mustExist && deleted.keys() == 0) {
+        throw new CliException(
+            CliException.REFUSED, "no key begins with '" + TerminalText.printable(begin) + "'");
+      }
       if (cli.json()) {
         cli.print(
             PlainJson.fields(
@@ -162,15 +174,26 @@ public final class KeyCommands {
       if (all) {
         throw new CliException(CliException.USAGE, "--all needs --prefix");
       }
+      List<String> missing = new ArrayList<>();
       try (KvTransport server = cli.keys()) {
         for (String key : keys) {
-          server.delete(key);
+          if (!mustExist) {
+            server.delete(key);
+          } else if (!server.deleteExisting(key)) {
+            missing.add("'" + TerminalText.printable(key) + "'");
+            continue;
+          }
           if (cli.json()) {
             cli.print(PlainJson.fields("key", key, "status", "success"));
           } else {
             cli.out().println("Deleted key '" + cli.shown(key) + "'");
           }
         }
+      }
+      if (!missing.isEmpty()) {
+        cli.out().flush();
+        throw new CliException(
+            CliException.REFUSED, "key not found: " + String.join(", ", missing));
       }
     }
   }

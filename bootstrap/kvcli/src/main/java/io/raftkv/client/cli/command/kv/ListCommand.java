@@ -26,6 +26,8 @@ public final class ListCommand implements Runnable {
   private @Nullable Integer given;
   private boolean values;
   private boolean stale;
+  private boolean keysOnly;
+  private boolean nul;
   private @Nullable String at;
 
   public ListCommand(CliContext cli) {
@@ -65,6 +67,16 @@ public final class ListCommand implements Runnable {
             values,
             given -> values = given,
             "also show the values that are short and printable; --json shows every value")
+        .flag(
+            "--keys-only",
+            keysOnly,
+            given -> keysOnly = given,
+            "print nothing but the keys, one per line, for pipes; all of them unless --limit is given")
+        .flag(
+            "--null",
+            nul,
+            given -> nul = given,
+            "as --keys-only, but end each key with NUL, for xargs -0")
         .flag("--stale", stale, given -> stale = given, GetCommand.STALE)
         .option("--at", "TIME", String.class, at, given -> at = given, "read as of " + Moment.TIMES)
         .spec();
@@ -76,7 +88,12 @@ public final class ListCommand implements Runnable {
       throw new CliException(CliException.USAGE, "give one of PREFIX and --prefix");
     }
     String begin = start == null ? prefix : start;
-    int limit = given == null ? LIMIT : given;
+    boolean bare = keysOnly || nul;
+    if (bare && (values || cli.json())) {
+      throw new CliException(
+          CliException.USAGE, "--keys-only and --null do not go with --values or --json");
+    }
+    int limit = given != null ? given : bare ? 0 : LIMIT;
     KvTransport.Listing found;
     try (KvTransport server = cli.keys()) {
       if (at != null) {
@@ -84,7 +101,9 @@ public final class ListCommand implements Runnable {
       }
       found = server.list(begin, delimiter, limit, stale, values);
     }
-    if (cli.json()) {
+    if (bare) {
+      printBare(found);
+    } else if (cli.json()) {
       printJson(found, begin, limit);
     } else if (found.keys().isEmpty() && found.folders().isEmpty()) {
       cli.out().println("No keys found");
@@ -102,6 +121,27 @@ public final class ListCommand implements Runnable {
         cli.hint("There are more keys; --limit 0 lists all");
       }
     }
+  }
+
+  /** Prints nothing if the next program would take one of the keys for other keys. */
+  private void printBare(KvTransport.Listing found) {
+    char end = nul ? '\0' : '\n';
+    List<String> names = new ArrayList<>(found.folders());
+    names.addAll(found.keys());
+    for (String name : names) {
+      if (name.indexOf('\0') >= 0 || name.indexOf('\ufffd') >= 0) {
+        throw unfit(name, "is not text; use kvcli export");
+      }
+      if (name.indexOf(end) >= 0) {
+        throw unfit(name, "has a line break; use --null");
+      }
+    }
+    names.forEach(name -> cli.out().print(cli.shown(name) + end));
+  }
+
+  private static CliException unfit(String key, String why) {
+    return new CliException(
+        CliException.REFUSED, "the key '" + TerminalText.printable(key) + "' " + why);
   }
 
   private void printValues(KvTransport.Listing found) {
