@@ -16,4 +16,8 @@
     <!-- As the Java client. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
+
+  <dependencies>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><optional>true</optional></dependency>
+  </dependencies>
 </project>

@@ -77,8 +77,7 @@ final class EtcdLoad implements AutoCloseable {
 
   static EtcdLoad secured(String address, TrainingCertificate files) throws IOException {
     return new EtcdLoad(
-        address,
-        TlsChannelCredentials.newBuilder().trustManager(files.certificate().toFile()).build());
+        address, TlsChannelCredentials.newBuilder().trustManager(files.ca().toFile()).build());
   }
 
   /** Makes several calls at once, and waits for them. Rounds are numbered from 0. */

@@ -47,7 +47,7 @@ final class TrainingCluster {
   }
 
   /** Starts the nodes, which end with this JVM at the latest. Data and logs go to {@code work}. */
-  TrainingCluster(Path dist, Path work) throws IOException, InterruptedException {
+  TrainingCluster(Path dist, Path work) throws IOException {
     this.dist = dist;
     this.work = work;
     Runtime.getRuntime().addShutdownHook(new Thread(this::kill));
@@ -73,7 +73,7 @@ final class TrainingCluster {
             "--tls.enabled=" + hasTls,
             "--tls.allow-plain=" + hasTls,
             "--tls.cert-file=" + certificate.certificate(),
-            "--tls.ca-file=" + certificate.certificate(),
+            "--tls.ca-file=" + certificate.ca(),
             "--tls.key-file=" + certificate.key(),
             "--raft.enabled",
             "--raft.node-id=" + id,

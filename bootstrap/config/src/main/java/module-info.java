@@ -17,7 +17,7 @@ module io.raftkv.bootstrap.config {
   requires jdk.management;
   requires nl.altindag.ssl;
   requires org.apache.logging.log4j;
-  requires org.bouncycastle.pkix;
+  requires org.bouncycastle.pkix; // for io.raftkv.trust.issue
   requires org.bouncycastle.provider;
   requires org.yaml.snakeyaml;
   requires static transitive org.jspecify;

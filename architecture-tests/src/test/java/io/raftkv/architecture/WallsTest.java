@@ -164,7 +164,11 @@ final class WallsTest {
         "io.raftkv.benchmarks..");
     onlyTheseUse("io.micrometer..", "io.raftkv.bootstrap..", "io.raftkv.client.micrometer..");
     onlyTheseUse(
-        "org.bouncycastle..", access, "io.raftkv.bootstrap.tls..", "io.raftkv.testkit.tls..");
+        "org.bouncycastle..",
+        access,
+        "io.raftkv.bootstrap.tls..",
+        "io.raftkv.trust.issue..",
+        "io.raftkv.testkit.tls..");
   }
 
   /**

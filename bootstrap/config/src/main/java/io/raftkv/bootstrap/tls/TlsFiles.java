@@ -6,6 +6,7 @@ import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.problem.IoReason;
 import io.raftkv.trust.PemText;
 import io.raftkv.trust.TlsException;
+import io.raftkv.trust.issue.CertifiedKeyPair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ record TlsFiles(
     @Nullable Path cas,
     @Nullable Path revoked,
     AllowedNames names,
-    @Nullable SelfSigned selfSigned) {
+    @Nullable CertifiedKeyPair selfSigned) {
   static TlsFiles ofClients(Configuration settings, Instant now) {
     boolean needsCas =
         TlsSettings.isShared(settings)
@@ -43,7 +44,7 @@ record TlsFiles(
         needsCas ? settings.value(Settings.TLS_CA_FILE) : null,
         settings.value(TlsSettings.CRL_FILE).orElse(null),
         new AllowedNames(List.of(), settings.value(TlsSettings.CLIENT_HOSTS)),
-        settings.value(TlsSettings.SELF_SIGNED) ? SelfSigned.create(now) : null);
+        settings.value(TlsSettings.SELF_SIGNED) ? CertifiedKeyPair.selfSigned(now) : null);
   }
 
   static TlsFiles ofPeers(Configuration settings, Instant now) {
@@ -60,7 +61,7 @@ record TlsFiles(
         settings.value(TlsSettings.PEER_CRL_FILE).orElse(null),
         new AllowedNames(
             settings.value(TlsSettings.PEER_NAMES), settings.value(TlsSettings.PEER_HOSTS)),
-        isSelfSigned ? SelfSigned.create(now) : null);
+        isSelfSigned ? CertifiedKeyPair.selfSigned(now) : null);
   }
 
   /** The contents of the files at one moment. */
@@ -86,10 +87,11 @@ record TlsFiles(
     return new Texts(
         selfSigned == null
             ? read(prefix + "cert_file", certificate)
-            : new PemText(prefix + "self_signed", certificate.toString(), selfSigned.certificate()),
+            : new PemText(
+                prefix + "self_signed", certificate.toString(), selfSigned.certificateText()),
         selfSigned == null
             ? read(prefix + "key_file", key)
-            : new PemText(prefix + "self_signed", key.toString(), selfSigned.key()),
+            : new PemText(prefix + "self_signed", key.toString(), selfSigned.keyText()),
         cas == null ? null : read(prefix + "ca_file", cas),
         revoked == null ? null : read(prefix + "crl_file", revoked),
         names);

@@ -2,7 +2,6 @@ package io.raftkv.operator.tls;
 
 import io.raftkv.trust.PemText;
 import io.raftkv.trust.TlsException;
-import java.security.PrivateKey;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -23,10 +22,6 @@ public final class Pem {
 
   static PemText entry(@Nullable String text) {
     return new PemText("an entry of", "a Secret", text == null ? "" : text);
-  }
-
-  static String text(PrivateKey key) {
-    return PemText.block("PRIVATE KEY", key.getEncoded());
   }
 
   static String text(X509Certificate certificate) {

@@ -2,6 +2,8 @@ package io.raftkv.operator.tls;
 
 import io.raftkv.operator.api.ClusterSpec;
 import io.raftkv.operator.api.Durations;
+import io.raftkv.trust.TlsException;
+import io.raftkv.trust.issue.CertifiedKeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +16,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renews the operator's CA and the nodes' certificate: computes from the contents of their Secrets
@@ -60,7 +63,7 @@ public record Renewal(
     for (CertifiedKeyPair ca : valid) {
       String name = ca.certificate().getSerialNumber().toString(16);
       contents.put(name + CERTIFICATE, Pem.text(ca.certificate()));
-      contents.put(name + KEY, stored.getOrDefault(name + KEY, Pem.text(ca.key())));
+      contents.put(name + KEY, stored.getOrDefault(name + KEY, ca.keyText()));
     }
     return contents;
   }
@@ -88,11 +91,11 @@ public record Renewal(
         Stream.of(now.plus(validity).truncatedTo(ChronoUnit.SECONDS), signer.end())
             .min(Comparator.naturalOrder())
             .orElseThrow();
-    CertifiedKeyPair present = CertifiedKeyPair.read(stored.get("tls.crt"), stored.get("tls.key"));
+    CertifiedKeyPair present = read(stored.get("tls.crt"), stored.get("tls.key"));
     if (present == null || isDue(present, trusted, now, end)) {
       CertifiedKeyPair fresh = signer.issue(hosts, now, end);
       contents.put("tls.crt", Pem.text(fresh.certificate()));
-      contents.put("tls.key", Pem.text(fresh.key()));
+      contents.put("tls.key", fresh.keyText());
     }
     return contents;
   }
@@ -127,12 +130,20 @@ public record Renewal(
   private static List<CertifiedKeyPair> valid(Map<String, String> stored, Instant now) {
     return stored.keySet().stream()
         .filter(name -> name.endsWith(CERTIFICATE))
-        .map(
-            name ->
-                CertifiedKeyPair.read(stored.get(name), stored.get(name.replace(CERTIFICATE, KEY))))
+        .map(name -> read(stored.get(name), stored.get(name.replace(CERTIFICATE, KEY))))
         .filter(Objects::nonNull)
         .filter(ca -> ca.end().isAfter(now))
         .sorted(Comparator.comparing(CertifiedKeyPair::made))
         .toList();
+  }
+
+  /** Returns the pair in two texts; null if one is missing, malformed or of another pair. */
+  private static @Nullable CertifiedKeyPair read(
+      @Nullable String certificate, @Nullable String key) {
+    try {
+      return CertifiedKeyPair.read(Pem.entry(certificate), Pem.entry(key));
+    } catch (TlsException malformed) {
+      return null;
+    }
   }
 }

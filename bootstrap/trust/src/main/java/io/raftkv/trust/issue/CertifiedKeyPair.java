@@ -1,4 +1,4 @@
-package io.raftkv.operator.tls;
+package io.raftkv.trust.issue;
 
 import io.raftkv.trust.PemText;
 import io.raftkv.trust.TlsException;
@@ -34,10 +34,9 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
-import org.jspecify.annotations.Nullable;
 
-/** A certificate with its private key, on the curve P-256. */
-record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
+/** A certificate with its private key. New keys are on the curve P-256. */
+public record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
   /**
    * The time for which a certificate is valid before it was made, for machines whose clocks are
    * behind.
@@ -46,18 +45,27 @@ record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** Returns the pair in two texts; null if one is missing, malformed or of another pair. */
-  static @Nullable CertifiedKeyPair read(@Nullable String certificate, @Nullable String key) {
+  /** Returns the pair in two texts, or throws a {@link TlsException} that names the bad one. */
+  public static CertifiedKeyPair read(PemText certificate, PemText key) {
+    return new CertifiedKeyPair(certificate.certificates().get(0), key.keyOf(certificate));
+  }
+
+  /** Returns a new certificate that proves nothing, for connections that only encrypt. */
+  public static CertifiedKeyPair selfSigned(Instant now) {
     try {
-      PemText chain = Pem.entry(certificate);
-      return new CertifiedKeyPair(chain.certificates().getFirst(), Pem.entry(key).keyOf(chain));
-    } catch (TlsException malformed) {
-      return null;
+      KeyPair pair = pair();
+      X500Name name = new X500Name("O=RaftKV");
+      X509v3CertificateBuilder builder =
+          builder(
+              name, name, pair, now.minus(Duration.ofDays(1)), now.plus(Duration.ofDays(3_650)));
+      return new CertifiedKeyPair(sign(builder, pair.getPrivate()), pair.getPrivate());
+    } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
+      throw new IllegalStateException("this Java cannot create certificates", e);
     }
   }
 
   /** Returns a new CA. Its name is unique, since clients look up an issuer by its name. */
-  static CertifiedKeyPair newCa(Instant now, Instant end) {
+  public static CertifiedKeyPair newCa(Instant now, Instant end) {
     try {
       KeyPair pair = pair();
       X500Name name = name("RaftKV authority " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
@@ -73,9 +81,13 @@ record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
   }
 
   /** Returns a new certificate from this CA, with which a node both serves and calls. */
-  CertifiedKeyPair issue(List<String> hosts, Instant now, Instant end) {
+  public CertifiedKeyPair issue(List<String> hosts, Instant now, Instant end) {
+    return issue(pair(), hosts, now, end);
+  }
+
+  /** Returns a node's certificate for the given key. */
+  public CertifiedKeyPair issue(KeyPair pair, List<String> hosts, Instant now, Instant end) {
     try {
-      KeyPair pair = pair();
       X500Name issuer = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
       X509v3CertificateBuilder builder =
           builder(issuer, name("RaftKV node"), pair, now, end)
@@ -101,7 +113,7 @@ record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
   }
 
   /** Returns whether the certificate names exactly these hosts. */
-  boolean names(List<String> hosts) {
+  public boolean names(List<String> hosts) {
     try {
       byte[] extension = certificate.getExtensionValue(Extension.subjectAlternativeName.getId());
       return extension != null
@@ -111,11 +123,23 @@ record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
     }
   }
 
-  Instant made() {
+  public Instant made() {
     return certificate.getNotBefore().toInstant().plus(BACKDATING);
   }
 
-  Instant end() {
+  public String certificateText() {
+    try {
+      return PemText.block("CERTIFICATE", certificate.getEncoded());
+    } catch (CertificateException e) {
+      throw new IllegalStateException("a parsed certificate has an encoding", e);
+    }
+  }
+
+  public String keyText() {
+    return PemText.block("PRIVATE KEY", key.getEncoded());
+  }
+
+  public Instant end() {
     return certificate.getNotAfter().toInstant();
   }
 
@@ -134,10 +158,14 @@ record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
     return new X500NameBuilder().addRDN(BCStyle.CN, common).build();
   }
 
-  private static KeyPair pair() throws GeneralSecurityException {
-    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-    generator.initialize(new ECGenParameterSpec("secp256r1"));
-    return generator.generateKeyPair();
+  private static KeyPair pair() {
+    try {
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+      generator.initialize(new ECGenParameterSpec("secp256r1"));
+      return generator.generateKeyPair();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has P-256", e);
+    }
   }
 
   private static X509v3CertificateBuilder builder(
