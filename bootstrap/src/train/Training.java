@@ -27,17 +27,14 @@ import java.util.logging.LogManager;
  * succeeded. The run fails if a node ends, or if a step does not succeed in time.
  *
  * <p>Usage: {@code java -cp 'lib/*' Training.java DISTRIBUTION FOLDER SECONDS}. The recordings are
- * {@code raftkv.conf} and {@code kvcli.conf} in the folder.
+ * {@code raftkv.conf}, {@code kvcli.conf} and {@code kvcli-grpc.conf} in the folder.
  */
 final class Training {
   private static final int CONNECTIONS = 16;
   private static final int GRPC_CALLERS = 4;
   private static final int CALLS_UNDER_WAY = 16;
 
-  /**
-   * The most common commands of kvcli, for a prefix of keys and a port. The JVM loads all classes
-   * of a cache at its start, so the classes of gRPC would slow down every command by a fifth.
-   */
+  /** The most common commands of kvcli by either protocol, for a prefix of keys and a port. */
   private static final String KVCLI_LINES =
       """
       put %1$s/a one
@@ -47,9 +44,15 @@ final class Training {
       cas %1$s/a 1 three
       ttl %1$s/b
       list --prefix %1$s/
-      watch --prefix %1$s/ --start-revision 1 --count 1
       get %1$s/a --server localhost:%2$d,127.0.0.1:%2$d
+      get %1$s/a --tls --ca-cert ca.pem
+      put %1$s/a four --tls --ca-cert ca.pem --cert cert.pem --key key.pem
       delete %1$s/a
+      """;
+
+  private static final String KVCLI_HTTP_LINES =
+      """
+      watch --prefix %1$s/ --start-revision 1 --count 1
       stats
       cluster nodes
       put --help
@@ -88,19 +91,26 @@ final class Training {
     repeat("filling the store", 1, Duration.ZERO, (_, _) -> fill(first));
     cluster.beginRecording();
     repeat("making n1 the leader", 1, Duration.ZERO, (_, _) -> makeLeader("n1"));
-    repeat(
-        "running kvcli",
-        1,
-        Duration.ZERO,
-        (_, _) ->
-            cluster.recordKvCli(
-                KVCLI_LINES.formatted("kvcli" + System.nanoTime(), first.http().getPort())));
+    recordKvCli("kvcli", "http", first.http().getAuthority(), KVCLI_LINES + KVCLI_HTTP_LINES);
+    recordKvCli("kvcli-grpc", "grpc", first.grpc(), KVCLI_LINES);
     load(first, "leading", time);
     repeat("administering n1", 1, Duration.ZERO, (_, _) -> administer(first));
     repeat("making n2 the leader", 1, Duration.ZERO, (_, _) -> makeLeader("n2"));
     load(first, "following", time.dividedBy(2));
     load(cluster.nodes().get(1), "replicating", time.dividedBy(2));
     cluster.endRecording();
+  }
+
+  private void recordKvCli(String cache, String protocol, String server, String lines)
+      throws InterruptedException {
+    int port = URI.create("//" + server).getPort();
+    repeat(
+        "running kvcli by " + protocol,
+        1,
+        Duration.ZERO,
+        (_, _) ->
+            cluster.recordKvCli(
+                cache, protocol, server, lines.formatted("kvcli" + System.nanoTime(), port)));
   }
 
   /** Lets each caller run rounds until the time has passed and one of its rounds has succeeded. */

@@ -119,7 +119,7 @@ final class TrainingCluster {
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(dist.resolve("bin").resolve(program).toString());
     builder.command().addAll(List.of(arguments));
-    builder.environment().keySet().removeIf(key -> key.matches("(RAFTKV|KVSTORE)_.*"));
+    builder.environment().keySet().removeIf(key -> key.matches("(RAFTKV|KVSTORE|KVCLI)_.*"));
     builder.environment().put(program.equals("kvcli") ? "KVCLI_OPTS" : "KVSTORE_OPTS", jvmFlags);
     builder.directory(work.toFile()).redirectErrorStream(true).redirectOutput(log(name).toFile());
     Process process = builder.start();
@@ -145,10 +145,20 @@ final class TrainingCluster {
   }
 
   /** Records a run of kvcli's shell. Throws an IOException if one of its lines fails. */
-  void recordKvCli(String lines) throws IOException, InterruptedException {
-    String server = nodes.getFirst().http().toString();
+  void recordKvCli(String cache, String protocol, String server, String lines)
+      throws IOException, InterruptedException {
+    String flags = recording(cache) + " -XX:-AOTRecordTraining"; // bin/kvcli uses no profiles
     Process shell =
-        start("kvcli", recording("kvcli"), "kvcli", "--server", server, "--timeout=1m", "shell");
+        start(
+            "kvcli",
+            flags,
+            "kvcli",
+            "--server",
+            server,
+            "--protocol",
+            protocol,
+            "--timeout=1m",
+            "shell");
     try (var input = shell.getOutputStream()) {
       input.write(lines.getBytes(StandardCharsets.UTF_8));
     }

@@ -16,7 +16,7 @@ home=$dist
 export JAVA_HOME=${JAVA%/bin/java}
 [[ $JAVA_HOME = /* ]] || JAVA_HOME=$PWD/$JAVA_HOME
 
-rm -f "$dist/lib/raftkv.aot" "$dist/lib/kvcli.aot" "$dist.tar.gz"
+rm -f "$dist"/lib/*.aot "$dist.tar.gz"
 "${TRAINING_JAVA:-$JAVA}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow \
   --enable-native-access=ALL-UNNAMED -cp "$dist/lib/*" "$here/Training.java" "$dist" "$work" "${TRAINING_SECONDS:-15}"
 
@@ -37,14 +37,17 @@ create() { # PROGRAM CACHE
   run "use $2.aot" "$1" "-XX:AOTMode=on -XX:AOTCache=$2.aot $errors"
   run "use $2.aot with the serial collector" "$1" "-XX:AOTMode=on -XX:AOTCache=$2.aot -XX:+UseSerialGC $errors"
 }
-create kvcli kvcli &
+{
+  create kvcli kvcli
+  create kvcli kvcli-grpc
+} &
 client=$!
 create kvstore raftkv &
 failed=
 wait $! || failed=yes
 wait "$client" || failed=yes
 [ -z "$failed" ] || exit 1
-mv "$work/raftkv.aot" "$work/kvcli.aot" "$dist/lib/"
+mv "$work"/*.aot "$dist/lib/"
 echo "$dist"
 if [ "${ARCHIVE:-yes}" = yes ]; then
   tar -C "$(dirname "$dist")" -czf "$dist.tar.gz" "$(basename "$dist")"

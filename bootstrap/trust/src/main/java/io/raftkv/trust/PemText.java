@@ -20,6 +20,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 
@@ -128,8 +129,12 @@ public record PemText(String setting, String file, String text) {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
-      store.setKeyEntry(
-          "own", key.keyOf(this), NO_PASSWORD, certificates().toArray(Certificate[]::new));
+      // The default of 10,000 rounds would take a tenth of a second, for an empty password.
+      PBEParameterSpec oneRound = new PBEParameterSpec(new byte[16], 1);
+      store.setEntry(
+          "own",
+          new KeyStore.PrivateKeyEntry(key.keyOf(this), certificates().toArray(Certificate[]::new)),
+          new KeyStore.PasswordProtection(NO_PASSWORD, "PBEWithHmacSHA256AndAES_256", oneRound));
       KeyManagerFactory factory =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       factory.init(store, NO_PASSWORD);

@@ -62,7 +62,7 @@ final class FakeJvm {
             Files.readString(script));
       }
     }
-    for (String cache : List.of("raftkv.aot", "kvcli.aot")) {
+    for (String cache : List.of("raftkv.aot", "kvcli.aot", "kvcli-grpc.aot")) {
       Files.writeString(distribution.resolve("lib").resolve(cache), cache);
     }
   }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts the distribution's programs from folders whose names mean something to a shell. */
@@ -118,5 +119,22 @@ final class ProgramsTest {
       assertTrue(lines.contains("-Dhosts=*.local") && lines.contains("-Da=b"), lines::toString);
       assertFalse(lines.contains("-Dhosts=a.local"), lines::toString);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', get grpc, kvcli",
+    "'', get k --protocol grpc, kvcli-grpc",
+    "http, --protocol=grpc get k, kvcli-grpc",
+    "grpc, get k, kvcli-grpc",
+    "grpc, --protocol http get k, kvcli"
+  })
+  void kvcliTakesTheCacheOfItsProtocol(String variable, String line, String cache)
+      throws Exception {
+    FakeJvm.install(folder);
+    List<String> lines =
+        jvm.run(folder, Map.of("RAFTKV_PROTOCOL", variable), ("bin/kvcli " + line).split(" "))
+            .lines();
+    assertTrue(lines.contains("cache " + cache + ".aot"), lines::toString);
   }
 }

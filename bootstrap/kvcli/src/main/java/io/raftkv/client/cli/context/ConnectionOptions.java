@@ -199,7 +199,11 @@ public final class ConnectionOptions {
         headers,
         new StaleNotice(notes),
         () -> httpClient(client, servers, timeLimit),
-        shared == null ? client::close : () -> {});
+        () -> { // one lambda for both cases, since the start cache is recorded in a shell
+          if (shared == null) {
+            client.close();
+          }
+        });
   }
 
   /** Returns HTTP access that waits at least this long for a response. */
@@ -262,7 +266,7 @@ public final class ConnectionOptions {
       builder.bearerToken(checkedSecret(TOKEN, token));
     }
     if (usesTls(servers)) {
-      var _ = Tls.context(caCert, cert, key); // its messages about bad files are better
+      Tls.check(caCert, cert, key); // its messages about bad files are better
       Tls.requireFile(CA_CERT, caCert);
       Tls.requireFile(CERT, cert);
       Tls.requireFile(KEY, key);

@@ -31,8 +31,12 @@ public final class TerminalText {
 
   /** Returns whether the bytes are UTF-8 text, without control characters that texts never hold. */
   public static boolean isText(byte[] bytes) {
-    String text = utf8(bytes);
-    return text != null && text.chars().noneMatch(c -> c < ' ' && TEXT_CONTROLS.indexOf(c) < 0);
+    for (byte b : bytes) { // a lambda here would be missing from the start cache
+      if (b >= 0 && b < ' ' && TEXT_CONTROLS.indexOf(b) < 0) {
+        return false;
+      }
+    }
+    return utf8(bytes) != null;
   }
 
   /** Returns the text with a question mark for each control character and line separator. */

@@ -37,6 +37,11 @@ public final class Tls {
     return load("--", caCert, cert, key, TlsContexts::ofClient);
   }
 
+  /** Fails as {@link #context} does, without the time that the JDK takes to create a context. */
+  public static void check(@Nullable Path caCert, @Nullable Path cert, @Nullable Path key) {
+    var _ = load("--", caCert, cert, key, Tls::credentials);
+  }
+
   /** Works as {@link #context} for the connection to etcd, whose flags the messages name. */
   public static ChannelCredentials ofEtcd(
       @Nullable Path caCert, @Nullable Path cert, @Nullable Path key) {
