@@ -160,7 +160,7 @@ public final class KvCli {
             "",
             Revisions.COUNTS,
             "",
-            "Environment variables: RAFTKV_SERVER, RAFTKV_PROTOCOL, RAFTKV_TIMEOUT,"
+            "Environment variables: KVCLI_CONFIG, RAFTKV_SERVER, RAFTKV_PROTOCOL, RAFTKV_TIMEOUT,"
                 + " RAFTKV_TOKEN, RAFTKV_API_KEY, RAFTKV_CA_CERT, RAFTKV_CERT and RAFTKV_KEY"
                 + " set the options of the same names. An option on the command line overrides"
                 + " its variable.")

@@ -36,6 +36,7 @@ import picocli.CommandLine.ParseResult;
 public final class ConnectionOptions {
   private static final int HTTP_PORT = 8080;
   private static final int GRPC_PORT = 9090;
+  private static final String CONFIG = "--config";
   private static final String SERVER = "--server";
   private static final String PROTOCOL = "--protocol";
   private static final String TIMEOUT = "--timeout";
@@ -52,6 +53,7 @@ public final class ConnectionOptions {
 
   private final Consumer<String> notes;
   private @Nullable CommandSpec command;
+  private @Nullable Path config;
   private @Nullable String server;
   private String protocol;
   private String timeout;
@@ -68,6 +70,7 @@ public final class ConnectionOptions {
   /** Takes the defaults of the options from the environment. */
   ConnectionOptions(Map<String, String> environment, Consumer<String> notes) {
     this.notes = notes;
+    config = file(environment, CONFIG);
     server = environment.get(variable(SERVER));
     protocol = environment.getOrDefault(variable(PROTOCOL), "http");
     timeout = environment.getOrDefault(variable(TIMEOUT), "10s");
@@ -82,6 +85,13 @@ public final class ConnectionOptions {
   void addOptions(CommandModel model) {
     command = model.spec();
     model
+        .option(
+            CONFIG,
+            "PATH",
+            Path.class,
+            config,
+            given -> config = given,
+            "file with servers, an API key and authorities, as raftkv init writes it; other options and variables override it")
         .option(
             SERVER,
             "HOST:PORT",
@@ -158,7 +168,10 @@ public final class ConnectionOptions {
    * Returns the environment variable of an option, such as RAFTKV_API_KEY for {@code --api-key}.
    */
   private static String variable(String flag) {
-    return "RAFTKV_" + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+    // RAFTKV_CONFIG would look like the server's configuration.
+    return flag.equals(CONFIG)
+        ? "KVCLI_CONFIG"
+        : "RAFTKV_" + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
   }
 
   /**
@@ -184,8 +197,9 @@ public final class ConnectionOptions {
     }
     List<URI> servers = addresses(HTTP_PORT);
     Map<String, String> headers = new LinkedHashMap<>();
-    if (apiKey != null && !apiKey.isEmpty()) {
-      headers.put("X-API-Key", checkedSecret(API_KEY, apiKey));
+    String secret = apiKey();
+    if (!secret.isEmpty()) {
+      headers.put("X-API-Key", secret);
     }
     if (token != null && !token.isEmpty()) {
       headers.put("Authorization", "Bearer " + checkedSecret(TOKEN, token));
@@ -242,11 +256,40 @@ public final class ConnectionOptions {
   }
 
   private List<URI> addresses(int port) {
-    return ServerAddress.list(givenName(SERVER), servers(port), tls, port);
+    String name = server == null ? "a server in " + config : givenName(SERVER);
+    boolean fileWantsTls = config().caCert() != null;
+    if (fileWantsTls && servers(port).contains("http://")) {
+      throw usageError(name + " begins with http://, but " + config + " is for TLS");
+    }
+    return ServerAddress.list(name, servers(port), tls || fileWantsTls, port);
   }
 
   private String servers(int port) {
-    return server == null ? "localhost:" + port : server;
+    return server != null
+        ? server
+        : config()
+            .values()
+            .getOrDefault(port == GRPC_PORT ? "grpc-server" : "server", "localhost:" + port);
+  }
+
+  private ConnectionFile config() {
+    return config == null ? ConnectionFile.NONE : ConnectionFile.read(givenName(CONFIG), config);
+  }
+
+  /**
+   * Returns the API key, or an empty text. A user who gives a token does not get the file's rights.
+   */
+  private String apiKey() {
+    if (apiKey != null && !apiKey.isEmpty()) {
+      return checkedSecret(API_KEY, apiKey);
+    }
+    return token != null && !token.isEmpty()
+        ? ""
+        : checkedSecret(CONFIG, config().values().getOrDefault("api-key", ""));
+  }
+
+  private @Nullable Path caCert() {
+    return caCert == null ? config().caCert() : caCert;
   }
 
   private RaftKvClient grpcClient(Duration atMost) {
@@ -260,18 +303,19 @@ public final class ConnectionOptions {
             // command.
             .retry(RetryPolicy.DEFAULT.maxAttempts(servers.size()));
     builder.deadline(shorter(timeout(), shorter(atMost, RaftKvClientBuilder.DEADLINE_MAX)));
-    if (apiKey != null && !apiKey.isEmpty()) {
-      builder.apiKey(checkedSecret(API_KEY, apiKey));
+    String secret = apiKey();
+    if (!secret.isEmpty()) {
+      builder.apiKey(secret);
     } else if (token != null && !token.isEmpty()) {
       builder.bearerToken(checkedSecret(TOKEN, token));
     }
     if (usesTls(servers)) {
-      Tls.check(caCert, cert, key); // its messages about bad files are better
-      Tls.requireFile(CA_CERT, caCert);
+      Path cas = caCert();
+      Tls.check(cas, cert, key); // its messages about bad files are better
+      Tls.requireFile(caCert == null ? CONFIG : CA_CERT, cas);
       Tls.requireFile(CERT, cert);
       Tls.requireFile(KEY, key);
-      TlsOptions options =
-          caCert == null ? TlsOptions.trustingPlatform() : TlsOptions.trusting(caCert);
+      TlsOptions options = cas == null ? TlsOptions.trustingPlatform() : TlsOptions.trusting(cas);
       builder.tls(cert == null || key == null ? options : options.clientCertificate(cert, key));
     }
     try {
@@ -300,10 +344,10 @@ public final class ConnectionOptions {
   private HttpClient httpClient(ReloadingHttpClient client, List<URI> servers, Duration timeLimit) {
     boolean tls = usesTls(servers);
     // If a file changes between the two reads, the next call notices it.
-    List<?> files = tls ? Tls.contents(caCert, cert, key) : List.of();
+    List<?> files = tls ? Tls.contents(caCert(), cert, key) : List.of();
     return client.get(
         List.of(timeLimit, tls, files),
-        () -> HttpTransport.newClient(timeLimit, tls ? Tls.context(caCert, cert, key) : null));
+        () -> HttpTransport.newClient(timeLimit, tls ? Tls.context(caCert(), cert, key) : null));
   }
 
   /** Returns the servers as the user wrote them, or the default. */
