@@ -29,4 +29,6 @@ module io.raftkv.bootstrap.tools {
       info.picocli;
   opens io.raftkv.bootstrap.tools.folder to
       info.picocli;
+  opens io.raftkv.bootstrap.tools.init to
+      info.picocli;
 }

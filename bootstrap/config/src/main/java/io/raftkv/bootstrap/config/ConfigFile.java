@@ -159,7 +159,8 @@ public final class ConfigFile {
         throw new ConfigException(
             where(node) + ": " + name + " must be written in quotes, since it begins with !");
       }
-      return Interpolation.expand(scalar.getValue(), environment, where(node));
+      String folder = String.valueOf(path.toAbsolutePath().getParent());
+      return Interpolation.expand(scalar.getValue(), environment, folder, where(node));
     }
     if (!list || !(node instanceof SequenceNode sequence)) {
       throw new ConfigException(

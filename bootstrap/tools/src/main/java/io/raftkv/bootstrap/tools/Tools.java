@@ -13,6 +13,7 @@ import io.raftkv.bootstrap.tools.dump.DumpCommand;
 import io.raftkv.bootstrap.tools.folder.MigrateCommand;
 import io.raftkv.bootstrap.tools.folder.RecoverCommand;
 import io.raftkv.bootstrap.tools.folder.VerifyCommand;
+import io.raftkv.bootstrap.tools.init.InitCommand;
 import io.raftkv.bootstrap.tools.server.LocalServer;
 import io.raftkv.terminal.ShellTerminals;
 import java.io.FileDescriptor;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 @Command(
     name = "raftkv",
-    description = "Tools for the data of stopped RaftKV servers, and a doctor for servers.",
+    description = "Tools for new clusters and the data of stopped RaftKV servers, and a doctor.",
     footer = {
       "",
       "raftkv serve starts the server, as kvstore does; the client is kvcli.",
@@ -44,7 +45,7 @@ public final class Tools {
   private static final Set<String> COMMANDS =
       Set.of(
           "verify", "restore", "backups", "export", "drill", "dump", "migrate", "recover",
-          "convert", "doctor");
+          "convert", "doctor", "init");
   private static final int WIDTH = 100;
 
   private final ToolContext context;
@@ -77,6 +78,7 @@ public final class Tools {
   int run(String... arguments) {
     CommandLine line =
         new CommandLine(this)
+            .addSubcommand(new InitCommand(context, InstantSource.system()))
             .addSubcommand(new VerifyCommand(context))
             .addSubcommand(new RestoreCommand(context))
             .addSubcommand(BackupsCommand.line(context))

@@ -1,0 +1,184 @@
+package io.raftkv.bootstrap.tools.init;
+
+import static java.util.stream.Collectors.joining;
+
+import io.raftkv.bootstrap.config.HostPort;
+import io.raftkv.bootstrap.tools.context.ToolException;
+import io.raftkv.trust.PemText;
+import io.raftkv.trust.TlsException;
+import io.raftkv.trust.issue.CertifiedKeyPair;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** A cluster's authority, secrets and first nodes, from which all its other files are made. */
+final class ClusterSecrets {
+  static final String PASSWORD_FILE = "admin-password";
+  static final String NODE_FILE = "node.txt";
+
+  private static final Duration CA_VALIDITY = Duration.ofDays(3_650);
+
+  /** The longest validity that Apple's systems accept. */
+  private static final Duration NODE_VALIDITY = Duration.ofDays(825);
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final CertifiedKeyPair ca;
+  private final List<NodeSpec> firstNodes;
+  private final String clusterToken;
+  private final String jwtSecret;
+  private final String adminPassword;
+  private final String adminKey;
+
+  /** Returns the files of a new cluster's secrets, by name. */
+  static Map<String, String> newFiles(List<NodeSpec> nodes, Instant now) {
+    CertifiedKeyPair ca = CertifiedKeyPair.newCa(now, now.plus(CA_VALIDITY));
+    return Map.ofEntries(
+        Map.entry("ca.pem", ca.certificateText()),
+        Map.entry("ca-key.pem", ca.keyText()),
+        Map.entry("first-nodes.txt", nodes.stream().map(node -> node + "\n").collect(joining())),
+        Map.entry("cluster-token", randomLine()),
+        Map.entry("jwt-secret", randomLine()),
+        Map.entry(PASSWORD_FILE, randomLine()),
+        Map.entry("admin-key", "rftkv_" + randomLine()));
+  }
+
+  /** Reads a folder with those files. */
+  ClusterSecrets(Path folder, Instant now) throws IOException {
+    try {
+      ca = CertifiedKeyPair.read(pem(folder, "ca.pem"), pem(folder, "ca-key.pem"));
+    } catch (TlsException e) {
+      throw new ToolException(ToolException.FAILED, String.valueOf(e.getMessage()));
+    }
+    if (!ca.end().isAfter(now)) {
+      throw new ToolException(
+          ToolException.FAILED,
+          folder.resolve("ca.pem") + " expired at " + ca.end() + "; create a new authority");
+    }
+    firstNodes =
+        Files.readAllLines(folder.resolve("first-nodes.txt")).stream()
+            .map(NodeSpec::parse)
+            .toList();
+    clusterToken = secret(folder.resolve("cluster-token"));
+    jwtSecret = secret(folder.resolve("jwt-secret"));
+    adminPassword = secret(folder.resolve(PASSWORD_FILE));
+    adminKey = secret(folder.resolve("admin-key"));
+  }
+
+  List<NodeSpec> firstNodes() {
+    return firstNodes;
+  }
+
+  /** Returns the end of a certificate that is issued now. */
+  Instant certificateEnd(Instant now) {
+    return Collections.min(List.of(now.plus(NODE_VALIDITY), ca.end()));
+  }
+
+  /** Returns the files of a node with a new certificate, by name. */
+  Map<String, String> nodeFiles(
+      NodeSpec node, List<NodeSpec> all, List<String> extraHosts, Instant now) {
+    List<String> hosts =
+        Stream.concat(Stream.of(node.http().host()), extraHosts.stream()).distinct().toList();
+    CertifiedKeyPair own = ca.issue(hosts, now, certificateEnd(now));
+    String config =
+        """
+      # Written by raftkv init. It holds secrets. kvstore --help lists all settings.
+      server:
+        http_addr: "%s"
+        grpc_addr: "%s"
+      storage:
+        # Below /var/lib/raftkv for the systemd service, and otherwise beside this file.
+        data_dir: "${STATE_DIRECTORY:-${config.dir}}/data"
+      raft:
+        enabled: true
+        node_id: "%s"
+        raft_addr: "%s"
+        initial_cluster: "%s"
+        join_addr: "%s"
+        cluster_token: "%s"
+      tls:
+        enabled: true
+        cert_file: "${config.dir}/cert.pem"
+        key_file: "${config.dir}/key.pem"
+        ca_file: "${config.dir}/ca.pem"
+      auth:
+        enabled: true
+        jwt_secret: "%s"
+        admin_password: "%s"
+        admin_key: "%s"
+      """
+            .formatted(
+                listenAddress(node.http()),
+                listenAddress(node.grpc()),
+                node.name(),
+                node.raft(),
+                joined(firstNodes, first -> first.name() + "=" + first.raft()), // other nodes join
+                joined(
+                    all.stream().filter(other -> !other.equals(node)).toList(),
+                    other -> "https://" + other.http()),
+                clusterToken,
+                jwtSecret,
+                adminPassword,
+                adminKey);
+    return Map.ofEntries(
+        Map.entry("kvstore.yaml", config),
+        Map.entry("ca.pem", ca.certificateText()),
+        Map.entry("cert.pem", own.certificateText()),
+        Map.entry("key.pem", own.keyText()),
+        Map.entry(NODE_FILE, node + "\n"));
+  }
+
+  String clientFile(List<NodeSpec> all) {
+    return """
+      # For kvcli --config, or KVCLI_CONFIG. The API key has all rights.
+      server = %s
+      grpc-server = %s
+      api-key = %s
+      %s"""
+        .formatted(
+            joined(all, node -> node.http().toString()),
+            joined(all, node -> node.grpc().toString()),
+            adminKey,
+            ca.certificateText());
+  }
+
+  /** Returns all interfaces for a name, which often stands for loopback on its own machine. */
+  private static HostPort listenAddress(HostPort address) {
+    return address.isLiteral() ? address : new HostPort("", address.port());
+  }
+
+  private static String joined(List<NodeSpec> nodes, Function<NodeSpec, String> text) {
+    return nodes.stream().map(text).collect(joining(","));
+  }
+
+  private static PemText pem(Path folder, String name) throws IOException {
+    return new PemText(
+        "the authority's file",
+        folder.resolve(name).toString(),
+        Files.readAllBytes(folder.resolve(name)));
+  }
+
+  private static String secret(Path file) throws IOException {
+    String text = Files.readString(file).strip();
+    if (!text.matches("[\\w+/=.-]+")) { // other signs could mean something in the configuration
+      throw new ToolException(
+          ToolException.FAILED, file + " must hold one line of letters, digits and + / = . _ -");
+    }
+    return text;
+  }
+
+  private static String randomLine() {
+    byte[] bytes = new byte[32];
+    RANDOM.nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes) + "\n";
+  }
+}
