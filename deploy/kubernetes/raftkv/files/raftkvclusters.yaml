@@ -180,12 +180,17 @@ spec:
                   x-kubernetes-validations:
                     - rule: has(self.enabled) || (self.existingSecret == '' && size(self.extraHosts) == 0)
                       message: existingSecret and extraHosts do not switch TLS on; set enabled to true or false
+                    # CEL knows no days. They are read as hours, and the second rule adds 23 hours for each.
                     - rule: >-
-                        duration(self.validity) >= duration('10s') && duration(self.authorityValidity) >=
-                        duration('30s')
+                        duration(self.validity.replace('d', 'h')) >= duration('10s') &&
+                        duration(self.authorityValidity.replace('d', 'h')) >= duration('30s')
                       message: validity must be at least 10s, and authorityValidity at least 30s
                     - rule: >-
-                        !has(self.renewBefore) || duration(self.renewBefore) < duration(self.validity)
+                        !has(self.renewBefore) ||
+                        duration(self.renewBefore.replace('d', 'h')).getSeconds() +
+                        (self.renewBefore.contains('d') ? 82800 * int(self.renewBefore.split('d')[0]) : 0) <
+                        duration(self.validity.replace('d', 'h')).getSeconds() +
+                        (self.validity.contains('d') ? 82800 * int(self.validity.split('d')[0]) : 0)
                       message: renewBefore must be shorter than validity
                   properties:
                     enabled:
@@ -211,20 +216,20 @@ spec:
                       type: string
                       default: '2160h'
                       maxLength: 32
-                      pattern: '^([0-9]+(ms|s|m|h))+$'
+                      pattern: '^[0-9]+(ms|s|m|h|d)([0-9]+(ms|s|m|h))*$'
                     renewBefore:
                       description: >-
                         How long before its end the certificate is renewed. Default: half of validity.
                       type: string
                       maxLength: 32
-                      pattern: '^([0-9]+(ms|s|m|h))+$'
+                      pattern: '^[0-9]+(ms|s|m|h|d)([0-9]+(ms|s|m|h))*$'
                     authorityValidity:
                       description: >-
                         How long the operator's authority is valid. A new one is added after two thirds of this time.
                       type: string
                       default: '87600h'
                       maxLength: 32
-                      pattern: '^([0-9]+(ms|s|m|h))+$'
+                      pattern: '^[0-9]+(ms|s|m|h|d)([0-9]+(ms|s|m|h))*$'
                     extraHosts:
                       description: More host names or IP addresses for the certificate.
                       type: array
@@ -308,7 +313,7 @@ spec:
                         type: string
                         default: '10m'
                         maxLength: 32
-                        pattern: '^([0-9]+(ms|s|m|h))+$'
+                        pattern: '^[0-9]+(ms|s|m|h|d)([0-9]+(ms|s|m|h))*$'
                 backup:
                   description: Backups, which the nodes take by themselves.
                   type: object
@@ -337,7 +342,7 @@ spec:
                       type: string
                       default: '24h'
                       maxLength: 32
-                      pattern: '^([0-9]+(ms|s|m|h))+$'
+                      pattern: '^[0-9]+(ms|s|m|h|d)([0-9]+(ms|s|m|h))*$'
                     existingSecret:
                       description: >-
                         Your Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, which AWS KMS uses, too. To leave
@@ -421,7 +426,7 @@ spec:
                       type: string
                       default: '24h'
                       maxLength: 32
-                      pattern: '^([0-9]+(ms|s|m|h))+$'
+                      pattern: '^[0-9]+(ms|s|m|h|d)([0-9]+(ms|s|m|h))*$'
                 encryption:
                   description: Encryption of the data on the volumes. It needs existingSecret or key.
                   type: object
@@ -543,7 +548,7 @@ spec:
                   type: string
                   default: '0s'
                   maxLength: 32
-                  pattern: '^([0-9]+(ms|s|m|h))+$'
+                  pattern: '^[0-9]+(ms|s|m|h|d)([0-9]+(ms|s|m|h))*$'
                 paused:
                   description: >-
                     Whether the operator leaves pods and volumes alone. It still reports, and renews certificates.

@@ -94,7 +94,7 @@ spec:
                   type: string
                   default: '10m'
                   maxLength: 32
-                  pattern: '^([0-9]+(ms|s|m|h))+$'
+                  pattern: '^[0-9]+(ms|s|m|h|d)([0-9]+(ms|s|m|h))*$'
             status:
               description: The user as the operator last saw it.
               type: object

@@ -217,6 +217,8 @@ final class OperatorScenariosIT extends Scenarios {
     assertRefused("cannot shrink", () -> resource.edit("storage: {size: 1Gi}"));
     assertRefused("auth.enabled", () -> resource.edit("users: [{name: ann}]"));
     assertRefused("renewBefore", () -> resource.edit("tls: {validity: 1h, renewBefore: 2h}"));
+    assertRefused(
+        "must be shorter", () -> resource.edit("tls: {validity: 30h, renewBefore: 1d7h}"));
     assertRefused("without a key", () -> resource.edit("encryption: {enabled: true}"));
     assertRefused("switch TLS on", () -> resource.edit("tls: {existingSecret: mine}"));
     assertRefused("access control on", () -> resource.edit("auth: {existingSecret: mine}"));
