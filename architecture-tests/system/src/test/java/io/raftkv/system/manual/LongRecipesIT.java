@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,8 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class LongRecipesIT {
   /** The recipes of the page on security that run here. */
   static final String CERTIFICATES = "make certs|openssl req";
-
-  private static final String KEY = "the-key-of-the-first-admin";
 
   @TempDir private Path folder;
   private RecipeSite site;
@@ -91,49 +88,16 @@ final class LongRecipesIT {
 
   @Test
   void deploymentAndOperations() throws Exception {
-    try (RecipeShell page = site.open("deployment.md").without("haproxy")) {
-      writeFilesOfNodes(page);
-      page.split("raftkv doctor");
-      page.run("raftkv doctor", "ok +settings");
-      String start = page.take("kvstore --config").replaceAll("#.*", "").strip();
-      for (String node : List.of("n1", "n2", "n3")) {
-        String own = node.equals("n1") ? start : start.replace("kvstore.yaml", node + ".yaml");
-        page.launch("while %s & echo $! >%s.pid; wait $!; do :; done".formatted(own, node));
-      }
-      page.await("curl --cacert ca.pem https://n1.example:8080/ready");
-      page.run("curl", "\"status\":\"ready\"");
+    try (RecipeShell page = site.open("deployment.md").without("haproxy|--add")) {
+      SecureClusterRecipesIT.createCluster(site, page);
+      page.prepare("cp n1/ca.pem .");
       operations();
-    }
-  }
-
-  private static void writeFilesOfNodes(RecipeShell page) throws IOException, InterruptedException {
-    RecipeSite.cloneSources(page);
-    page.prepare(
-        """
-        make certs
-        cp certs/node1-cert.pem cert.pem; cp certs/node1-key.pem key.pem; cp certs/ca-cert.pem ca.pem
-        CLUSTER_TOKEN=$(openssl rand -hex 32) JWT_SECRET=$(openssl rand -hex 32)
-        ADMIN_PASSWORD=$(openssl rand -hex 9) RAFTKV_AUTH__ADMIN_KEY=%s
-        unset ${!RAFTKV_SERVER__*}
-        """
-            .formatted(KEY));
-    String file =
-        Files.readString(Recipe.MANUAL.resolve("deployment.md"))
-            .replaceFirst("(?s).*?```yaml\n(server:.*?)```.*", "$1")
-            .replace("raftkv.example", "n1.example");
-    for (int n = 1; n <= 3; n++) {
-      String own =
-          file.replaceAll("(?<=id: n|raft_addr: n)1", n + "")
-              .replace("\":8080", "\"127.0.0.1:808" + n)
-              .replace("\":9090", "\"127.0.0.1:909" + n)
-              .replace("/var/lib/raftkv", "lib" + n);
-      page.prepare("cat >%s.yaml <<'EOF'\n%sEOF".formatted(n == 1 ? "kvstore" : "n" + n, own));
     }
   }
 
   private void operations() throws IOException, InterruptedException {
     try (RecipeShell page = site.open("operations.md").without("rsync")) {
-      page.replace("rftkv_...", KEY);
+      page.prepare("unset RAFTKV_SERVER");
       page.runNext(false);
       awaitLeader(page);
       page.await("curl --cacert ca.pem https://n3.example:8080/ready | grep n1.example:8080");

@@ -89,6 +89,7 @@ final class RecipeSite implements AutoCloseable {
     page.replace("/etc/raftkv", folder.toString());
     page.replace("/var/lib/raftkv", folder + "/lib");
     page.replace("bin/kvstore", "kvstore");
+    page.replace("bin/kvcli", "kvcli");
     page.replace("bin/raftkv", "raftkv");
     page.prepare(
         """

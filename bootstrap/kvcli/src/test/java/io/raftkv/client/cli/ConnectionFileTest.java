@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests of {@code --config}. SecureClusterRecipeIT tests its credentials and certificates. */
+/** Tests of {@code --config}. SecureClusterRecipesIT tests its credentials and certificates. */
 final class ConnectionFileTest {
   @TempDir Path folder;
 

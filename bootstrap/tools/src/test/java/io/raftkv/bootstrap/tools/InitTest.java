@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests of {@code raftkv init}. SecureClusterRecipeIT starts the cluster. */
+/** Tests of {@code raftkv init}. SecureClusterRecipesIT starts the cluster. */
 final class InitTest {
   private static final String NODES = "DB1.example n2=192.0.2.2:1,2,3 2001:db8:0::3";
 
