@@ -24,7 +24,8 @@
     <!-- japicmp loads the supertypes of the starter's classes. -->
     <dependency>
       <groupId>org.springframework.boot</groupId><artifactId>spring-boot</artifactId><version>${spring-boot.version}</version><scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      <!-- These would replace the server's versions. -->
+      <exclusions><exclusion><groupId>io.micrometer</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <!-- The tests read the classes of these modules, so they must be built first. -->
     <dependency>
