@@ -10,6 +10,7 @@ import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -118,6 +119,25 @@ final class EveryKeyTest extends HttpTestCase {
         key, json(send("/txn", "{'then':[{'op':'get','key':'" + key + "'}]}")).at("/results/0"));
     assertEquals(204, delete("/keys/" + key).status());
     assertEquals(404, get("/keys/" + key).status());
+  }
+
+  @Test
+  void aListGetsPastAKeyThatFitsIntoNoCursor() throws IOException {
+    stopServer();
+    server = new ServedStore(new ServedStore.Setup().with(setup -> setup.etcdBytesMax = 3 << 19));
+    http = server.connect();
+    List<String> keys = List.of("a", "b".repeat(100_000), "c", "d");
+    for (String key : keys) {
+      assertEquals(204, send("/import", "{'op':'put','key':'" + key + "','value':''}").status());
+    }
+    List<String> listed = new ArrayList<>();
+    String cursor = "";
+    do {
+      JsonNode page = json(get("/keys?limit=2&cursor=" + cursor));
+      page.path("keys").forEach(key -> listed.add(key.asText()));
+      cursor = page.path("next_cursor").asText();
+    } while (!cursor.isEmpty());
+    assertEquals(keys, listed);
   }
 
   @Test

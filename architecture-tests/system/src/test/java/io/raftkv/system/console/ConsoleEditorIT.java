@@ -308,7 +308,7 @@ final class ConsoleEditorIT {
 
   @Test
   void fieldsKeepTheLineBreaksAndBytesOfAFolder() throws IOException {
-    String time = Instant.now().toString();
+    String time = Instant.now().toString().replace('T', ' ').replace("Z", " UTC");
     user.openPage("new-key?prefix=raw%0A%FF/");
     browser.awaitText("Any text.");
     browser.type(Keys.END, "a");

@@ -58,6 +58,9 @@ public final class ListRoute {
   /** The most bytes of JSON around the keys. */
   private static final long FRAME_BYTES = 512;
 
+  /** A request's head has room for a cursor of this many times the usual longest key. */
+  private static final int CURSOR_KEYS = 4;
+
   private final Deadlines deadlines;
 
   public ListRoute(Deadlines deadlines) {
@@ -210,6 +213,7 @@ public final class ListRoute {
     bytes += Json.printedBytes(call.query().text("delimiter"));
     long cursor = 0;
     int count = 0;
+    int resumable = 0;
     for (KeyEntry entry : page.entries()) {
       long more = printedBytes(entry.key(), values ? entry.versioned().value().size() : -1);
       long cursorBehind = 2L * entry.key().size();
@@ -219,8 +223,14 @@ public final class ListRoute {
       count++;
       bytes += more;
       cursor = cursorBehind;
+      if (entry.key().size() <= CURSOR_KEYS * call.options().maxKeyBytes()) {
+        resumable = count;
+      }
     }
     boolean hasMore = page.hasMore() || count < page.entries().size();
+    if (hasMore && resumable > 0) {
+      count = resumable; // etcd's API writes keys whose cursors fit into no request's head
+    }
     return new Cut(page, count, values, hasMore, bytes + (hasMore ? cursor : 0));
   }
 
