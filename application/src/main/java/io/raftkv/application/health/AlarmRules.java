@@ -82,8 +82,10 @@ public final class AlarmRules {
         "keys and values take "
             + share
             + " % of the "
-            + Math.ceilDiv(store.limitBytes(), MIB)
-            + " MiB that they may take; ";
+            + (store.limitBytes() < MIB
+                ? store.limitBytes() + " bytes"
+                : store.limitBytes() / MIB + " MiB")
+            + " that they may take; ";
     String advice = "delete keys, or " + cure;
     boolean full = exceeds(AlarmCode.STORE_FULL, share, fullFrom);
     fullFrom = full ? fullFrom : FULL;

@@ -25,7 +25,8 @@ public final class TimeText {
       Pattern.compile(
           "(?i)(?:(?<date>\\+?\\d{4,9}-\\d\\d-\\d\\d)[T ])?"
               + "(?<minute>\\d?\\d:\\d\\d)(?<second>:\\d\\d(?:[.,]\\d{0,9})?)?"
-              + "(?: ?(?<zone>Z|UTC|GMT|[+-][\\d:]{1,8}))?");
+              + "(?: ?(?<zone>Z|UTC|GMT|[+-][\\d:]{1,8}))?"
+              + "(?:(?<=[+-]\\d{4}) [A-Z]{3,5})?"); // Go prints a name after the offset
 
   private TimeText() {}
 
@@ -45,7 +46,7 @@ public final class TimeText {
    */
   public static Optional<Instant> parse(String text, Instant now, LocalZone zone) {
     try {
-      return GoDuration.parse(text)
+      return GoDuration.parse(text.replaceFirst(" ago$", ""))
           .filter(Duration::isPositive)
           .map(now::minus)
           .or(() -> Optional.ofNullable(clockTime(text, now, zone)))

@@ -296,7 +296,8 @@ final class StartCheck {
               : new Decision.Refused(
                   "a node that joins gets the data of the cluster, but "
                       + options.memberFile().toAbsolutePath().getParent()
-                      + " holds other data; choose an empty folder");
+                      + " holds other data; choose an empty folder. To restore a cluster from"
+                      + " these data, list this node in raft.initial_cluster on all nodes");
       case StartMode.CreateAlone _ ->
           new Decision.Create(
               Member.create(identity.nodeId(), UUID.randomUUID(), fresh),

@@ -64,7 +64,7 @@ final class DataRecipesIT {
       page.replace("s3://backups/prod", "backups");
       page.runNext(false);
       String usual = JOIN + " --raft.initial-cluster=n1=db1:7000,n2=db2:7000,n3=db3:7000";
-      site.start(page, node(1) + usual + " --storage.data-dir=lib");
+      site.start(page, node(1) + usual + " --storage.data-dir=lib/data");
       site.start(page, node(2) + usual);
       site.serve(page, node(3) + usual);
       assertValue(page, 3, "session", "open");
@@ -110,7 +110,7 @@ final class DataRecipesIT {
     String restore = page.take("--initial-cluster");
     String all = " --raft.initial-cluster=" + restore.replaceAll("(?s).* ", "");
     for (int n = 1; n <= 4; n++) {
-      page.prepare(restore.replace("/var/lib/raftkv", "n" + n).replace("id n1", "id n" + n));
+      page.prepare(restore.replace("/var/lib/raftkv/data", "n" + n).replace("id n1", "id n" + n));
     }
     for (int n = 1; n <= 3; n++) {
       site.start(page, node(n) + all);
@@ -201,9 +201,9 @@ final class DataRecipesIT {
       site.serve(page, node(2) + " --raft.bootstrap");
       page.prepare((put("a", "1") + snapshot + put("b", "2")).replace("8081", "8082"));
       site.close();
-      page.prepare("cp -r n2 lib");
+      page.prepare("mkdir lib; cp -r n2 lib/data");
       page.runNext(false);
-      site.serve(page, node(2) + " --raft.bootstrap --storage.data-dir=lib");
+      site.serve(page, node(2) + " --raft.bootstrap --storage.data-dir=lib/data");
       assertValue(page, 2, "b", "2");
       site.close();
 

@@ -124,7 +124,7 @@ final class LongRecipesIT {
   void aStandaloneServerMoves() throws Exception {
     Programs.require("rsync", "rsync");
     try (RecipeShell page = site.open("operations.md").only("rsync")) {
-      site.serve(page, "kvstore --storage.data-dir=lib");
+      site.serve(page, "kvstore --storage.data-dir=lib/data");
       page.prepare(put("a", "1"));
       page.split("rsync");
       page.take("systemctl stop");
@@ -134,7 +134,7 @@ final class LongRecipesIT {
       page.runNext(false);
       page.replace("/var/lib/raftkv", "moved");
       page.run("verify", "\nsound\n$");
-      site.serve(page, "kvstore --storage.data-dir=moved");
+      site.serve(page, "kvstore --storage.data-dir=moved/data");
       assertValue(page, 1, "a", "1");
     }
   }

@@ -97,6 +97,18 @@ final class InitTest {
   }
 
   @Test
+  void renewedAndAddedNodesKeepTheExtraHosts() throws IOException {
+    succeed("a b --extra-host kv.example");
+    Files.move(folder.resolve("nodes/b"), temporary.resolve("old"));
+    succeed("--add b c");
+    for (String node : List.of("b", "c")) {
+      PemText text =
+          new PemText("", "", Files.readString(folder.resolve("nodes", node, "cert.pem")));
+      assertTrue(text.certificates().toString().contains("DNSName: kv.example"), node);
+    }
+  }
+
+  @Test
   void secretsStayPrivate() throws IOException {
     String printed = succeed(NODES);
     for (String name : List.of("cluster-token", "jwt-secret", "admin-password", "admin-key")) {

@@ -13,6 +13,7 @@ import io.raftkv.adapters.http.routes.common.RequestParser;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.budget.ResponseSizes;
 import io.raftkv.application.budget.ResponseValues;
+import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -84,7 +85,7 @@ public final class CopyRoutes {
           call.awaitOnWorker(
               call.store()
                   .batch(renames ? List.of(put, delete) : List.of(put), RequestParser.id(call)),
-              reply -> respond(call, reply));
+              reply -> respond(call, reply, found.lease() != 0));
         });
   }
 
@@ -97,7 +98,7 @@ public final class CopyRoutes {
     return put;
   }
 
-  private static void respond(HttpCall call, WriteReply reply) {
+  private static void respond(HttpCall call, WriteReply reply, boolean isLeased) {
     call.responseHeaders().remove(KeyRoutes.REVISION); // that of the read
     if (reply instanceof WriteReply.Applied(Outcome.PreconditionFailed failed)
         && failed.change() == 0) {
@@ -105,6 +106,15 @@ public final class CopyRoutes {
           409,
           "key_exists",
           "a key with the new name exists; choose another name, or delete that key");
+    }
+    if (isLeased && !(reply instanceof WriteReply.Applied(Outcome.BatchApplied _))) {
+      Problem problem = Problems.of(reply);
+      if (Set.of("forbidden", "lease_not_found").contains(problem.code())) {
+        throw RequestException.of(problem)
+            .adding(
+                "; if the key's lease has another owner, or keys that you may not write,"
+                    + " put the value under the new name without that lease");
+      }
     }
     KeyRoutes.applied(call, reply, outcome -> ImportRoutes.respond(call, outcome));
   }

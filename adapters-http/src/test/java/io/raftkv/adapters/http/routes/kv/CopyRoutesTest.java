@@ -1,6 +1,7 @@
 package io.raftkv.adapters.http.routes.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.LockedTestCase;
@@ -57,6 +58,18 @@ final class CopyRoutesTest extends LockedTestCase {
     assertError(403, "forbidden", ask(path, "{'key':'a','to':'c'}", limited));
     assertError(403, "forbidden", ask(path, "{'key':'b','to':'a2'}", limited));
     assertStore("[a,b]", 2);
+  }
+
+  @Test
+  void aLeaseWithTheKeysOfOthersIsNamedAsTheCause() throws IOException {
+    ask("/leases", "{'ttl':'1h','id':'ab'}");
+    put("/keys/a?lease=ab", "1", AS_ADMIN);
+    put("/keys/b?lease=ab", "2", AS_ADMIN);
+    JsonNode made = json(ask("/auth/api-keys", "{'name':'n','role':'write','scopes':['a']}"));
+    String limited = "X-API-Key: " + made.path("key").asText();
+    String refusal = ask("/rename", "{'key':'a','to':'a2'}", limited).text();
+    assertTrue(refusal.contains("without that lease"), refusal);
+    assertEquals(201, put("/keys/a2", "1", limited).status());
   }
 
   @Test

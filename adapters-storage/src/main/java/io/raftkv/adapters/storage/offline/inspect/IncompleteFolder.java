@@ -22,8 +22,18 @@ public final class IncompleteFolder {
     if (FolderUsage.hasRun(dataFolder)) {
       return null;
     }
-    String[] found = dataFolder.resolve(DataFolderNames.SNAPSHOTS).toFile().list();
-    List<String> names = found == null ? List.of() : List.of(found);
+    List<String> names = snapshotFiles(dataFolder);
+    Path above = dataFolder.toAbsolutePath().normalize().getParent();
+    if (names.isEmpty()
+        && above != null
+        && snapshotFiles(above).stream().anyMatch(SnapshotFolder::isSnapshot)
+        && !FolderUsage.hasRun(above)) {
+      return dataFolder
+          + " is empty, but "
+          + above
+          + " holds restored data; nothing was changed: name that"
+          + " folder as storage.data_dir, or move its snapshots away and restore into the empty one";
+    }
     long snapshots = names.stream().filter(SnapshotFolder::isSnapshot).count();
     // A restore leaves one snapshot, and an interrupted first start may add value files.
     boolean hadLog =
@@ -41,5 +51,10 @@ public final class IncompleteFolder {
                 || Files.exists(dataFolder.resolve(DataFolderNames.RESTORING)))
         ? "the restore of " + dataFolder + " was interrupted; run raftkv restore again"
         : null;
+  }
+
+  private static List<String> snapshotFiles(Path dataFolder) {
+    String[] found = dataFolder.resolve(DataFolderNames.SNAPSHOTS).toFile().list();
+    return found == null ? List.of() : List.of(found);
   }
 }

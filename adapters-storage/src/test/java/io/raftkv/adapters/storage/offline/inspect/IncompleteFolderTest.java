@@ -1,6 +1,7 @@
 package io.raftkv.adapters.storage.offline.inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
@@ -43,6 +44,17 @@ final class IncompleteFolderTest {
     String reason =
         String.valueOf(IncompleteFolder.rejectionReason(data, files.contains("last-erasure")));
     assertTrue(reason.contains(expected), reason);
+  }
+
+  @Test
+  void aServerDoesNotStartEmptyBelowARestoredFolder() throws IOException {
+    Files.createFile(
+        Files.createDirectory(data.resolve("snapshots"))
+            .resolve("snapshot-%020d.rkv".formatted(1)));
+    String reason = String.valueOf(IncompleteFolder.rejectionReason(data.resolve("data"), false));
+    assertTrue(reason.contains(data + " holds restored data"), reason);
+    Files.createFile(data.resolve("member.properties")); // another server's
+    assertNull(IncompleteFolder.rejectionReason(data.resolve("data"), false));
   }
 
   @Test

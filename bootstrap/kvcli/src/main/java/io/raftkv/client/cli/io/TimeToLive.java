@@ -22,6 +22,6 @@ public final class TimeToLive {
     }
     throw new CliException(
         CliException.USAGE,
-        option + " must be a positive duration such as 30s, 1.5h or 100ms, not \"" + text + "\"");
+        option + " must be a positive duration such as 100ms, 1h30m or 7d, not \"" + text + "\"");
   }
 }

@@ -34,18 +34,20 @@ final class ClusterSecrets {
 
   private final CertifiedKeyPair ca;
   private final List<NodeSpec> firstNodes;
+  private final List<String> commonHosts;
   private final String clusterToken;
   private final String jwtSecret;
   private final String adminPassword;
   private final String adminKey;
 
   /** Returns the files of a new cluster's secrets, by name. */
-  static Map<String, String> newFiles(List<NodeSpec> nodes, Instant now) {
+  static Map<String, String> newFiles(List<NodeSpec> nodes, List<String> extraHosts, Instant now) {
     CertifiedKeyPair ca = CertifiedKeyPair.newCa(now, now.plus(CA_VALIDITY));
     return Map.ofEntries(
         Map.entry("ca.pem", ca.certificateText()),
         Map.entry("ca-key.pem", ca.keyText()),
         Map.entry("first-nodes.txt", nodes.stream().map(node -> node + "\n").collect(joining())),
+        Map.entry("extra-hosts.txt", String.join("\n", extraHosts)),
         Map.entry("cluster-token", randomLine()),
         Map.entry("jwt-secret", randomLine()),
         Map.entry(PASSWORD_FILE, randomLine()),
@@ -68,6 +70,11 @@ final class ClusterSecrets {
         Files.readAllLines(folder.resolve("first-nodes.txt")).stream()
             .map(NodeSpec::parse)
             .toList();
+    commonHosts =
+        Files.readAllLines(folder.resolve("extra-hosts.txt")).stream()
+            .filter(line -> !line.isBlank())
+            .map(NodeSpec::parseHost)
+            .toList();
     clusterToken = secret(folder.resolve("cluster-token"));
     jwtSecret = secret(folder.resolve("jwt-secret"));
     adminPassword = secret(folder.resolve(PASSWORD_FILE));
@@ -87,7 +94,10 @@ final class ClusterSecrets {
   Map<String, String> nodeFiles(
       NodeSpec node, List<NodeSpec> all, List<String> extraHosts, Instant now) {
     List<String> hosts =
-        Stream.concat(Stream.of(node.http().host()), extraHosts.stream()).distinct().toList();
+        Stream.of(List.of(node.http().host()), commonHosts, extraHosts)
+            .flatMap(List::stream)
+            .distinct()
+            .toList();
     CertifiedKeyPair own = ca.issue(hosts, now, certificateEnd(now));
     String config =
         """

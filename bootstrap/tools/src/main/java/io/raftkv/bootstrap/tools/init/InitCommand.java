@@ -65,7 +65,9 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--extra-host",
       paramLabel = "HOST",
-      description = "a further name or address in new certificates, such as a proxy's; repeatable")
+      description =
+          "a further name or address in new certificates, such as a proxy's; repeatable."
+              + " Those of the first run are kept for --add")
   private List<String> extraHosts = new ArrayList<>();
 
   public InitCommand(ToolContext tools, InstantSource clock) {
@@ -84,7 +86,7 @@ public final class InitCommand implements Callable<Integer> {
     try (PrivateFolder files = new PrivateFolder(folder)) {
       List<NodeSpec> all = allNodes(wanted, now);
       if (isMissing(secretsFolder())) {
-        files.addFolder(secretsFolder(), ClusterSecrets.newFiles(wanted, now));
+        files.addFolder(secretsFolder(), ClusterSecrets.newFiles(wanted, extras, now));
         print("Wrote " + secretsFolder());
       }
       ClusterSecrets secrets = new ClusterSecrets(secretsFolder(), now);

@@ -67,7 +67,11 @@ record NodeSpec(String name, HostPort http, HostPort grpc, HostPort raft) {
   /** Refuses this node if the other one has its name or one of its ports. */
   void checkBeside(NodeSpec other) {
     if (name.equalsIgnoreCase(other.name)) { // some file systems ignore the case
-      throw refusal(toString(), "the name is taken by " + other + "; choose another by NAME=HOST");
+      throw refusal(
+          toString(),
+          "the name is taken by "
+              + other
+              + "; give just that to renew it, or choose another NAME=HOST");
     }
     if (!Collections.disjoint(
         List.of(http, grpc, raft), List.of(other.http, other.grpc, other.raft))) {
