@@ -22,7 +22,7 @@ echo "Building $version+$(.mvn/commit), with sources, Javadoc and the SBOM"
 $MVN -q deploy cyclonedx:makeAggregateBom -Dmaven.test.skip -Drelease.directory="$out" -am \
   -pl adapters-grpc/client/spring,adapters-grpc/client/testing,application/testkit,bootstrap/embedded,deploy/operator
 
-echo "Packing the archives, the packages and the chart"
+echo "Packing the archives, the packages and the chart, for several minutes"
 pack() { tar -C "$(dirname "$1")" --owner=0 --group=0 -czf "$out/$2" "$(basename "$1")"; }
 [ "${CACHES:-yes}" = no ] || ARCHIVE=no bootstrap/src/train/make-dist.sh "bootstrap/target/dist/$name" >/dev/null
 pack "bootstrap/target/dist/$name" "$name.tar.gz"

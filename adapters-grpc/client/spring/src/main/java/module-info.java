@@ -9,6 +9,7 @@ open module io.raftkv.client.spring {
   requires spring.core;
   requires static spring.boot.actuator;
   requires static spring.boot.health;
+  requires static spring.jcl;
   requires static transitive org.jspecify;
 
   exports io.raftkv.client.spring;

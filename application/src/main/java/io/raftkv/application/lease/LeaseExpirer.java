@@ -119,7 +119,19 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
    * protection against suspended and isolated leaders. Call this before the first tick.
    */
   public synchronized void follow(InstantSource clock) {
-    nanoTime = () -> clock.millis() * 1_000_000;
+    nanoTime =
+        new LongSupplier() {
+          private long lastMillis = clock.millis();
+          private long passedMillis;
+
+          @Override
+          public long getAsLong() {
+            long now = clock.millis();
+            passedMillis += Math.max(0, now - lastMillis);
+            lastMillis = now;
+            return passedMillis * 1_000_000;
+          }
+        };
     countedNanosMax = Long.MAX_VALUE;
     tickNanos = nanoTime.getAsLong();
   }
@@ -169,7 +181,7 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
    * lease that is renewed now gets its full time.
    */
   private long nowNanos(long systemNanos) {
-    return countedNanos + Math.clamp(systemNanos - tickNanos, 0, countedNanosMax);
+    return countedNanos + Math.min(systemNanos - tickNanos, countedNanosMax);
   }
 
   /** Returns whether this is the latest term, after a new one has begun if need be. */

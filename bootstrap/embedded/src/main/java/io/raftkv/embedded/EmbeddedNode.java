@@ -83,6 +83,7 @@ public final class EmbeddedNode {
           id() + (closed ? " belongs to a store that is closed" : " runs already"));
     }
     run = starter.get();
+    var _ = run.measureLeases();
   }
 
   NodeRun run() {

@@ -164,11 +164,21 @@ public final class EmbeddedRaftKv implements AutoCloseable {
       client.close();
       client = null;
     }
-    nodes.forEach(EmbeddedNode::close);
+    RuntimeException failure = null;
+    for (EmbeddedNode node : nodes) {
+      try {
+        node.close();
+      } catch (RuntimeException e) { // of a test's adapter; the other nodes must end, too
+        failure = e;
+      }
+    }
     try {
       folder.release();
     } catch (IOException e) {
       throw new UncheckedIOException(folder.path() + " cannot be deleted: " + e, e);
+    }
+    if (failure != null) {
+      throw failure;
     }
   }
 
@@ -306,7 +316,7 @@ public final class EmbeddedRaftKv implements AutoCloseable {
         try {
           for (List<String> flags : NodeSettings.flags(given, adapters, store.folder)) {
             var changes =
-                adapters.of("n" + (store.nodes.size() + 1), NodeSettings.inCluster(flags));
+                adapters.of("n" + (store.nodes.size() + 1), NodeSettings.needsOwnLog(flags));
             store.nodes.add(new EmbeddedNode(() -> Server.get().start(flags, changes)));
           }
           var _ = store.awaitLeader();

@@ -1,16 +1,11 @@
 package io.raftkv.embedded;
 
-import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedLog;
-import io.raftkv.application.port.log.ReplicatedState;
-import java.io.Closeable;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +19,13 @@ final class NodeAdapters {
   /** Adds a change for one node, or for all if the name is null. */
   <T> void add(@Nullable String node, Class<T> port, UnaryOperator<T> change) {
     Objects.requireNonNull(change, "change");
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
     String missing = "the function returned no " + port.getSimpleName();
     all.add(
         new Given(
-            node, port, own -> Objects.requireNonNull(change.apply(port.cast(own)), missing)));
+            node,
+            port,
+            own -> Objects.requireNonNull(apply(change, port.cast(own), loader), missing)));
   }
 
   /** Returns the names of the nodes that have adapters of their own. */
@@ -41,47 +39,28 @@ final class NodeAdapters {
   }
 
   /** Returns one function for each port that the node changes. Later changes wrap earlier ones. */
-  Map<Class<?>, UnaryOperator<Object>> of(String node, boolean inCluster) {
+  Map<Class<?>, UnaryOperator<Object>> of(String node, boolean needsOwnLog) {
     Map<Class<?>, UnaryOperator<Object>> byPort = new HashMap<>();
     for (Given given : all) {
       if (given.node() == null || node.equals(given.node())) {
         byPort.merge(given.port(), given.change(), (inner, outer) -> inner.andThen(outer)::apply);
       }
     }
-    if (inCluster) {
-      byPort.computeIfPresent(
-          ReplicatedLog.class, (_, change) -> raft -> onlyWrapped((ReplicatedLog) raft, change));
-    }
+    byPort.computeIfPresent(
+        ReplicatedLog.class,
+        (_, change) -> own -> GuardedLog.of((ReplicatedLog) own, change, needsOwnLog));
     return byPort;
   }
 
-  /** Applies the change. The result refuses to start without Raft, which elects the leader. */
-  private static ReplicatedLog onlyWrapped(ReplicatedLog raft, UnaryOperator<Object> change) {
-    AtomicBoolean started = new AtomicBoolean();
-    ReplicatedLog inner =
-        new ForwardingLog(raft) {
-          @Override
-          public LogStart start(ReplicatedState state) throws IOException {
-            started.set(true);
-            return super.start(state);
-          }
-        };
-    return new ForwardingLog((ReplicatedLog) change.apply(inner)) {
-      @Override
-      public LogStart start(ReplicatedState state) throws IOException {
-        LogStart start = super.start(state);
-        return started.get() || start instanceof LogStart.Refused
-            ? start
-            : new LogStart.Refused(
-                "a cluster's log can be wrapped, but not replaced; extend ForwardingLog");
-      }
-
-      @Override
-      public void close() throws IOException {
-        try (Closeable _ = raft::close) {
-          super.close();
-        }
-      }
-    };
+  /** Runs the test's function with the test's class loader, in place of the server's. */
+  private static <T> T apply(UnaryOperator<T> change, T own, ClassLoader loader) {
+    Thread thread = Thread.currentThread();
+    ClassLoader server = thread.getContextClassLoader();
+    thread.setContextClassLoader(loader);
+    try {
+      return change.apply(own);
+    } finally {
+      thread.setContextClassLoader(server);
+    }
   }
 }

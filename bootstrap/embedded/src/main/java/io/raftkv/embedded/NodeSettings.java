@@ -59,8 +59,10 @@ final class NodeSettings {
     return nodes.stream().map(NodeSettings::flags).toList();
   }
 
-  static boolean inCluster(List<String> flags) {
-    return flags.contains("--" + RAFT + "=true");
+  /** Returns whether the node is in a cluster, or keeps values on disk. */
+  static boolean needsOwnLog(List<String> flags) {
+    return flags.contains("--" + RAFT + "=true")
+        || flags.stream().anyMatch(flag -> flag.matches("--storage.disk_quota_bytes=[1-9].*"));
   }
 
   private static List<String> flags(Map<String, String> settings) {

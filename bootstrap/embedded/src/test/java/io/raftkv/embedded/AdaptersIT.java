@@ -161,7 +161,40 @@ final class AdaptersIT {
   }
 
   @Test
+  void aWrapperThatThrowsStopsNoLaterWriteAndLeavesNoNodeRunning() {
+    AtomicBoolean fails = new AtomicBoolean();
+    UnaryOperator<ReplicatedLog> throwing =
+        log ->
+            new ForwardingLog(log) {
+              @Override
+              public CompletableFuture<AppendReply> append(CommandBatch batch) {
+                assertFalse(fails.getAndSet(false));
+                return super.append(batch);
+              }
+
+              @Override
+              public void close() {
+                throw new IllegalStateException("the test's own");
+              }
+            };
+    EmbeddedRaftKv store = EmbeddedRaftKv.builder().nodes(2).log(throwing).start();
+    try (RaftKvClient client = clientOf(store.nodes().getFirst())) {
+      fails.set(true);
+      assertEquals(1, client.put("k", "retried").version());
+    } finally {
+      assertThrows(IllegalStateException.class, store::close);
+    }
+    assertTrue(store.nodes().stream().noneMatch(EmbeddedNode::isRunning));
+    assertFalse(Files.exists(store.folder()));
+  }
+
+  @Test
   void mistakesAreNamed() {
+    assertRefused(
+        "values on disk",
+        EmbeddedRaftKv.builder()
+            .setting("storage.disk_quota_bytes", "99000000")
+            .log(_ -> new InMemoryReplicatedLog(new ArrayList<>())));
     assertRefused(
         "wrapped, but not replaced",
         EmbeddedRaftKv.builder().nodes(3).log(_ -> new InMemoryReplicatedLog(new ArrayList<>())));
@@ -178,17 +211,18 @@ final class AdaptersIT {
 
   @Test
   void theServerHasItsOwnLibrariesButLogsThroughTheProgram() throws ClassNotFoundException {
-    List<ReplicatedLog> logs = new ArrayList<>();
-    UnaryOperator<ReplicatedLog> noted =
-        log -> {
-          logs.add(log);
-          return log;
+    List<SnapshotStore> stores = new ArrayList<>();
+    UnaryOperator<SnapshotStore> noted =
+        store -> {
+          assertEquals(getClass().getClassLoader(), Thread.currentThread().getContextClassLoader());
+          stores.add(store);
+          return store;
         };
     try (LogLines log = new LogLines(Level.INFO, "io.raftkv.bootstrap.node.Node");
-        EmbeddedRaftKv _ = EmbeddedRaftKv.builder().log(noted).start()) {
+        EmbeddedRaftKv _ = EmbeddedRaftKv.builder().snapshots(noted).start()) {
       assertTrue(log.lines().toString().contains("INFO RaftKV 1."), log.lines()::toString);
     }
-    ClassLoader server = logs.getFirst().getClass().getClassLoader();
+    ClassLoader server = stores.getFirst().getClass().getClassLoader();
     assertNotEquals(Level.class, server.loadClass(Level.class.getName()));
     assertThrows(ClassNotFoundException.class, () -> server.loadClass(Test.class.getName()));
   }

@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.inprocess;
 
 import java.util.function.Function;
 import org.apache.logging.log4j.Level;
+import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Marker;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.Logger;
@@ -10,6 +11,8 @@ import org.apache.logging.log4j.core.config.Configurator;
 import org.apache.logging.log4j.core.config.NullConfiguration;
 import org.apache.logging.log4j.core.config.Property;
 import org.apache.logging.log4j.core.filter.AbstractFilter;
+import org.apache.logging.log4j.core.impl.Log4jContextFactory;
+import org.apache.logging.log4j.core.selector.BasicContextSelector;
 import org.apache.logging.log4j.message.Message;
 
 /** The log of servers that have a Log4j of their own in another program's JVM. */
@@ -23,7 +26,15 @@ public final class ForwardedLog {
    * @param loggers returns the logger of a name
    */
   public static void to(Function<String, System.Logger> loggers) {
-    NullConfiguration configuration = new NullConfiguration();
+    // The program's system properties may name a selector whose libraries only the program has.
+    LogManager.setFactory(new Log4jContextFactory(new BasicContextSelector()));
+    NullConfiguration configuration =
+        new NullConfiguration() {
+          @Override
+          protected void doConfigure() {
+            // Log4j would add its default appender, and print each line once more.
+          }
+        };
     Lines lines = new Lines(loggers);
     configuration.addAppender(lines);
     configuration.getRootLogger().addAppender(lines, Level.ALL, null);

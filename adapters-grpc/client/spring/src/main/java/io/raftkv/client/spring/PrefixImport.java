@@ -7,6 +7,7 @@ import io.raftkv.client.RangeQuery;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
@@ -17,6 +18,7 @@ import org.springframework.boot.context.config.ConfigDataLocationResolverContext
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
 import org.springframework.boot.context.config.Profiles;
+import org.springframework.boot.logging.DeferredLogFactory;
 import org.springframework.core.env.MapPropertySource;
 
 /**
@@ -27,6 +29,12 @@ final class PrefixImport
     implements ConfigDataLocationResolver<PrefixImport.Prefix>,
         ConfigDataLoader<PrefixImport.Prefix> {
   private static final String SCHEME = "raftkv:";
+
+  private final Log log;
+
+  PrefixImport(DeferredLogFactory logs) {
+    log = logs.getLog(PrefixImport.class);
+  }
 
   static final class Prefix extends ConfigDataResource {
     private final String text;
@@ -91,9 +99,10 @@ final class PrefixImport
             entry.key().utf8().substring(prefix.text.length()).replace('/', '.'), entry.utf8());
       }
     } catch (RaftKvException e) {
-      if (!prefix.optional || !e.code().equals(RaftKvException.UNREACHABLE)) {
+      if (!prefix.optional) {
         throw new IllegalStateException("cannot import " + prefix + ": " + e.getMessage(), e);
       }
+      log.warn("starting without " + prefix + ": " + e.getMessage());
       throw new ConfigDataResourceNotFoundException(prefix, e);
     }
     if (properties.isEmpty()) {

@@ -4,18 +4,30 @@ import io.raftkv.client.RaftKvClient;
 import java.util.List;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** The beans of the starter: a client, and with Actuator its health indicator. */
 @AutoConfiguration
 @EnableConfigurationProperties(RaftKvProperties.class)
 public final class RaftKvAutoConfiguration {
-  private static final String HEALTH_IS_ENABLED =
-      "${management.health.raftkv.enabled:${management.health.defaults.enabled:true}}";
+  /** Actuator's own condition has another package in each version of Spring Boot. */
+  static final class HealthIsEnabled implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata bean) {
+      Environment properties = context.getEnvironment();
+      boolean all =
+          properties.getProperty("management.health.defaults.enabled", Boolean.class, true);
+      return properties.getProperty("management.health.raftkv.enabled", Boolean.class, all);
+    }
+  }
 
   RaftKvAutoConfiguration() {}
 
@@ -27,7 +39,7 @@ public final class RaftKvAutoConfiguration {
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
-  @ConditionalOnExpression(HEALTH_IS_ENABLED)
+  @Conditional(HealthIsEnabled.class)
   static class HealthOfBoot3 {
     @Bean
     @ConditionalOnMissingBean(name = "raftkvHealthIndicator")
@@ -44,7 +56,7 @@ public final class RaftKvAutoConfiguration {
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
-  @ConditionalOnExpression(HEALTH_IS_ENABLED)
+  @Conditional(HealthIsEnabled.class)
   static class HealthOfBoot4 {
     @Bean
     @ConditionalOnMissingBean(name = "raftkvHealthIndicator")

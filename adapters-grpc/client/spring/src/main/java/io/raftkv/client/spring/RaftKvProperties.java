@@ -3,6 +3,7 @@ package io.raftkv.client.spring;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvClientBuilder;
 import io.raftkv.client.TlsOptions;
+import java.io.FileNotFoundException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.ResourceUtils;
 
 /**
  * The settings of the client. An empty text counts as not set.
@@ -50,6 +52,14 @@ public record RaftKvProperties(
       @DefaultValue("") String caCert,
       @DefaultValue("") String cert,
       @DefaultValue("") String key) {
+    private static Path file(String location) {
+      try {
+        return ResourceUtils.getFile(location).toPath();
+      } catch (FileNotFoundException e) {
+        throw new IllegalArgumentException("raftkv.tls needs files: " + e.getMessage(), e);
+      }
+    }
+
     Optional<TlsOptions> options() {
       if (enabled == null ? (caCert + cert + key).isEmpty() : !enabled) {
         return Optional.empty();
@@ -59,9 +69,9 @@ public record RaftKvProperties(
             "set both raftkv.tls.cert and raftkv.tls.key, or neither");
       }
       TlsOptions options =
-          caCert.isEmpty() ? TlsOptions.trustingPlatform() : TlsOptions.trusting(Path.of(caCert));
+          caCert.isEmpty() ? TlsOptions.trustingPlatform() : TlsOptions.trusting(file(caCert));
       return Optional.of(
-          cert.isEmpty() ? options : options.clientCertificate(Path.of(cert), Path.of(key)));
+          cert.isEmpty() ? options : options.clientCertificate(file(cert), file(key)));
     }
   }
 

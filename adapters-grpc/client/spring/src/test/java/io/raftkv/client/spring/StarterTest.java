@@ -102,6 +102,12 @@ final class StarterTest {
     assertRefused("cannot import the prefix app/", "spring.config.import=raftkv:app", away);
     start("spring.config.import=optional:raftkv:app").close();
     start("spring.config.import=optional:raftkv:app", away).close();
+    start(
+            "spring.config.import=optional:raftkv:app",
+            away,
+            "raftkv.username=shop",
+            "raftkv.password=secret")
+        .close();
   }
 
   @Test
@@ -110,12 +116,13 @@ final class StarterTest {
     assertRefused("one API key, one token or one login", "raftkv.token=a", "raftkv.api-key=b");
     assertRefused("the password is empty", "raftkv.username=shop");
     assertRefused("raftkv.tls.key", "raftkv.tls.cert=client.pem");
+    assertRefused("class path resource [ca.pem]", "raftkv.tls.ca-cert=classpath:ca.pem");
     assertRefused("absent.pem", "raftkv.endpoints=127.0.0.1:1", "raftkv.tls.ca-cert=absent.pem");
   }
 
   @Test
   void healthFollowsTheStoreUnlessItIsDisabled() throws IOException {
-    try (var context = start("management.health.defaults.enabled=false")) {
+    try (var context = start("management.health.defaults.enabled=off")) {
       assertFalse(context.containsBean("raftkvHealthIndicator"));
     }
     try (var context = start()) {
