@@ -168,7 +168,7 @@ public final class ConnectionOptions {
    * Returns the environment variable of an option, such as RAFTKV_API_KEY for {@code --api-key}.
    */
   private static String variable(String flag) {
-    // RAFTKV_CONFIG would look like the server's configuration.
+    // With the usual prefix, this variable would look like the server's configuration.
     return flag.equals(CONFIG)
         ? "KVCLI_CONFIG"
         : "RAFTKV_" + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
