@@ -14,6 +14,7 @@
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-api</artifactId></dependency>
+    <dependency><groupId>io.airlift</groupId><artifactId>aircompressor-v3</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -3,6 +3,7 @@
  */
 @org.jspecify.annotations.NullMarked
 module io.raftkv.adapters.storage {
+  requires aircompressor.v3;
   requires com.github.benmanes.caffeine;
   requires transitive io.raftkv.application;
   requires org.apache.logging.log4j;

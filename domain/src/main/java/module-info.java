@@ -15,6 +15,7 @@ module io.raftkv.domain {
   exports io.raftkv.domain.shard;
   exports io.raftkv.domain.dedup;
   exports io.raftkv.domain.hash;
+  exports io.raftkv.domain.history;
   exports io.raftkv.domain.lease;
   exports io.raftkv.domain.mvcc;
   exports io.raftkv.domain.ownership;

@@ -146,6 +146,7 @@ final class WallsTest {
     onlyOneUses("io.raftkv.adapters.backup..", "com.exceptionfactory..");
     onlyOneUses("io.raftkv.bootstrap..", "dagger..", "org.yaml..");
     onlyOneUses("io.raftkv.bootstrap.access..", "com.auth0..", "io.github.bucket4j..");
+    onlyOneUses("io.raftkv.adapters.storage.codec..", "io.airlift..");
     onlyOneUses("io.raftkv.terminal..", "me.tongfei..");
     onlyOneUses("io.raftkv.client.spring..", "org.springframework..");
     onlyOneUses("io.raftkv.bootstrap.tls..", "nl.altindag..");

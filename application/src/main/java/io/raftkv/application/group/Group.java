@@ -30,6 +30,7 @@ import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.snapshot.StateImage;
+import io.raftkv.domain.state.GroupChangeLog;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.util.List;
@@ -118,7 +119,12 @@ public final class Group {
             () -> this.replication.cluster().leads());
     snapshots = new LogSnapshots(this.replication.log(), this.replication.barrier());
     watches = new WatchHub(stateMachine, readGate, store::isReadable, watching, observer, nanoTime);
-    publisher.onPublished(watches::published);
+    PackingTask packing = new PackingTask(stateMachine, environment.scheduler().disk());
+    publisher.onPublished(
+        () -> {
+          watches.published();
+          packing.startIfDue();
+        });
     values.repairFrom(
         this.replication.valueReplicas(stateMachine), stateMachine, this::replaceSnapshots);
     eraser = new ValueEraser(this, values);
@@ -136,8 +142,12 @@ public final class Group {
 
   /** A snapshot of the same entry would be reused, so an entry that changes nothing comes first. */
   CompletableFuture<Boolean> takeNewSnapshot() {
+    return takeSnapshotAfter(new Command.Expire(List.of()));
+  }
+
+  CompletableFuture<Boolean> takeSnapshotAfter(Command.Expire entry) {
     return commit
-        .submit(new Command.Expire(List.of()))
+        .submit(entry)
         .thenCompose(
             written ->
                 written instanceof WriteReply.Applied
@@ -185,11 +195,18 @@ public final class Group {
   /** Sets how much memory the group may use from now on. */
   public void limit(Retention retention, long quotaBytes) {
     stateMachine.retain(retention);
-    long bytes = Math.max(stateMachine.keySpace().historyBytes(), stateMachine.history().bytes());
-    if (bytes > retention.bytes()) {
-      state.trimHistory(); // a group without writes would otherwise keep its earlier share
+    stateMachine.history().trim(); // a group without writes would otherwise keep its earlier share
+    if (stateMachine.keySpace().historyBytes() > retention.bytes()) {
+      trimHistory();
     }
     store.limit(quotaBytes);
+  }
+
+  /**
+   * Drops the old versions that readers have kept beyond the limits. Waits for the current entry.
+   */
+  public void trimHistory() {
+    state.trimHistory();
   }
 
   boolean dropCompacted() {
@@ -205,11 +222,9 @@ public final class Group {
     return state.image();
   }
 
-  /** Works as {@link StateMachine#changesAfter}, and loads the values. Blocks. */
+  /** Works as {@link GroupChangeLog#after}, and loads the values. Blocks. */
   public @Nullable GroupChanges changesAfter(long id, ChangeCursor place, long bytesMax) {
-    GroupChanges changes =
-        state.<@Nullable GroupChanges>betweenEntries(
-            () -> stateMachine.changesAfter(id, place, bytesMax));
+    GroupChanges changes = state.betweenEntries(stateMachine::changeLog).after(id, place, bytesMax);
     return changes == null ? null : changes.inMemory();
   }
 

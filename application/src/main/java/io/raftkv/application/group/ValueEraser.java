@@ -61,11 +61,18 @@ public final class ValueEraser {
     return values.isDiskLow();
   }
 
-  /** Erases all values that are compacted by now. */
+  /**
+   * Erases all values that are compacted by now. No replica keeps their history, or it could send
+   * it back.
+   */
   public Result erase() throws IOException, InterruptedException {
+    return eraseAfter(Command.Expire.droppingHistory(Long.MAX_VALUE));
+  }
+
+  private Result eraseAfter(Command.Expire entry) throws IOException, InterruptedException {
     erased = null;
     // The first snapshot waits for the compaction to arrive here, and for a running snapshot.
-    if (!group.takeNewSnapshot().join()) {
+    if (!group.takeSnapshotAfter(entry).join()) {
       return Result.FAILED;
     }
     Contents before = contents();
@@ -83,15 +90,15 @@ public final class ValueEraser {
   }
 
   /**
-   * Works as {@link #erase}, but writes nothing if the group is unchanged since a complete erasure
-   * by this process.
+   * Works as {@link #erase}, for only the values that the history has dropped. Writes nothing if
+   * the group is unchanged since a complete erasure by this process.
    */
   public Result eraseIfChanged() throws IOException, InterruptedException {
     // A replica that lags would seem unchanged.
     if (group.readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal() != null) {
       return Result.FAILED;
     }
-    return contents().equals(erased) ? Result.COMPLETE : erase();
+    return contents().equals(erased) ? Result.COMPLETE : eraseAfter(new Command.Expire(List.of()));
   }
 
   /** Removes the files that the last erasure has left to readers which have ended since. */
@@ -104,7 +111,8 @@ public final class ValueEraser {
   private Contents contents() {
     StateMachine state = group.stateMachine();
     AppliedState view = state.view();
-    return new Contents(view.revision(), view.hash(), state.compacted(), state.keySpace().floor());
+    return new Contents(
+        view.revision(), view.hash(), state.compacted(), state.history().readFloor());
   }
 
   /**
@@ -112,6 +120,7 @@ public final class ValueEraser {
    * be tried again.
    */
   public boolean freeRoom() throws IOException, InterruptedException {
+    group.historyCompactor().dropCompacted(Long.MAX_VALUE);
     boolean isDropped = group.dropCompacted();
     return rewriteFiles(values::isDiskLow) && group.replaceSnapshots() && isDropped;
   }
@@ -133,7 +142,10 @@ public final class ValueEraser {
         left = now;
         if (left > 0) {
           group.environment().scheduler().sleep(PAUSE);
-          var _ = group.dropCompacted(); // a client may have compacted more meanwhile
+          if (values.isDiskLow()) { // a client may have compacted more meanwhile
+            group.historyCompactor().dropCompacted(Long.MAX_VALUE);
+          }
+          var _ = group.dropCompacted();
         }
       }
       return true;

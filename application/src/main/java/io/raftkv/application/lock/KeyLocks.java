@@ -128,6 +128,7 @@ public final class KeyLocks implements Locks {
           case ReadFailure.Compacted _,
               ReadFailure.NotYet _,
               ReadFailure.TimeCompacted _,
+              ReadFailure.Damaged _,
               ReadFailure.FutureTime _ ->
               new WriteReply.Refused(Refusal.TIMED_OUT); // compacted between two pages
         });

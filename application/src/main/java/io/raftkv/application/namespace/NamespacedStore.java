@@ -47,7 +47,8 @@ final class NamespacedStore implements KeyValueStore {
                       namespace.toStore(get.key()),
                       get.revision(),
                       get.consistency(),
-                      get.atMillis())));
+                      get.atMillis(),
+                      get.retained())));
       case KvRequest.History history when namespace.hasRoomFor(history.key()) ->
           request.futureOf(
               history,

@@ -66,7 +66,8 @@ public final class DiskReclaimer {
   private boolean freeRoom() throws IOException, InterruptedException {
     boolean isDone = true;
     for (Group group : groups.get()) {
-      long floor = group.stateMachine().keySpace().floor();
+      long floor =
+          Math.max(group.stateMachine().history().readFloor(), group.stateMachine().compacted());
       if (group.store().isOpen() && !Long.valueOf(floor).equals(freedAt.get(group))) {
         pause(BETWEEN_ROUNDS);
         if (group.eraser().freeRoom()) {

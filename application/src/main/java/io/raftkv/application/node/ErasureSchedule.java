@@ -3,8 +3,9 @@ package io.raftkv.application.node;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.ValueEraser.Result;
 import io.raftkv.application.port.ServerLog;
-import io.raftkv.domain.mvcc.ChangeHistory;
-import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.history.DamagedHistoryException;
+import io.raftkv.domain.history.HistoryReader;
+import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.time.Duration;
@@ -164,6 +165,8 @@ public final class ErasureSchedule {
     if (request > 0 && hasMovingKeys(group.stateMachine())) {
       return Result.FAILED;
     }
+    // Clients may compact every few minutes, which must not end the undo at each periodic erasure.
+    group.historyCompactor().dropCompacted(clock.millis() - interval.toMillis());
     // A request skips no group: a write whose condition has failed leaves its value in the log.
     return request == 0 ? group.eraser().eraseIfChanged() : group.eraser().erase();
   }
@@ -200,10 +203,15 @@ public final class ErasureSchedule {
 
   /** Returns the time of the first change after the compacted revision; the maximum if none. */
   private static long oldestChangeMillis(StateMachine state) {
-    ChangeHistory history = state.history();
-    Changes oldest =
-        history.at(history.afterBump(Math.max(history.floor(), state.compacted()) + 1));
-    return oldest == null ? Long.MAX_VALUE : oldest.atMillis();
+    long floor = Math.max(state.history().floor(), state.compacted());
+    HistoryReader reader = state.past().reader();
+    try {
+      long revisions = reader.before(mark -> mark.revision() > floor).revisions();
+      HistoryRecord oldest = reader.first(mark -> mark.revisions() > revisions);
+      return oldest == null ? Long.MAX_VALUE : oldest.changes().atMillis();
+    } catch (DamagedHistoryException e) {
+      return state.history().first().millis();
+    }
   }
 
   private void end(Instant since) {
@@ -211,7 +219,13 @@ public final class ErasureSchedule {
     began = null;
     progress.end(since, request, isComplete);
     if (isComplete) {
-      log.info(getClass(), "the values that were compacted before " + since + " are erased");
+      log.info(
+          getClass(),
+          "the values that "
+              + (request > 0 ? "were compacted" : "left the history")
+              + " before "
+              + since
+              + " are erased");
     } else {
       log.warn(
           getClass(),

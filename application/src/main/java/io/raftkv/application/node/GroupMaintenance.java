@@ -50,7 +50,8 @@ public final class GroupMaintenance {
         new PeriodicTask(CATCH_UP, reads::tick), // even if no client reads
         new PeriodicTask(LeaseExpirer.PERIOD, host.first().leaseExpirer()::tick),
         forEachGroup(EXPIRY, this::sweep),
-        forEachGroup(HistoryCompactor.PERIOD, group -> compact(group.historyCompactor())),
+        new PeriodicTask(
+            HistoryCompactor.PERIOD, TaskThread.DATA_DISK, () -> host.all().forEach(this::compact)),
         forEachGroup(OVERDUE, group -> group.commit().abandonOverdue()));
   }
 
@@ -63,7 +64,9 @@ public final class GroupMaintenance {
         group.ttlSweeper().sweep(), log, getClass(), "expired keys could not be removed; retrying");
   }
 
-  private void compact(HistoryCompactor compactor) {
+  private void compact(Group group) {
+    group.trimHistory();
+    HistoryCompactor compactor = group.historyCompactor();
     HistoryCompactor.Eviction eviction = compactor.pollEviction();
     if (eviction != null) {
       evictions.accept(eviction);

@@ -158,6 +158,14 @@ public final class Problems {
                   Long.toString(oldestMillis),
                   "oldest_revision",
                   Long.toString(oldestRevision)));
+      case ReadFailure.Damaged(long first, long last) ->
+          unavailable(
+              "history_damaged",
+              "this node's history of the revisions "
+                  + first
+                  + " to "
+                  + last
+                  + " is damaged; retry, or read another revision");
       case ReadFailure.FutureTime(long nowMillis) ->
           new Problem(
               Kind.FUTURE_REVISION,

@@ -95,7 +95,9 @@ final class MultiShardScan {
             query.consistency(),
             query.counts());
     return new ReadRouter(groups, context)
-        .read(span.shard(), new KvRequest.Scan(here.at(query.atMillis())));
+        .read(
+            span.shard(),
+            new KvRequest.Scan(here.at(query.atMillis()).withRetained(query.retained())));
   }
 
   /** Returns the revision of the shard in which the next page begins. */

@@ -64,11 +64,13 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
   CompletableFuture<WriteReply> compactAll(KvRequest.CompactAll request) {
     Shard own = new CallerShards(caller, groups.map()).ownShard();
     if (own != null) {
-      return GroupCompaction.run(request, this::run);
+      return GroupCompaction.run(request, this::run, ShardLocator.ownGroup(own, groups)::submit);
     }
     // The first group goes first: this node then knows all shards that were made before.
     return GroupCompaction.run(
-            request, compact -> LocalShard.first(groups).write(RequestContext.of(caller), compact))
+            request,
+            compact -> LocalShard.first(groups).write(RequestContext.of(caller), compact),
+            LocalShard.first(groups)::submit)
         .thenCompose(
             first -> {
               CompletableFuture<WriteReply> reply = CompletableFuture.completedFuture(first);
@@ -89,7 +91,11 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
             ? CompletableFuture.completedFuture(true)
             : new AuthStatePropagator(groups).propagate(ShardLocator.ownGroup(shard, groups));
     return knowsCaller.thenCompose(
-        _ -> GroupCompaction.run(request, compact -> write(shard, compact)));
+        _ ->
+            GroupCompaction.run(
+                request,
+                compact -> write(shard, compact),
+                ShardLocator.ownGroup(shard, groups)::submit));
   }
 
   /** Returns the reply for two groups. The failure of one group is a failure of the request. */

@@ -2,6 +2,7 @@ package io.raftkv.application.store;
 
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -10,8 +11,28 @@ import java.util.function.Function;
 public final class GroupCompaction {
   private GroupCompaction() {}
 
-  /** Compacts the group by plain compactions, which nodes of every version know. */
+  /**
+   * Compacts the group and then drops that history, by commands that nodes of every version know.
+   *
+   * @param log takes the second command, for which the first has authorized the caller
+   */
   public static CompletableFuture<WriteReply> run(
+      KvRequest.CompactAll request,
+      Function<KvRequest.Compact, CompletableFuture<WriteReply>> group,
+      Function<Command.Internal, CompletableFuture<WriteReply>> log) {
+    return compact(request, group)
+        .thenCompose(
+            reply ->
+                reply instanceof WriteReply.Applied(Outcome outcome)
+                        && (outcome instanceof Outcome.Compacted
+                            || outcome instanceof Outcome.AlreadyCompacted)
+                    ? log.apply(Command.Expire.droppingHistory(request.revision()))
+                        .thenApply(
+                            dropped -> dropped instanceof WriteReply.Applied ? reply : dropped)
+                    : CompletableFuture.completedFuture(reply));
+  }
+
+  private static CompletableFuture<WriteReply> compact(
       KvRequest.CompactAll request,
       Function<KvRequest.Compact, CompletableFuture<WriteReply>> group) {
     CompletableFuture<WriteReply> first = group.apply(new KvRequest.Compact(request.revision()));

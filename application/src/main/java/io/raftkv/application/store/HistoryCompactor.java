@@ -5,7 +5,8 @@ import io.raftkv.domain.access.Actor;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Credential;
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.mvcc.ChangeHistory;
+import io.raftkv.domain.history.ChangeHistory;
+import io.raftkv.domain.history.DamagedHistoryException;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Proposes the compaction of history that is older than its retention, or that a full history has
  * dropped. Only the leader proposes, and the command goes through the log, so the history of all
- * replicas begins at the same revision. One thread calls the methods at regular intervals; they do
- * not block.
+ * replicas begins at the same revision. One thread calls the methods at regular intervals; they may
+ * wait for the disk.
  */
 public final class HistoryCompactor {
   public static final Duration PERIOD = Duration.ofSeconds(1);
@@ -96,11 +97,12 @@ public final class HistoryCompactor {
     long slack = Math.min(retention.toMillis() / SLACK_SHARE, SLACK_MILLIS_MAX);
     long marked = updateMarks(new Mark(now, published), slack, horizon);
     noteEvictions();
+    dropCompacted(horizon);
     if (underWay.isDone() && decides()) {
       ChangeHistory history = state.history();
       long due =
-          history.revisionAt(horizon - slack, published) > history.floor() + 1
-              ? history.revisionAt(horizon, published)
+          revisionAt(horizon - slack) > Math.max(history.floor() + 1, state.compacted())
+              ? revisionAt(horizon)
               : Math.min(marked, history.floor());
       due = Math.max(due, evictedFloor);
       if (due > Math.max(0, state.compacted())) {
@@ -109,6 +111,26 @@ public final class HistoryCompactor {
       }
     }
     return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Drops the history that is both compacted and older than a time, on this replica. Any thread may
+   * call this.
+   */
+  public void dropCompacted(long horizonMillis) {
+    ChangeHistory history = state.history();
+    long compacted = state.compacted();
+    if (history.readFloor() < compacted) {
+      history.dropBefore(Math.min(compacted, revisionAt(horizonMillis)));
+    }
+  }
+
+  private long revisionAt(long millis) {
+    try {
+      return Math.min(state.view().revision(), state.past().revisionAt(millis));
+    } catch (DamagedHistoryException e) {
+      return e.firstRevision() - 1;
+    }
   }
 
   private boolean decides() {

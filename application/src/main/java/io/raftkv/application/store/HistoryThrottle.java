@@ -11,8 +11,8 @@ import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.key.Key;
-import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.MemoryEstimate;
@@ -192,7 +192,8 @@ final class HistoryThrottle {
     long newest = view.revision();
     long behind = Math.max(0, view.clockMillis() - now); // of this node's clock
     ChangeHistory history = state.history();
-    long next = history.afterBump(Math.max(revision, history.floor()) + 1);
+    long next =
+        history.afterBump(Math.max(revision, Math.max(history.floor(), history.cachedAfter())) + 1);
     for (; next <= newest; next = history.afterBump(next + 1)) {
       Changes changes = history.at(next);
       if (changes != null && changes.atMillis() - behind + AHEAD_MILLIS_MAX > now) {

@@ -31,6 +31,9 @@ import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.txn.OrderedTxnValidator;
 import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.access.Principal;
+import io.raftkv.domain.access.Resolution;
+import io.raftkv.domain.access.Role;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.Outcome;
@@ -386,7 +389,7 @@ public final class ReplicatedStore implements KeyValueStore {
           request.futureOf(
               compact, submitCompaction(compact.revision()).thenCompose(this::appliedHere));
       case KvRequest.CompactAll all ->
-          request.futureOf(all, GroupCompaction.run(all, this::execute));
+          request.futureOf(all, GroupCompaction.run(all, this::execute, groupCommit::submit));
       case KvRequest.BumpRevision bump ->
           request.futureOf(bump, submit(new Command.BumpRevision(bump.above()), null));
     };
@@ -472,21 +475,29 @@ public final class ReplicatedStore implements KeyValueStore {
   private CompletableFuture<ReadReply> readKey(KvRequest.Get get) {
     counts.gets.increment();
     if (get.atMillis() != 0) {
-      return timedReads()
-          .read(get, List.of(KeyRange.of(get.key())), past -> versionAt(get.key(), past));
+      return timedReads().read(get, pastReads(true), past -> pastReads(true).get(get, past));
     }
-    boolean isNow = get.revision() == KvRequest.Get.NOW;
-    CompletableFuture<ReadBarrier.Reached> barrier =
-        isNow
-            ? whenIntentsResolved(get.consistency(), List.of(KeyRange.of(get.key())))
-            : whenReadable(get.consistency());
-    return barrier.thenApply(
-        reached -> {
-          if (reached.refusal() != null) {
-            return get.refused(reached.refusal());
-          }
-          return isNow ? newest(get.key()) : versionAt(get.key(), get.revision());
-        });
+    if (get.revision() != KvRequest.Get.NOW) {
+      return after(
+          whenReadable(get.consistency()),
+          get,
+          () -> pastReads(get.retained()).get(get, get.revision()));
+    }
+    return whenIntentsResolved(get.consistency(), List.of(KeyRange.of(get.key())))
+        .thenApply(
+            reached ->
+                reached.refusal() == null ? newest(get.key()) : get.refused(reached.refusal()));
+  }
+
+  private static <R> CompletableFuture<R> after(
+      CompletableFuture<ReadBarrier.Reached> barrier,
+      KvRequest<R> request,
+      Supplier<CompletableFuture<R>> read) {
+    return barrier.thenCompose(
+        reached ->
+            reached.refusal() == null
+                ? read.get()
+                : CompletableFuture.completedFuture(request.refused(reached.refusal())));
   }
 
   /** Reads the current value. Needs no lock, and no write waits for it. */
@@ -500,31 +511,27 @@ public final class ReplicatedStore implements KeyValueStore {
         return MOVED;
       }
       if (keySpace.floor() <= view.revision()) {
-        return replyOf(versioned, view);
+        return replyOf(versioned, view.revision());
       }
       // Compaction has passed this view, so a newer view exists already.
     }
   }
 
-  private ReadReply versionAt(Key key, long revision) {
-    AppliedState view = stateMachine.view();
-    KeySpace keySpace = stateMachine.keySpace();
-    if (revision > view.revision()) {
-      return stateMachine.ownership().owns(key) ? new ReadFailure.NotYet(view.revision()) : MOVED;
-    }
-    VersionedValue newest = keySpace.newest(key);
-    VersionedValue versioned = newest == null ? null : newest.at(revision);
-    long floor = keySpace.floor();
-    if (!stateMachine.ownership().owns(key)) {
-      return MOVED;
-    }
-    return revision < floor ? new ReadFailure.Compacted(floor) : replyOf(versioned, view);
+  static ReadReply replyOf(@Nullable VersionedValue versioned, long published) {
+    return versioned == null || versioned.isTombstone()
+        ? new ReadReply.NotFound(published)
+        : new ReadReply.Found(versioned, published);
   }
 
-  private static ReadReply replyOf(@Nullable VersionedValue versioned, AppliedState view) {
-    return versioned == null || versioned.isTombstone()
-        ? new ReadReply.NotFound(view.revision())
-        : new ReadReply.Found(versioned, view.revision());
+  private PastReads pastReads(boolean wantsRetained) {
+    return new PastReads(stateMachine, environment.scheduler().disk(), wantsRetained && isAdmin());
+  }
+
+  private boolean isAdmin() {
+    return authContext == null
+        || (stateMachine.authState().resolve(authContext.actor(), stateMachine.view().clockMillis())
+                instanceof Resolution.Known(Principal caller)
+            && caller.rights().role() == Role.ADMIN);
   }
 
   private TimedReads timedReads() {
@@ -532,30 +539,32 @@ public final class ReplicatedStore implements KeyValueStore {
   }
 
   private CompletableFuture<HistoryReply> readHistory(KvRequest.History request) {
-    return whenIntentsResolved(request.consistency(), List.of(KeyRange.of(request.key())))
-        .thenApplyAsync(
-            reached ->
-                reached.refusal() == null
-                    ? HistoryScan.run(stateMachine, request)
-                    : request.refused(reached.refusal()),
-            pool());
+    return after(
+        whenIntentsResolved(request.consistency(), List.of(KeyRange.of(request.key()))),
+        request,
+        () -> {
+          PastReads reads = pastReads(true);
+          return reads.fromHistory(() -> HistoryScan.run(reads, request), request::failed);
+        });
   }
 
   private CompletableFuture<PageReply> readPage(PageQuery query) {
+    KvRequest.Scan scan = new KvRequest.Scan(query);
     if (query.atMillis() != 0) {
-      return timedReads()
-          .read(
-              new KvRequest.Scan(query),
-              query.ranges(),
-              past -> PageScan.run(stateMachine, query, past));
+      return timedReads().read(scan, pastReads(true), past -> pastReads(true).scan(query, past));
     }
-    return whenIntentsResolved(
-            query.consistency(), query.revision() == 0 ? query.ranges() : List.of())
+    if (query.revision() != 0) {
+      return after(
+          whenReadable(query.consistency()),
+          scan,
+          () -> pastReads(query.retained()).scan(query, query.revision()));
+    }
+    return whenIntentsResolved(query.consistency(), query.ranges())
         .thenApply(
             reached ->
                 reached.refusal() == null
-                    ? PageScan.run(stateMachine, query)
-                    : new ReadFailure.Refused(reached.refusal()));
+                    ? PageScan.newest(stateMachine, query)
+                    : scan.refused(reached.refusal()));
   }
 
   /** Returns the number of writes since the start that were refused because the store was full. */

@@ -9,13 +9,12 @@ import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.port.Environment;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
-import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.mvcc.RevisionTimes;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
@@ -32,35 +31,37 @@ record TimedReads(
 
   private static final int PROPOSALS_MAX = 3;
 
-  /** Finds the revision of the request's time, and passes it to the read of these ranges. */
+  /** Finds the revision of the request's time, and passes it to the read. */
   <R> CompletableFuture<R> read(
-      KvRequest.Read<R> request, List<KeyRange> ranges, LongFunction<R> read) {
+      KvRequest.Read<R> request, PastReads reads, LongFunction<CompletableFuture<R>> read) {
+    Function<ReadFailure, CompletableFuture<R>> failed =
+        why -> CompletableFuture.completedFuture(request.failed(why));
     return whenPassed(request, 0)
-        .thenApply(
+        .thenCompose(
             failure ->
                 failure.isPresent()
-                    ? request.failed(failure.get())
-                    : readPassed(request, ranges, read));
+                    ? failed.apply(failure.get())
+                    : reads
+                        .fromHistory(() -> read.apply(revisionAt(request.atMillis())), failed)
+                        .thenCompose(reply -> reply))
+        .thenCompose(
+            reply ->
+                reply instanceof ReadFailure.Compacted(long oldest)
+                    ? reads.fromHistory(
+                        () ->
+                            request.failed(
+                                new ReadFailure.TimeCompacted(
+                                    state.past().reachedMillis(oldest), oldest)),
+                        request::failed)
+                    : CompletableFuture.completedFuture(reply));
   }
 
-  private <R> R readPassed(KvRequest.Read<R> request, List<KeyRange> ranges, LongFunction<R> read) {
-    long revision = times().revisionAt(request.atMillis());
-    if (revision != RevisionTimes.GONE) {
-      R reply = read.apply(revision);
-      if (!(reply instanceof ReadFailure.Compacted)) {
-        return reply;
-      }
-    }
-    return state.ownership().owns(ranges)
-        ? request.failed(
-            new ReadFailure.TimeCompacted(times().oldestMillis(), state.keySpace().floor()))
-        : request.refused(Refusal.MOVED);
-  }
-
-  private RevisionTimes times() {
+  /** Returns a revision below every floor if the time is no longer kept. */
+  private long revisionAt(long millis) {
     AppliedState view = state.view();
-    return new RevisionTimes(
-        state.keySpace(), state.history(), view.revision(), view.clockMillis());
+    return millis >= view.clockMillis()
+        ? view.revision()
+        : Math.min(view.revision(), state.past().revisionAt(millis));
   }
 
   private CompletableFuture<Optional<ReadFailure>> whenPassed(

@@ -79,7 +79,7 @@ public final class Diff {
   /** Compares the first keys of the range with those at a time or, if that is 0, at a revision. */
   public CompletableFuture<Reply> page(KeyRange range, long revision, long atMillis) {
     return store
-        .scan(query(range, revision).at(atMillis))
+        .scan(query(range, revision).at(atMillis).withRetained(true))
         .thenCompose(
             reply ->
                 switch (reply) {

@@ -3,8 +3,8 @@ package io.raftkv.application.watch;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeySpace;
@@ -44,6 +44,7 @@ final class WatchLoop {
   private volatile int count;
   private long dispatched; // up to here, each change of a synced watch is delivered or due
   private long dispatchedAtTick;
+  private long keptAfter; // open watches get later changes even if they are compacted
 
   /**
    * Creates a loop without watches.
@@ -91,7 +92,7 @@ final class WatchLoop {
     if (first) {
       dispatched = stateMachine.view().revision(); // no watch needs earlier changes
       dispatchedAtTick = dispatched;
-      stateMachine.history().compacted().keepAfter(dispatched);
+      keptAfter = dispatched;
     } else {
       dispatch();
     }
@@ -100,7 +101,7 @@ final class WatchLoop {
     }
     AppliedState view = stateMachine.view();
     KeySpace keySpace = stateMachine.keySpace(); // read after the view: an install may replace it
-    long floor = stateMachine.history().floor();
+    long floor = stateMachine.watchFloor();
     watch.begin(view.revision(), floor);
     if (watch.nextRevision() <= floor) {
       endCompacted(watch);
@@ -139,7 +140,7 @@ final class WatchLoop {
             Math.min(next - 1, published); // the rest of a revision bump may not be applied yet
       } else if (changes == null) { // dropped too early, or skipped by an installed snapshot
         batcher.deliverAll();
-        long floor = Math.max(history.floor(), dispatched + 1);
+        long floor = Math.max(stateMachine.watchFloor(), dispatched + 1);
         for (Subscription watch : List.copyOf(all)) {
           if (watch.state() == Subscription.State.SYNCED && watch.nextRevision() <= floor) {
             watch.nextRevision(Math.max(watch.nextRevision(), dispatched + 1));
@@ -155,9 +156,10 @@ final class WatchLoop {
   }
 
   /** Returns the changes of a revision for an open watch, even if they were compacted just now. */
-  private static @Nullable Changes changesAt(ChangeHistory history, long revision) {
-    Changes changes = history.at(revision);
-    return changes == null ? history.compacted().at(revision) : changes;
+  private @Nullable Changes changesAt(ChangeHistory history, long revision) {
+    return revision > Math.min(keptAfter, stateMachine.watchFloor())
+        ? history.cached(revision)
+        : null;
   }
 
   private void collect(Changes changes) {
@@ -302,7 +304,7 @@ final class WatchLoop {
     }
     WatchSignal.Initial part = initial.read(watch.ranges());
     if (part == null) {
-      end(watch, new WatchSignal.Compacted(0, stateMachine.history().floor() + 1));
+      end(watch, new WatchSignal.Compacted(0, stateMachine.watchFloor() + 1));
     } else if (deliver(watch, part)) {
       if (part.last()) {
         watch.initial(null);
@@ -323,7 +325,7 @@ final class WatchLoop {
     }
     dispatch();
     if (!all.isEmpty()) { // so a watch that is behind has a whole tick to get past a compaction
-      stateMachine.history().compacted().keepAfter(dispatchedAtTick);
+      keptAfter = dispatchedAtTick;
       dispatchedAtTick = dispatched;
     }
     long now = nanoTime.getAsLong();
@@ -342,7 +344,7 @@ final class WatchLoop {
         var _ = deliver(watch, new WatchSignal.Progress(dispatched));
       }
     } else if (watch.initial() == null
-        && watch.nextRevision() <= stateMachine.history().floor()
+        && watch.nextRevision() <= stateMachine.watchFloor()
         && changesAt(stateMachine.history(), watch.nextRevision()) == null) {
       endCompacted(watch); // even if the watcher never becomes ready again
     }
@@ -365,7 +367,7 @@ final class WatchLoop {
   }
 
   private void endCompacted(Subscription watch) {
-    end(watch, new WatchSignal.Compacted(watch.nextRevision(), stateMachine.history().floor() + 1));
+    end(watch, new WatchSignal.Compacted(watch.nextRevision(), stateMachine.watchFloor() + 1));
   }
 
   /** Ends a watch, even one that has not begun, and tells the watcher why. */
@@ -416,9 +418,7 @@ final class WatchLoop {
     }
     watch.state(Subscription.State.ENDED);
     all.remove(watch);
-    if (all.isEmpty()) {
-      stateMachine.history().compacted().keepAfter(Long.MAX_VALUE);
-    }
+
     count = all.size();
     return true;
   }

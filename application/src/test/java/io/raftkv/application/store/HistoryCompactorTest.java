@@ -138,16 +138,16 @@ final class HistoryCompactorTest {
   }
 
   @Test
-  void revisionsThatMovesHaveSkippedHaveNoAge() {
+  void revisionsThatMovesHaveSkippedHaveTheTimeOfTheMove() {
     for (int i = 1; i <= 30; i++) {
       write(1);
       KeyRange moved = KeyRange.of(Key.of("moved" + i));
       apply(new Command.ShardOp(new ShardCommand.Release(i, new RangeTransfer(i, false), moved)));
     }
     for (int second = 1; second <= 30; second++) {
-      assertEquals(2 * second - 1, machine.history().revisionAt(second * 1_000L, 60));
+      assertEquals(2 * second, machine.past().revisionAt(second * 1_000L));
     }
-    assertEquals(0, machine.history().revisionAt(999, 60));
+    assertEquals(0, machine.past().revisionAt(999));
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.raftkv.application.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.domain.command.Command;
@@ -26,8 +25,6 @@ final class WatchCompactionTest extends WatchLoopTestCase {
     Recorder late = new Recorder();
     var _ = begin(query("", 1, false), late);
     assertEquals(new WatchSignal.Compacted(1, 3), late.last());
-    loop.cancel(watch);
-    assertNull(machine.history().compacted().at(1));
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.KeyCounter;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.Retention;
@@ -79,7 +78,7 @@ final class KeySpaceRaceTest {
   private static final class Store {
     private final Retention none = new Retention(0, 0);
     final KeySpace keys = new KeySpace(() -> none);
-    private final KeyCounter counter = new KeyCounter(keys, new ChangeHistory(() -> none, 0));
+    private final KeyCounter counter = new KeyCounter(keys, _ -> null);
     volatile long published;
 
     Store() {

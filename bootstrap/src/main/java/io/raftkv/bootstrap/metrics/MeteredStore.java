@@ -197,6 +197,7 @@ public final class MeteredStore implements KeyValueStore {
           ReadFailure.Compacted _,
           ReadFailure.NotYet _,
           ReadFailure.TimeCompacted _,
+          ReadFailure.Damaged _,
           ReadFailure.FutureTime _ ->
           Status.NOT_FOUND;
       case ReadFailure.Denied _ -> Status.DENIED;

@@ -238,7 +238,11 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     Group group =
         new Group(
             options(
-                new Retention(whole.revisions(), whole.bytes() / parts, whole.imageBytes() / parts),
+                new Retention(
+                    whole.revisions(),
+                    whole.bytes() / parts,
+                    whole.imageBytes() / parts,
+                    whole.bytes()),
                 Math.min(configuration.value(Settings.WAL_BATCH_BYTES), SHARD_BATCH_BYTES),
                 values),
             _ -> adapters.withLog(raft(shard, initialMembers, values)),

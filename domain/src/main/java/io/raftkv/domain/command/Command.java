@@ -10,6 +10,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.standby.StandbyCommand;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -460,8 +461,33 @@ public sealed interface Command {
 
   /** Removes expired keys. A key that has been written since its deadline was set is kept. */
   record Expire(List<ExpiredKey> expired) implements Internal {
+    private static final byte[] DROP_HISTORY = Key.of("drop-history:").toByteArray();
+
     public Expire {
       expired = List.copyOf(expired);
+    }
+
+    /**
+     * Returns the command that drops the compacted history before a revision. It names a key at the
+     * revision 0, so it changes no state, and nodes of every version can apply it.
+     */
+    public static Expire droppingHistory(long revision) {
+      ByteBuffer name =
+          ByteBuffer.allocate(DROP_HISTORY.length + Long.BYTES).put(DROP_HISTORY).putLong(revision);
+      return new Expire(List.of(new ExpiredKey(Key.wrap(name.array()), 0)));
+    }
+
+    /** Returns the revision of {@link #droppingHistory}; 0 for any other command. */
+    public long dropsHistoryBefore() {
+      Key name =
+          expired.size() == 1 && expired.getFirst().revision() == 0
+              ? expired.getFirst().key()
+              : null;
+      return name != null
+              && name.size() == DROP_HISTORY.length + Long.BYTES
+              && name.startsWith(DROP_HISTORY)
+          ? name.asReadOnlyBuffer().getLong(DROP_HISTORY.length)
+          : 0;
     }
 
     @Override

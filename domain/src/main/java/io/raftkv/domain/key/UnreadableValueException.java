@@ -1,7 +1,7 @@
 package io.raftkv.domain.key;
 
 /** The bytes of a {@link StoredValue} are damaged or gone, or their disk has failed. */
-public final class UnreadableValueException extends RuntimeException {
+public class UnreadableValueException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final boolean isPassing;

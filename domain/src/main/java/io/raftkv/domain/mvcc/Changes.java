@@ -1,5 +1,6 @@
 package io.raftkv.domain.mvcc;
 
+import io.raftkv.domain.DomainOnly;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param index the index of the log entry
  * @param term the term of the log entry; 0 on a standalone server
  * @param atMillis the replicated time, in milliseconds since the epoch
- * @param changes one change for each changed key, in the order of the command; never empty
+ * @param changes one change for each changed key, in the order of the command
  * @param author the id of the user who sent the command; null if it had no sender
  */
 public record Changes(
@@ -42,11 +43,17 @@ public record Changes(
    * Returns the approximate memory of the changes, in bytes. Each value counts with the change that
    * replaced or removed it. Until then, the value is a part of the store's current keys.
    */
-  long approximateBytes() {
+  @DomainOnly
+  public long approximateBytes() {
     long bytes = author == null ? OVERHEAD_BYTES : OVERHEAD_BYTES + AUTHOR_BYTES;
     for (KeyChange change : changes) {
       bytes += change.approximateBytes();
     }
     return bytes;
+  }
+
+  /** Returns the same revision with other changes. */
+  public Changes with(List<KeyChange> others) {
+    return new Changes(revision, index, term, atMillis, others, author);
   }
 }

@@ -6,9 +6,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of the history in a snapshot. The history is an undo log: it begins with the newest
- * revision, and each change has only the version that it replaced. The version that it created is
- * the current one, or the one that the key's next change replaced.
+ * An entry of the history in a snapshot without blocks. That history is an undo log: it begins with
+ * the newest revision, and each change has only the version that it replaced. The version that it
+ * created is the current one, or the one that the key's next change replaced.
  */
 public sealed interface HistoryEntry {
   /**

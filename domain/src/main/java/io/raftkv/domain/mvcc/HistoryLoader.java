@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the history of a snapshot behind the keys that were loaded from it. Not thread-safe.
+ * Puts the undo log of a snapshot behind the keys that were loaded from it. Not thread-safe.
  *
  * <p>The history ends before the first revision that exceeds the {@link Retention}, is incomplete,
  * or contradicts the later ones. The keys are sound all the same, so none of these is an error.
@@ -151,24 +151,13 @@ public final class HistoryLoader {
     return version;
   }
 
-  /**
-   * Ends the loading, and returns the changes.
-   *
-   * @param revision the revision of the keys
-   * @param compacted the revision of the latest compaction by a command
-   */
-  public ChangeHistory finish(long revision, long compacted) {
-    long floor = loaded.isEmpty() ? revision : loaded.getLast().revision() - 1;
-    ChangeHistory history = new ChangeHistory(limits, floor);
+  /** Ends the loading, and returns the changes that have led to this revision, the oldest first. */
+  public List<Changes> finish(long revision) {
     for (Changes changes : loaded.reversed()) {
-      history.add(changes);
       changes.changes().forEach(change -> keySpace.countLoaded(change.key(), change.now()));
     }
-    if (!loaded.isEmpty() && loaded.getFirst().revision() != revision) {
-      history.beginAt(revision);
-    }
-    keySpace.beginHistoryAt(history.floor());
-    keySpace.compactTo(compacted);
-    return history;
+    boolean leadsThere = !loaded.isEmpty() && loaded.getFirst().revision() == revision;
+    keySpace.beginHistoryAt(leadsThere ? loaded.getLast().revision() - 1 : revision);
+    return leadsThere ? loaded.reversed() : List.of();
   }
 }

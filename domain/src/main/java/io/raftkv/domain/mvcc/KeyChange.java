@@ -34,6 +34,12 @@ public record KeyChange(
     return leased != null && leased.lease() != Command.NO_LEASE ? leased : previous;
   }
 
+  /** Returns the same change with other objects for its versions. */
+  @DomainOnly
+  public KeyChange with(VersionedValue otherNow, @Nullable VersionedValue otherBefore) {
+    return new KeyChange(kind, key, otherNow, conditional, otherBefore);
+  }
+
   /** Returns 1 if the change created the key, -1 if it removed the key, and otherwise 0. */
   int keysAdded() {
     return (now.isTombstone() ? 0 : 1) - (before == null ? 0 : 1);

@@ -2,20 +2,23 @@ package io.raftkv.domain.mvcc;
 
 import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.KeyRange;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the keys of a range without visiting them. For an earlier revision, the counter takes back
  * the changes since then. Any thread may count.
  */
-public final class KeyCounter {
+public final class KeyCounter implements KeyReader {
   /** The most revisions to take back. Beyond that, a visit of the keys takes no longer. */
   private static final long TAKEN_BACK_MAX = 50_000;
 
   private final KeySpace keySpace;
-  private final ChangeHistory history;
+  private final LongFunction<@Nullable Changes> history;
 
   @DomainOnly
-  public KeyCounter(KeySpace keySpace, ChangeHistory history) {
+  public KeyCounter(KeySpace keySpace, LongFunction<@Nullable Changes> history) {
     this.keySpace = keySpace;
     this.history = history;
   }
@@ -28,6 +31,7 @@ public final class KeyCounter {
    * Returns the number of keys that the range had at the revision, which must have been published.
    * The caller checks {@link KeySpace#floor()} afterwards, as after a scan.
    */
+  @Override
   public long count(KeyRange range, long revision) {
     KeySpace.Counted counted = keySpace.counted();
     if (counted.revision() - revision > TAKEN_BACK_MAX) {
@@ -35,7 +39,7 @@ public final class KeyCounter {
     }
     long count = counted.count(range);
     for (long later = counted.revision(); later > revision; later--) {
-      Changes changes = history.at(later);
+      Changes changes = history.apply(later);
       if (changes == null) {
         return visit(range, revision); // the history begins later, or skips revisions
       }
@@ -44,6 +48,11 @@ public final class KeyCounter {
       }
     }
     return count;
+  }
+
+  @Override
+  public void scan(KeyRange range, long revision, boolean reverse, Predicate<KeyEntry> visitor) {
+    keySpace.scan(range, revision, reverse, visitor);
   }
 
   private long visit(KeyRange range, long revision) {

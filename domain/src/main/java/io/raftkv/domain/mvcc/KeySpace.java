@@ -5,10 +5,10 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * linked in front of the old ones before their revision is published. So a reader at a published
  * revision always sees the versions of that revision, no matter what is written meanwhile.
  *
- * <p>Versions below the {@link #floor()} are dropped. A reader must check the floor <em>after</em>
- * it has read, and discard its result if its revision is below the floor.
+ * <p>Versions below the {@link #floor()} are dropped; the history may still have them. A reader
+ * must check the floor <em>after</em> it has read, and discard its result if its revision is below
+ * the floor.
  */
 public final class KeySpace {
   /**
@@ -33,14 +34,16 @@ public final class KeySpace {
   /** The approximate memory for a superseded version besides its value and key, in bytes. */
   private static final int VERSION_OVERHEAD_BYTES = 160;
 
+  /**
+   * The most tombstones that scans must step over if the history's blocks have the old versions.
+   */
+  private static final int CACHED_TOMBSTONES = 10_000;
+
   private final VersionTree newest = new VersionTree();
   private final ArrayDeque<Superseded> history = new ArrayDeque<>();
-  private final Supplier<Retention> limits;
-
-  /**
-   * The open images, and whether history is still kept for each. A transfer must spoil all of them.
-   */
-  private final Map<Image, Boolean> images = new ConcurrentHashMap<>();
+  private Supplier<Retention> limits;
+  private int tombstonesMax = Integer.MAX_VALUE;
+  private int tombstones; // in the history
 
   private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
   private long historyBytes;
@@ -55,11 +58,6 @@ public final class KeySpace {
   private volatile long floor;
   private volatile long dropped;
   private volatile Counted counted = new Counted(TreeNode.Leaf.EMPTY, 0);
-
-  private volatile Start start = new Start(0, 0);
-
-  /** The revision at which the history last began anew, and a time by which it was reached. */
-  record Start(long revision, long millis) {}
 
   /** The keys as of a revision, for counts only: their versions may be newer. */
   record Counted(TreeNode root, long revision) {
@@ -210,6 +208,7 @@ public final class KeySpace {
     bytes += by.bytesReplacedOf(previous) + moreBytes;
     history.add(new Superseded(by.isTombstone() ? key : null, by, bytes));
     historyBytes += bytes;
+    tombstones += by.isTombstone() ? 1 : 0;
     return bytes;
   }
 
@@ -218,17 +217,31 @@ public final class KeySpace {
    * take too much memory. Any thread may call this.
    */
   public Pin pin(long revision) {
-    Pin pin = new Pin(revision);
+    return pin(revision, null);
+  }
+
+  /**
+   * Works as {@link #pin(long)}, for a reader of all keys.
+   *
+   * @param isSpoiled learns of each version that a transfer brings, and says whether that ends the
+   *     pin
+   */
+  @DomainOnly
+  public Pin pin(long revision, @Nullable BiPredicate<Key, VersionedValue> isSpoiled) {
+    Pin pin = new Pin(revision, isSpoiled);
     pins.add(pin);
     return pin;
   }
 
-  /** The versions that a write under way needs for its reply. Thread-safe. */
+  /** The versions that an image needs, or a write under way for its reply. Thread-safe. */
   public final class Pin implements AutoCloseable {
     private final long from;
+    private final @Nullable BiPredicate<Key, VersionedValue> isSpoiled;
+    private boolean keeps = true; // apply thread only
 
-    private Pin(long from) {
+    private Pin(long from, @Nullable BiPredicate<Key, VersionedValue> isSpoiled) {
       this.from = from;
+      this.isSpoiled = isSpoiled;
     }
 
     /** Returns whether the keys are complete at the revision. Call this after the read. */
@@ -242,33 +255,13 @@ public final class KeySpace {
     }
   }
 
-  /** A reader of all keys at one revision, for which the key space keeps old versions. */
-  @DomainOnly
-  public interface Image {
-    long revision();
-
-    /** Returns whether the image becomes void because a transfer replaces the key's versions. */
-    boolean spoil(Key key, VersionedValue next);
-  }
-
-  /** Keeps the history that the image needs until the image is released. Apply thread only. */
-  @DomainOnly
-  public void retain(Image image) {
-    images.put(image, true);
-  }
-
-  @DomainOnly
-  public void release(Image image) {
-    images.remove(image);
-  }
-
   /**
-   * Makes all images void, because keys are about to come or go that no revision tells apart. Apply
+   * Makes images void, because keys are about to come or go that no revision tells apart. Apply
    * thread only.
    */
   @DomainOnly
   public void spoilImages(Key key, VersionedValue next) {
-    images.keySet().removeIf(image -> image.spoil(key, next));
+    pins.removeIf(pin -> pin.isSpoiled != null && pin.isSpoiled.test(key, next));
   }
 
   /** Returns the memory of the older versions as of the last entry, in bytes. Thread-safe. */
@@ -280,23 +273,15 @@ public final class KeySpace {
   @DomainOnly
   public void beginHistoryAt(long revision) {
     floor = revision;
-    start = new Start(revision, ChangeHistory.UNDATED);
   }
 
   /**
-   * Notes the replicated time if the history has just begun anew. No change records the time of
-   * that revision. Apply thread only.
+   * Keeps old versions only as a cache within these limits, since the history's blocks have them.
    */
   @DomainOnly
-  public void dateHistory(long nowMillis) {
-    Start known = start;
-    if (known.millis() == ChangeHistory.UNDATED) {
-      start = new Start(known.revision(), nowMillis);
-    }
-  }
-
-  Start start() {
-    return start;
+  public void cacheWithin(Supplier<Retention> cache) {
+    limits = cache;
+    tombstonesMax = CACHED_TOMBSTONES;
   }
 
   /** Refuses reads of earlier revisions, and lets {@link #compact} drop them. Apply thread only. */
@@ -346,7 +331,7 @@ public final class KeySpace {
           && last != null
           && last.modRevision() <= compactedTo
           && !isOwned.test(removed)) {
-        if (superseded.sinceRevision() > keptFrom || images.containsValue(false)) {
+        if (superseded.sinceRevision() > keptFrom || pins.stream().anyMatch(pin -> !pin.keeps)) {
           return false;
         }
         superseded.by().cutHistory();
@@ -367,13 +352,14 @@ public final class KeySpace {
     Retention retention = limits.get();
     long keptFrom = keptFrom(publishedRevision, retention);
     long target = Math.min(bytesLeft, retention.imageBytes());
-    for (int i = 0; i < versions || historyBytes > target; i++) {
+    for (int i = 0; i < versions || historyBytes > target || tombstones > tombstonesMax; i++) {
       Superseded oldest = history.peek();
       if (oldest == null
           || oldest.sinceRevision() > keptFrom
           || (oldest.sinceRevision()
                   > Math.max(compactedTo, publishedRevision - retention.revisions())
-              && historyBytes <= retention.bytes())) {
+              && historyBytes <= retention.bytes()
+              && tombstones <= tombstonesMax)) {
         break;
       }
       history.remove();
@@ -387,23 +373,14 @@ public final class KeySpace {
     publishedHistoryBytes = historyBytes;
   }
 
-  /** Returns the oldest revision that images and pins need. They end if they take too much. */
+  /** Returns the oldest revision that pins need. They keep nothing once they take too much. */
   private long keptFrom(long publishedRevision, Retention retention) {
-    if (historyBytes > retention.imageBytes()) {
-      images.replaceAll((_, _) -> false); // holds() tells an image if it then loses a version
-    }
-    // A deletion of any size can return its values: they took the same memory before it.
-    if (historyBytes - largestEntryBytes > retention.imageBytes()) {
-      pins.clear();
-    }
     long keptFrom = publishedRevision;
-    for (Map.Entry<Image, Boolean> image : images.entrySet()) {
-      if (image.getValue()) {
-        keptFrom = Math.min(keptFrom, image.getKey().revision());
-      }
-    }
     for (Pin pin : pins) {
-      keptFrom = Math.min(keptFrom, pin.from);
+      // A deletion of any size can return its values: they took the same memory a moment before.
+      long bytes = historyBytes - (pin.isSpoiled == null ? largestEntryBytes : 0);
+      pin.keeps &= bytes <= retention.imageBytes();
+      keptFrom = pin.keeps ? Math.min(keptFrom, pin.from) : keptFrom;
     }
     return keptFrom;
   }
@@ -418,6 +395,7 @@ public final class KeySpace {
     kept.cutHistory();
     Key removed = superseded.removed();
     if (removed != null) {
+      tombstones--;
       newest.remove(removed, kept); // does nothing if the key was created again
     }
   }

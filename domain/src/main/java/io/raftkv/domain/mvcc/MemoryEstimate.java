@@ -74,14 +74,20 @@ public final class MemoryEstimate {
     return of(key, versioned.value().size(), versioned.deadlineMillis(), versioned.lease());
   }
 
-  /**
-   * Returns what a value counts as in the history. With its change, a value on disk counts as its
-   * memory or as its part of the disk, whichever is more. So one limit bounds both.
-   */
+  /** Works as {@link #inHistory(Value, long)}, without the memory of the value's change. */
   static long inHistory(Value value) {
+    return inHistory(value, KeyChange.OVERHEAD_BYTES) - KeyChange.OVERHEAD_BYTES;
+  }
+
+  /**
+   * Returns what a value and the objects around it count as in the history. A value on disk counts
+   * as their memory or as its part of the disk, whichever is more. So one limit bounds both.
+   */
+  @DomainOnly
+  public static long inHistory(Value value, long overheadBytes) {
     return value instanceof StoredValue stored
-        ? Math.max(STORED_VALUE_BYTES, stored.historyBytes() - KeyChange.OVERHEAD_BYTES)
-        : ofValue(value.size());
+        ? Math.max(STORED_VALUE_BYTES + overheadBytes, stored.historyBytes())
+        : ofValue(value.size()) + overheadBytes;
   }
 
   /** Returns by how much less memory than its size a key takes, apart from its shared prefix. */

@@ -9,8 +9,10 @@ import io.raftkv.domain.snapshot.StateImage;
  * @param bytes the approximate memory for superseded versions
  * @param imageBytes the approximate memory for superseded versions while a {@link StateImage} needs
  *     them; beyond it the image becomes void
+ * @param blockBytes what the history's blocks may count as. It exceeds {@code bytes} while the
+ *     node's other groups leave room
  */
-public record Retention(long revisions, long bytes, long imageBytes) {
+public record Retention(long revisions, long bytes, long imageBytes, long blockBytes) {
   private static final long IMAGE_BYTES_LEAST = 64L << 20;
 
   /** Rejects negative limits, and an {@code imageBytes} below {@code bytes}. */
@@ -29,5 +31,10 @@ public record Retention(long revisions, long bytes, long imageBytes) {
   /** Creates limits that leave images 64 MiB, or {@code bytes} if that is more. */
   public Retention(long revisions, long bytes) {
     this(revisions, bytes, Math.max(bytes, IMAGE_BYTES_LEAST));
+  }
+
+  /** Creates the limits of a group that gets no room from others. */
+  public Retention(long revisions, long bytes, long imageBytes) {
+    this(revisions, bytes, imageBytes, bytes);
   }
 }

@@ -230,7 +230,7 @@ public sealed class VersionedValue {
 
   /** Returns whether both versions hold one copy of a value. Reads no bytes. */
   @SuppressWarnings("ReferenceEquality") // an equal value takes memory of its own
-  boolean sharesValueWith(VersionedValue other) {
+  public boolean sharesValueWith(VersionedValue other) {
     return value != null && value == other.value;
   }
 
@@ -240,7 +240,7 @@ public sealed class VersionedValue {
   }
 
   /** Returns this version with another value, and without the versions before it. */
-  VersionedValue with(Value other) {
+  public VersionedValue with(Value other) {
     return of(other, version, createRevision, modRevision, deadlineMillis(), lease(), null);
   }
 

@@ -61,12 +61,12 @@ public final class TransferJournal {
 
   @DomainOnly
   public void acquired(RangeTransfer transfer, KeyRange range, long revision) {
-    add(transfer, range, true, revision);
+    add(new Entry(transfer, range, true, revision));
   }
 
   @DomainOnly
   public void released(RangeTransfer transfer, KeyRange range, long revision) {
-    add(transfer, range, false, revision + 1); // the group leaves the next revision out
+    add(new Entry(transfer, range, false, revision + 1)); // the group leaves the next revision out
   }
 
   /** Notes that keys of another group have replaced versions here, with their history. */
@@ -87,11 +87,18 @@ public final class TransferJournal {
         : lastIngest < revision && ownedAt(revision, ownedRanges).covers(range);
   }
 
-  private void add(RangeTransfer transfer, KeyRange range, boolean incoming, long revision) {
+  /** Notes that the entries up to this revision are not known, before those of a snapshot come. */
+  @DomainOnly
+  public void forgetUpTo(long revision) {
+    entries = new Entries(List.of(), 0, revision);
+  }
+
+  @DomainOnly
+  public void add(Entry entry) {
     Entries before = entries;
     long position = before.count() + 1;
     List<Entry> next = new ArrayList<>(before.latest());
-    next.add(new Entry(transfer, range, incoming, revision));
+    next.add(entry);
     long forgotten = before.forgotten();
     if (next.size() > ENTRIES_MAX) {
       forgotten = next.removeFirst().revision();

@@ -4,11 +4,12 @@ import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.history.ChangeHistory;
+import io.raftkv.domain.history.HistoryImage;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.lease.Lease;
-import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.KeySpace;
@@ -29,9 +30,11 @@ import org.jspecify.annotations.Nullable;
  * more memory than {@link Retention#imageBytes}, the image {@linkplain #isVoid becomes void}. An
  * image is created on the apply thread, read by any one thread and closed by any.
  */
-public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image {
+public final class StateImage implements StateSource, OwnedKeys {
   private final KeySpace keySpace;
   private final ChangeHistory history;
+  private final HistoryImage blocks;
+  private final KeySpace.Pin pin;
   private final AppliedState view;
   private final List<Lease> leases;
   private final long compacted;
@@ -47,6 +50,7 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
   public StateImage(
       KeySpace keySpace,
       ChangeHistory history,
+      HistoryImage blocks,
       AppliedState view,
       List<Lease> leases,
       long compacted,
@@ -64,7 +68,8 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
     this.authEntries = authEntries;
     this.clients = clients;
     this.shards = shards;
-    keySpace.retain(this);
+    this.blocks = blocks;
+    this.pin = keySpace.pin(view.revision(), this::spoil);
   }
 
   @Override
@@ -96,9 +101,7 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
     return this;
   }
 
-  @Override
-  @DomainOnly
-  public boolean spoil(Key key, VersionedValue next) {
+  private boolean spoil(Key key, VersionedValue next) {
     boolean keepsPast = next.previous() != null && next.modRevision() > view.revision();
     if (!onlyOwned || (!keepsPast && ownedRanges().contains(key))) {
       spoiled = true;
@@ -161,9 +164,14 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
     return clients;
   }
 
+  /** Returns the history that has led to this state, if it has blocks. */
+  public HistoryImage history() {
+    return blocks;
+  }
+
   /**
-   * Returns the changes that have led to this state, the newest first. They end at the last move of
-   * keys to or from the group, since every move skips a revision.
+   * Returns the changes in the heap that have led to this state, the newest first. They end at the
+   * last move of keys to or from the group, since every move skips a revision.
    */
   public List<Changes> changes() {
     return history.backFrom(view.revision());
@@ -177,6 +185,6 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
   /** Releases the history. Closing an image again has no effect. */
   @Override
   public void close() {
-    keySpace.release(this);
+    pin.close();
   }
 }

@@ -2,9 +2,15 @@ package io.raftkv.domain.snapshot;
 
 import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.dedup.RequestLimits;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.history.BlockStore;
+import io.raftkv.domain.history.ChangeHistory;
+import io.raftkv.domain.history.HistoryPart;
+import io.raftkv.domain.history.Mark;
+import io.raftkv.domain.history.PartLoader;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.mvcc.ChangeHistory;
+import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.DeadlineIndex;
 import io.raftkv.domain.mvcc.HistoryEntry;
 import io.raftkv.domain.mvcc.HistoryLoader;
@@ -15,6 +21,7 @@ import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.standby.StandbyState;
+import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,16 +32,26 @@ public final class StateLoader extends StateCheck {
   @DomainOnly public final DeadlineIndex deadlines = new DeadlineIndex();
   private final KeyLoader keys;
   private final HistoryLoader history;
+  private final @Nullable PartLoader parts;
+  private final Supplier<Retention> retention;
   private final ValueStore values;
+  private final @Nullable BlockStore blocks;
   private long bytes;
   private long savedBytes;
   private @Nullable StandbyState standby;
   private IntConsumer onKey = _ -> {};
 
   @DomainOnly
-  public StateLoader(Supplier<Retention> retention, RequestLimits limits, ValueStore values) {
+  public StateLoader(
+      Supplier<Retention> retention,
+      RequestLimits limits,
+      ValueStore values,
+      @Nullable BlockStore blocks) {
     super(limits);
     this.values = values;
+    this.retention = retention;
+    this.blocks = blocks;
+    parts = blocks == null ? null : new PartLoader(blocks, ownership.journal());
     keySpace = new KeySpace(retention);
     keys = new KeyLoader(keySpace);
     history = new HistoryLoader(keySpace, retention, values);
@@ -98,6 +115,13 @@ public final class StateLoader extends StateCheck {
   }
 
   @Override
+  public void add(HistoryPart part) {
+    if (parts != null) {
+      parts.add(part);
+    }
+  }
+
+  @Override
   public void setStandby(StandbyState state) {
     standby = state;
   }
@@ -107,11 +131,25 @@ public final class StateLoader extends StateCheck {
     return standby;
   }
 
-  /** Completes the key space at this revision, and returns its history. */
+  /** Completes the key space for this view, and returns its history. */
   @DomainOnly
-  public ChangeHistory finish(long revision) {
+  public ChangeHistory finish(AppliedState at) {
     keys.flush();
-    return history.finish(revision, compacted());
+    List<Changes> undone = history.finish(at.revision());
+    keySpace.compactTo(compacted());
+    ChangeHistory packed = parts == null ? null : parts.finish(retention, at.revision());
+    if (packed != null) {
+      return packed;
+    }
+    long millis = undone.isEmpty() ? at.clockMillis() : undone.getFirst().atMillis();
+    ChangeHistory loaded =
+        new ChangeHistory(
+            retention,
+            blocks,
+            Mark.beginning(at.revision() - undone.size(), millis, at.appliedIndex()));
+    undone.forEach(changes -> loaded.add(changes, List.of()));
+    loaded.dropBefore(compacted());
+    return loaded;
   }
 
   /** Returns the {@link MemoryEstimate} of the keys. */

@@ -4,6 +4,7 @@ import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.StateDigest;
+import io.raftkv.domain.history.HistoryPart;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
@@ -84,6 +85,9 @@ public interface StateSink {
 
   /** Adds an entry of the history, after everything else. A sink may ignore the history. */
   default void add(HistoryEntry entry) {}
+
+  /** Works as {@link #add(HistoryEntry)}, for a history with blocks. */
+  default void add(HistoryPart part) {}
 
   /** Sets the role of a group that is no plain primary. A sink may ignore the role. */
   default void setStandby(StandbyState state) {}

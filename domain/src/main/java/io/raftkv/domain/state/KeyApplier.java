@@ -1,6 +1,5 @@
 package io.raftkv.domain.state;
 
-import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.KeyWrite;
 import io.raftkv.domain.command.Command;
@@ -10,12 +9,19 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.StateHash;
+import io.raftkv.domain.history.BlockStore;
+import io.raftkv.domain.history.ChangeHistory;
+import io.raftkv.domain.history.HistoryImage;
+import io.raftkv.domain.history.HistoryPacker;
+import io.raftkv.domain.history.HistoryRecord;
+import io.raftkv.domain.history.HistoryRepair;
+import io.raftkv.domain.history.Mark;
+import io.raftkv.domain.history.PastKeys;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.lease.LeaseTable;
-import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.Conditions;
 import io.raftkv.domain.mvcc.DeadlineIndex;
@@ -52,10 +58,11 @@ final class KeyApplier {
   private final ChangeListener listener;
   private final ShardOwnership ownership;
   private final ChangeHistory history;
+  private final HistoryPacker packer;
   private final KeyCounter counter;
   private final ChangeJournal journal;
   private final ValueStore values;
-  private final Map<Key, KeyChange> changed = new LinkedHashMap<>(); // by the current command
+  private Map<Key, KeyChange> changed = new LinkedHashMap<>(); // by the current command
   private @Nullable UUID author; // of the current command
   private long revision;
   private volatile long compacted = Command.Compact.NEVER;
@@ -66,6 +73,7 @@ final class KeyApplier {
       StateHash hash,
       ShardOwnership ownership,
       ValueStore values,
+      @Nullable BlockStore blocks,
       ChangeListener listener) {
     this.values = values;
     this.ownership = ownership;
@@ -73,10 +81,11 @@ final class KeyApplier {
     this.indexes = new LiveKeyIndexes(hash);
     this.hash = hash;
     this.listener = listener;
-    this.history = new ChangeHistory(retention, 0);
-    this.journal = new ChangeJournal(history, ChangeCursor.afterEntry(0, 0));
+    this.history = new ChangeHistory(retention, blocks, Mark.beginning(0, 0, 0));
+    this.packer = packerOf(history, keySpace);
+    this.journal = new ChangeJournal(history);
     this.transfer = new TransferApplier(keySpace, history, indexes, ownership, values, listener);
-    this.counter = new KeyCounter(keySpace, history);
+    this.counter = new KeyCounter(keySpace, history::at);
   }
 
   /** Creates an applier for a loaded state with this view. */
@@ -87,16 +96,38 @@ final class KeyApplier {
     this.indexes = new LiveKeyIndexes(loaded);
     this.hash = loaded.hash;
     this.listener = listener;
-    this.history = loaded.finish(at.revision());
-    this.journal =
-        new ChangeJournal(history, ChangeCursor.afterEntry(at.revision(), at.appliedIndex()));
+    this.history = loaded.finish(at);
+    this.packer = packerOf(history, keySpace);
+    this.journal = new ChangeJournal(history);
     journal.reached(at);
     this.transfer = new TransferApplier(keySpace, history, indexes, ownership, values, listener);
-    this.counter = new KeyCounter(keySpace, history);
+    this.counter = new KeyCounter(keySpace, history::at);
     keySpace.publishCounts(at.revision());
-    keySpace.dateHistory(at.clockMillis());
     this.revision = at.revision();
     this.compacted = loaded.compacted();
+  }
+
+  private static HistoryPacker packerOf(ChangeHistory history, KeySpace keySpace) {
+    if (history.hasBlocks()) {
+      keySpace.cacheWithin(history::versionLimits);
+    }
+    return new HistoryPacker(history, keySpace);
+  }
+
+  HistoryPacker packer() {
+    return packer;
+  }
+
+  PastKeys past() {
+    return new PastKeys(history, keySpace, ownership.journal());
+  }
+
+  HistoryRepair repair() {
+    return new HistoryRepair(history, packer, keySpace);
+  }
+
+  HistoryImage historyImage() {
+    return history.image(ownership.journal());
   }
 
   KeySpace keySpace() {
@@ -137,27 +168,21 @@ final class KeyApplier {
     author = sender;
   }
 
-  /** Ends a command by adding its changes to the history. */
+  /** Ends a command by adding its effects to the history. */
   void endCommand(LogEntry entry, long atMillis) {
-    journal.endCommand(entry.index(), atMillis, revision, !changed.isEmpty());
-    if (!changed.isEmpty()) {
-      history.add(
-          new Changes(
-              revision,
-              entry.index(),
-              entry.term(),
-              atMillis,
-              List.copyOf(changed.values()),
-              author));
-      changed.clear();
+    List<KeyChange> changes = List.copyOf(changed.values());
+    journal.endCommand(
+        new Changes(revision, entry.index(), entry.term(), atMillis, changes, author));
+    if (changes.size() > HistoryRecord.PIECE_CHANGES) {
+      changed = new LinkedHashMap<>(); // clearing its large table would slow each later command
     }
+    changed.clear();
   }
 
   /** Skips all revisions up to this one. Earlier revisions cannot be read afterwards. */
   void skipTo(long later) {
-    journal.keepRecent(revision);
     revision = later;
-    history.beginAt(revision);
+    history.dropUpTo(revision);
     keySpace.beginHistoryAt(revision);
   }
 
@@ -176,9 +201,10 @@ final class KeyApplier {
     hash.replaceFloor(compacted, compact.revision());
     compacted = compact.revision();
     journal.add(new ChangeEvent.Compacted(compacted));
-    journal.keepRecent(compacted);
     keySpace.compactTo(compacted);
-    history.dropUpTo(compacted - 1);
+    if (!history.hasBlocks()) {
+      history.dropBefore(compacted); // the heap is too scarce for what clients have given up
+    }
     return new Outcome.Compacted(compacted);
   }
 
@@ -367,6 +393,7 @@ final class KeyApplier {
   }
 
   Outcome expire(Command.Expire expire) {
+    history.dropBefore(Math.min(compacted, expire.dropsHistoryBefore()));
     int expired = 0;
     for (Command.ExpiredKey expiredKey : expire.expired()) {
       VersionedValue current = live(keySpace.newest(expiredKey.key()));
@@ -409,13 +436,12 @@ final class KeyApplier {
   }
 
   /**
-   * Raises the revision to this one, if it is lower. Earlier ones cannot be read afterwards, but
-   * watches go on.
+   * Raises the revision to this one, if it is lower. Only the history has the earlier ones
+   * afterwards.
    */
   void reach(long least) {
     if (least > revision) {
       revision = least;
-      history.bumpTo(least);
       keySpace.beginHistoryAt(least);
     }
   }
@@ -423,7 +449,6 @@ final class KeyApplier {
   /** Leaves out one revision, at which nothing changes. */
   void leaveOut() {
     revision++;
-    history.bumpTo(revision);
   }
 
   private long write(Command.Put put, @Nullable VersionedValue newest) {

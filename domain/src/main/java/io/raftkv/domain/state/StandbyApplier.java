@@ -82,7 +82,7 @@ record StandbyApplier(
       case StandbyCommand.Replay replay -> replay(replay);
     }
     if (role.is(StandbyState.Role.COPYING)) {
-      keys.journal().restart(entry.index(), keys.revision());
+      keys.journal().restart(keys.revision(), clientTable.nowMillis(), entry.index());
     }
     return true;
   }

@@ -8,10 +8,8 @@ import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Resolution;
-import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangeEvent;
-import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.CommandPolicy;
@@ -23,11 +21,16 @@ import io.raftkv.domain.dedup.DedupRules;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.StateHash;
+import io.raftkv.domain.history.BlockStore;
+import io.raftkv.domain.history.ChangeHistory;
+import io.raftkv.domain.history.HistoryPacker;
+import io.raftkv.domain.history.HistoryRepair;
+import io.raftkv.domain.history.PastKeys;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.LeaseTable;
-import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.DeadlineIndex;
 import io.raftkv.domain.mvcc.KeyCounter;
 import io.raftkv.domain.mvcc.KeySpace;
@@ -68,6 +71,7 @@ public final class StateMachine {
   private volatile Retention retention;
   private final RequestLimits limits;
   private final ValueStore values;
+  private final @Nullable BlockStore blocks;
   private final ChangeListener listener;
   private final StandbyRole role = new StandbyRole();
   private StateHash hash = new StateHash();
@@ -97,11 +101,26 @@ public final class StateMachine {
   /** Creates an empty state that keeps its large values in the store. */
   public StateMachine(
       Retention retention, RequestLimits limits, ValueStore values, ChangeListener listener) {
+    this(
+        retention,
+        limits,
+        values,
+        values instanceof BlockStore.Source source ? source.blocks() : null,
+        listener);
+  }
+
+  private StateMachine(
+      Retention retention,
+      RequestLimits limits,
+      ValueStore values,
+      @Nullable BlockStore blocks,
+      ChangeListener listener) {
     this.values = values;
+    this.blocks = blocks;
     this.retention = retention;
     this.limits = limits;
     this.clientTable = new ClientTable(limits, hash);
-    this.keys = new KeyApplier(() -> this.retention, hash, ownership, values, listener);
+    this.keys = new KeyApplier(() -> this.retention, hash, ownership, values, blocks, listener);
     this.leases = new LeaseApplier(keys, hash, listener);
     this.listener = listener;
   }
@@ -146,10 +165,19 @@ public final class StateMachine {
    *     installed
    */
   public boolean forEachStored(Consumer<StoredValue> visitor) {
-    return forEachStoredVersion((_, version) -> visitor.accept(version.value()));
+    KeyApplier walked = keys;
+    if (!forEachStoredVersion((_, version) -> visitor.accept(version.value()))) {
+      return false;
+    }
+    walked
+        .historyImage()
+        .forEachStored(visitor); // last, since values pass from the changes to the blocks
+    return walked == keys;
   }
 
-  /** Works as {@link #forEachStored}, and passes the versions that have these values. */
+  /**
+   * Works as {@link #forEachStored}, and passes the versions in the heap that have these values.
+   */
   public boolean forEachStoredVersion(BiConsumer<Key, VersionedValue.Stored> visitor) {
     if (isLoading) {
       return false;
@@ -166,14 +194,26 @@ public final class StateMachine {
     return true;
   }
 
-  /** Returns the value that a revision wrote to the key, or null if this state does not have it. */
+  /**
+   * Returns the value that a revision wrote to the key, or the block that {@link HistoryRepair}
+   * names. Returns null if this state does not have it. May wait for the disk.
+   */
   public @Nullable Value valueOf(Key key, long modRevision) {
+    if (modRevision == HistoryRepair.OF_BLOCK) {
+      return historyRepair().copy(key);
+    }
     VersionedValue newest = keySpace().newest(key);
     VersionedValue version = newest == null ? null : newest.at(modRevision);
     if (version == null || version.modRevision() != modRevision) {
-      version = history().versionOf(key, modRevision);
+      PastKeys past = past();
+      version = past.get(key, modRevision);
+      if (version == null) { // the key may have come from another group
+        version = past.get(key, past.floor(List.of(KeyRange.of(key))));
+      }
     }
-    return version == null || version.isTombstone() ? null : version.value();
+    return version == null || version.isTombstone() || version.modRevision() != modRevision
+        ? null
+        : version.value();
   }
 
   /**
@@ -204,11 +244,27 @@ public final class StateMachine {
     return authState;
   }
 
-  /**
-   * Returns the changes of the latest revisions. Readers must ignore revisions above the view's.
-   */
+  /** Returns the history. Readers must ignore revisions above the view's. */
   public ChangeHistory history() {
     return keys.history();
+  }
+
+  /** Returns the newest revision whose changes clients can no longer watch. */
+  public long watchFloor() {
+    return Math.max(history().floor(), compacted() - 1);
+  }
+
+  /** Returns a new reader of the history. */
+  public PastKeys past() {
+    return keys.past();
+  }
+
+  public HistoryPacker packer() {
+    return keys.packer();
+  }
+
+  public HistoryRepair historyRepair() {
+    return keys.repair();
   }
 
   /** Returns the revision of the latest {@link Command.Compact}, or {@code NEVER}. */
@@ -217,14 +273,25 @@ public final class StateMachine {
   }
 
   /**
-   * Drops all versions that were replaced up to the latest compaction. The changes of that very
-   * revision go too if they have replaced any, so no watch can begin there then. Apply thread only.
+   * Lets no block keep a value from before the history's floor. The changes of the oldest readable
+   * revision go too if they have replaced any, so no watch can begin there then. May wait for the
+   * disk.
+   */
+  public void eraseDropped() {
+    KeyApplier own = keys;
+    long floor = own.history().readFloor();
+    own.packer()
+        .erase(floor, own.ownership().journal().ownedAt(floor, own.ownership().ownedRanges()));
+  }
+
+  /**
+   * Drops all versions from the key space that were replaced up to the latest compaction. Apply
+   * thread only.
    *
    * @return false if an image from before the compaction still keeps some versions
    */
   public boolean dropCompacted() {
     keySpace().trim(view.revision());
-    history().dropIfReplacing(compacted());
     return (ownership.ownedRanges().isAll()
             || keySpace().dropMoved(view.revision(), ownership::owns))
         && !keySpace().hasCompactedVersions();
@@ -251,36 +318,19 @@ public final class StateMachine {
   }
 
   /**
-   * Returns this group's records of the change log after a place; null if it lacks some. No entry
-   * may be applied meanwhile.
-   *
-   * @param group the id that the records get
-   * @param bytesMax the size after which the result is full; the last record may make it larger
+   * Returns this group's part of the change log, as of now. No entry may be applied during this
+   * call.
    */
-  public @Nullable GroupChanges changesAfter(long group, ChangeCursor place, long bytesMax) {
+  public GroupChangeLog changeLog() {
     checkWhole();
-    ChangeBatch.End end = role.endOfChanges();
-    ChangeCursor from =
-        place.equals(ChangeCursor.NEW_GROUP) ? keys.journal().beginningOfGroup() : place;
-    if (from == null) {
-      // A shard that has given its keys back has none either, and only the journal shows that.
-      boolean awaitsKeys =
-          (ownership.isUndivided() || ownership.ownedRanges().isEmpty())
-              && keys.journal().hasAllRevisions();
-      return awaitsKeys ? new GroupChanges(List.of(), place, end, List.of()) : null;
-    }
-    return keys.journal()
-        .read(
-            group,
-            from,
-            bytesMax,
-            ChangeCursor.afterEntry(view.revision(), view.appliedIndex()),
-            end);
+    return new GroupChangeLog(keys, view, role.endOfChanges());
   }
 
   /** Returns a place of this group with its time and hash, if this replica has reached it. */
   public ChangeCursor withTimeAndHash(ChangeCursor place) {
-    return place.lastEntry() <= view.appliedIndex() ? keys.journal().own(place) : place;
+    return place.lastEntry() <= view.appliedIndex()
+        ? new GroupChangeLog(keys, view, role.endOfChanges()).own(place)
+        : place;
   }
 
   /** Returns the leases and their keys. */
@@ -311,6 +361,7 @@ public final class StateMachine {
     }
     checkWhole();
     values.awaitRoom();
+    keys.packer().limitBacklog();
     current = entry;
     if (isLoading) {
       isLoading = false; // the loaded state was not used
@@ -331,7 +382,6 @@ public final class StateMachine {
     publishSizes();
     role.endEntry(entry.index(), keys.revision());
     keys.keySpace().publishCounts(keys.revision());
-    keys.keySpace().dateHistory(clientTable.nowMillis());
     AppliedState next =
         new AppliedState(
             entry.term(),
@@ -407,6 +457,7 @@ public final class StateMachine {
     return new StateImage(
         keySpace(),
         history(),
+        keys.historyImage(),
         view,
         leases().all(),
         keys.compacted(),
@@ -419,7 +470,7 @@ public final class StateMachine {
   /** Returns an empty state to fill from a snapshot and then to {@link #install}. */
   public StateLoader loader() {
     isLoading = true;
-    return new StateLoader(() -> retention, limits, values);
+    return new StateLoader(() -> retention, limits, values, blocks);
   }
 
   /**

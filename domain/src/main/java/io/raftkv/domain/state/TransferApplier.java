@@ -1,9 +1,9 @@
 package io.raftkv.domain.state;
 
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -114,13 +114,14 @@ final class TransferApplier {
     @Nullable VersionedValue current = keySpace.newest(key);
     if (current != null && !current.isTombstone()) {
       indexes.remove(key, current);
-      history.countMoved(current);
       boolean isSeen = current.modRevision() < revision; // by those who read the past
       replace(key, VersionedValue.tombstone(revision, isSeen ? current : null));
     }
   }
 
   private void replace(Key key, VersionedValue next) {
+    VersionedValue current = keySpace.newest(key);
+    history.addMoved(key, current == null || current.isTombstone() ? null : current);
     keySpace.spoilImages(key, next); // since no revision tells the two versions apart
     keySpace.add(key, next);
     listener.changed(key, next);

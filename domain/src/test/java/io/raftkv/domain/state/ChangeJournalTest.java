@@ -51,7 +51,7 @@ final class ChangeJournalTest {
   }
 
   private GroupChanges read(ChangeCursor after, long bytesMax) {
-    return Objects.requireNonNull(primary.machine.changesAfter(0, after, bytesMax));
+    return Objects.requireNonNull(primary.machine.changeLog().after(0, after, bytesMax));
   }
 
   private Outcome replay(long token, List<ChangeRecord> records) {
@@ -96,7 +96,7 @@ final class ChangeJournalTest {
     assertEquals(primary.machine.authState().entries(), standby.machine.authState().entries());
     assertEquals(
         effects(read(START, 1 << 20)),
-        effects(Objects.requireNonNull(standby.machine.changesAfter(0, START, 1 << 20))));
+        effects(Objects.requireNonNull(standby.machine.changeLog().after(0, START, 1 << 20))));
     standby.checkImage();
   }
 
@@ -129,11 +129,11 @@ final class ChangeJournalTest {
   @Test
   void evictedKeysAndEventsAreAGap() {
     LongStream.rangeClosed(1, 1_001).forEach(id -> primary.apply(new Command.GrantLease(id, 100)));
-    assertNull(primary.machine.changesAfter(0, START, 1));
+    assertNull(primary.machine.changeLog().after(0, START, 1));
 
     ChangeCursor later = read(ChangeCursor.afterEntry(0, 1_001), 1).to();
     LongStream.rangeClosed(1, 2_000).forEach(_ -> primary.apply(put("a", 0)));
-    assertNull(primary.machine.changesAfter(0, later, 1));
+    assertNull(primary.machine.changeLog().after(0, later, 1));
   }
 
   @Test
@@ -141,14 +141,14 @@ final class ChangeJournalTest {
     primary.apply(put("lost", 0));
     ChangeCursor seen = read(ChangeCursor.afterEntry(1, 1), 1).to(); // as after a backup
     LoggedState rolledBack = new LoggedState();
-    assertNull(rolledBack.machine.changesAfter(0, seen, 1));
+    assertNull(rolledBack.machine.changeLog().after(0, seen, 1));
 
     List.of(delete("none"), put("a", 0), put("b", 0)).forEach(rolledBack::apply);
-    assertNull(rolledBack.machine.changesAfter(0, seen.withHash(0), 1));
+    assertNull(rolledBack.machine.changeLog().after(0, seen.withHash(0), 1));
   }
 
   private static void assertContradicts(LoggedState fork, ChangeCursor seen) {
-    GroupChanges changes = Objects.requireNonNull(fork.machine.changesAfter(0, seen, 1));
+    GroupChanges changes = Objects.requireNonNull(fork.machine.changeLog().after(0, seen, 1));
     assertTrue(changes.to().contradicts(seen));
     assertEquals(List.of(), changes.records());
   }
@@ -177,7 +177,7 @@ final class ChangeJournalTest {
       LongStream.range(0, 11_000).forEach(_ -> state.apply(delete("none"))); // 11 s pass
     }
 
-    assertNull(primary.machine.changesAfter(0, seen, 1));
+    assertNull(primary.machine.changeLog().after(0, seen, 1));
     assertContradicts(fork, seen);
   }
 
@@ -204,7 +204,7 @@ final class ChangeJournalTest {
     StateLoader loader = restarted.loader();
     primary.machine.ownership().entries().forEach(loader::add);
     restarted.install(loader, primary.machine.view());
-    assertNull(restarted.changesAfter(3, ChangeCursor.NEW_GROUP, 1));
+    assertNull(restarted.changeLog().after(3, ChangeCursor.NEW_GROUP, 1));
   }
 
   @Test

@@ -101,6 +101,7 @@ final class HistoryBytesTest {
             hash,
             new ShardOwnership(hash),
             ValueStore.HEAP,
+            null,
             ChangeListener.NONE);
     for (int i = 1; i <= 50; i++) {
       var _ = keys.put(put(Key.of("k" + i), LARGE));

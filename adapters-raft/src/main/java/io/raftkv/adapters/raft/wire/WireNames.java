@@ -183,6 +183,7 @@ final class WireNames {
           entry(ReadFailure.Compacted.class, "Compacted"),
           entry(ReadFailure.Denied.class, "Denied"),
           entry(ReadFailure.FutureTime.class, "FutureTime"),
+          entry(ReadFailure.Damaged.class, "Damaged"),
           entry(ReadFailure.TimeCompacted.class, "TimeCompacted"),
           entry(HistoryReply.Events.class, "Events"),
           entry(ReadFailure.NotYet.class, "NotYet"),

@@ -117,7 +117,7 @@ final class PackedRecords {
         list(in, ChangeLogCodec::event));
   }
 
-  private void writeAuthor(@Nullable UUID author, ByteBuffer out) {
+  void writeAuthor(@Nullable UUID author, ByteBuffer out) {
     if (author == null) {
       out.put(NO_AUTHOR);
     } else if (author.equals(lastAuthor)) {
@@ -128,7 +128,7 @@ final class PackedRecords {
     }
   }
 
-  private @Nullable UUID readAuthor(ByteBuffer in) {
+  @Nullable UUID readAuthor(ByteBuffer in) {
     byte tag = in.get();
     if (tag == NEW_AUTHOR) {
       lastAuthor = AuthStateCodec.id(in);
@@ -172,7 +172,7 @@ final class PackedRecords {
             number(in)));
   }
 
-  private static <T> List<T> list(ByteBuffer in, Function<ByteBuffer, T> element) {
+  static <T> List<T> list(ByteBuffer in, Function<ByteBuffer, T> element) {
     List<T> list = new ArrayList<>();
     for (int left = numberUpTo(in.remaining(), in); left > 0; left--) {
       list.add(element.apply(in));
@@ -181,7 +181,7 @@ final class PackedRecords {
   }
 
   /** Writes a ZigZag varint, as Protobuf does for {@code sint64}. */
-  private static void putNumber(long number, ByteBuffer out) {
+  static void putNumber(long number, ByteBuffer out) {
     long rest = (number << 1) ^ (number >> 63);
     for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
       out.put((byte) (rest | 0x80));
@@ -189,7 +189,7 @@ final class PackedRecords {
     out.put((byte) rest);
   }
 
-  private static long number(ByteBuffer in) {
+  static long number(ByteBuffer in) {
     long bits = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
       byte next = in.get();
@@ -201,7 +201,7 @@ final class PackedRecords {
     throw new IllegalArgumentException("a number is too long");
   }
 
-  private static int numberUpTo(int most, ByteBuffer in) {
+  static int numberUpTo(int most, ByteBuffer in) {
     long number = number(in);
     if (number < 0 || number > most) {
       throw new IllegalArgumentException("an impossible count or length");

@@ -13,7 +13,8 @@ record Block(byte type, ByteBuffer payload, long start) {
   boolean hasEntries() {
     return type == SnapshotFormat.KEYS
         || type == SnapshotFormat.LEASED_KEYS
-        || type == SnapshotFormat.HISTORY;
+        || type == SnapshotFormat.HISTORY
+        || type == SnapshotFormat.HISTORY_PARTS;
   }
 
   /** Parses one element after another until the payload ends. */

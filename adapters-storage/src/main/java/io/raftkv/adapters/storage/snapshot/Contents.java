@@ -11,8 +11,10 @@ import java.util.List;
  *
  * @param wholeVersion the least version of the snapshot if it held its values, and had no history
  * @param historyFloor the revision before the oldest one in the history, or {@link #NO_HISTORY}
+ * @param hasBlocks whether the history has blocks, instead of being an undo log
  */
-record Contents(SnapshotVersion wholeVersion, long historyFloor, List<FileExtent> files) {
+record Contents(
+    SnapshotVersion wholeVersion, long historyFloor, boolean hasBlocks, List<FileExtent> files) {
   static final long NO_HISTORY = Long.MAX_VALUE;
 
   boolean hasHistory() {
@@ -40,7 +42,10 @@ record Contents(SnapshotVersion wholeVersion, long historyFloor, List<FileExtent
   }
 
   private SnapshotVersion version() {
-    return hasHistory() ? SnapshotVersion.HISTORY : SnapshotVersion.FILES;
+    if (!hasHistory()) {
+      return SnapshotVersion.FILES;
+    }
+    return hasBlocks ? SnapshotVersion.BLOCKS : SnapshotVersion.HISTORY;
   }
 
   /** Reads the block of a snapshot of this version. */
@@ -48,11 +53,11 @@ record Contents(SnapshotVersion wholeVersion, long historyFloor, List<FileExtent
     ByteBuffer in = block.payload();
     if (block.type() == SnapshotFormat.CONTENTS && in.remaining() >= Short.BYTES + Long.BYTES) {
       SnapshotVersion whole = SnapshotVersion.of(in.getShort());
-      long floor = version == SnapshotVersion.HISTORY ? in.getLong() : NO_HISTORY;
+      long floor = version == SnapshotVersion.FILES ? NO_HISTORY : in.getLong();
       List<FileExtent> files = new ArrayList<>();
       block.parse(() -> files.add(new FileExtent(in.getLong(), in.getInt())));
       if (whole != null && whole != SnapshotVersion.WITHOUT_AUTH && !whole.hasContents) {
-        Contents contents = new Contents(whole, floor, files);
+        Contents contents = new Contents(whole, floor, version == SnapshotVersion.BLOCKS, files);
         if (contents.version() == version) {
           return contents;
         }

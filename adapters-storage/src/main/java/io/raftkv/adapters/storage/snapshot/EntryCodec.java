@@ -1,9 +1,11 @@
 package io.raftkv.adapters.storage.snapshot;
 
+import io.raftkv.adapters.storage.codec.HistoryPartCodec;
 import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.adapters.storage.codec.SequenceCodec;
 import io.raftkv.adapters.storage.value.ValuePlace;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.history.HistoryPart;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
@@ -46,6 +48,12 @@ final class EntryCodec {
   sealed interface Entry {
     /** Returns the version of a key in the entry; null if the entry has none. */
     @Nullable VersionedValue version();
+
+    /** Returns the value in the entry; null if the entry has none. */
+    default @Nullable Value value() {
+      VersionedValue version = version();
+      return version == null ? null : version.value();
+    }
   }
 
   /** A key of the state. {@code hasLease} says whether its block has room for leases. */
@@ -59,20 +67,32 @@ final class EntryCodec {
     }
   }
 
+  /** A part of a history with blocks. */
+  record Part(HistoryPart part) implements Entry {
+    @Override
+    public @Nullable VersionedValue version() {
+      return null;
+    }
+
+    @Override
+    public @Nullable Value value() {
+      return part.value();
+    }
+  }
+
   /** The values to which a snapshot refers. */
   interface Values {
-    /** Works as {@code ListedValues.at}, for the value of this key. */
-    StoredValue at(Key key, long file, int offset, int size);
+    /** Works as {@code ListedValues.at}, for the value of this key; null for a {@link Part}. */
+    StoredValue at(@Nullable Key key, long file, int offset, int size);
   }
 
   /** Returns the size of the encoded entry, with a reference or with its value. */
   static int size(Entry entry, boolean isReference) {
-    VersionedValue version = entry.version();
-    int bytes =
-        version == null
-            ? 0
-            : Integer.BYTES + (isReference ? PLACE_BYTES : version.value().size()) + 4 * Long.BYTES;
+    Value value = entry.value();
+    int valueBytes = value == null ? 0 : Integer.BYTES + (isReference ? PLACE_BYTES : value.size());
+    int bytes = valueBytes + 4 * Long.BYTES;
     return switch (entry) {
+      case Part(HistoryPart part) -> HistoryPartCodec.size(part) + valueBytes;
       case Current(Key key, _, boolean hasLease) ->
           KeyCodec.size(key)
               + bytes
@@ -81,7 +101,7 @@ final class EntryCodec {
       case Past(HistoryEntry.Revision revision) ->
           REVISION_BYTES + (revision.author() == null ? 0 : 2 * Long.BYTES);
       case Past(HistoryEntry.Change change) ->
-          2 + KeyCodec.size(change.key()) + (version == null ? 0 : bytes + Long.BYTES);
+          2 + KeyCodec.size(change.key()) + (value == null ? 0 : bytes + Long.BYTES);
     };
   }
 
@@ -92,6 +112,7 @@ final class EntryCodec {
    */
   static void encode(Entry entry, @Nullable ValuePlace place, ByteBuffer out) {
     switch (entry) {
+      case Part(HistoryPart part) -> HistoryPartCodec.encode(part, out);
       case Current(Key key, _, _) -> KeyCodec.encode(key, out);
       case Past(HistoryEntry.Revision revision) -> encodeRevision(revision, out);
       case Past(HistoryEntry.Change change) -> {
@@ -103,19 +124,22 @@ final class EntryCodec {
         KeyCodec.encode(change.key(), out);
       }
     }
-    VersionedValue version = entry.version();
-    if (version == null) {
+    Value value = entry.value();
+    if (value == null) {
       return;
     }
-    Value value = version.value();
     if (place == null) {
       value.writeTo(out.putInt(value.size()));
     } else {
       out.putInt(REFERENCE | value.size()).putLong(place.file()).putInt(place.offset());
-      if (entry instanceof Current) {
-        VersionedValue.Stored stored = (VersionedValue.Stored) version;
+      if (entry instanceof Current current) {
+        VersionedValue.Stored stored = (VersionedValue.Stored) current.version();
         out.putLong(stored.digestHigh()).putLong(stored.digestLow());
       }
+    }
+    VersionedValue version = entry.version();
+    if (version == null) {
+      return;
     }
     out.putLong(version.version())
         .putLong(version.createRevision())
@@ -147,6 +171,9 @@ final class EntryCodec {
    * @throws BufferUnderflowException if the buffer ends too early
    */
   static Entry decode(byte type, ByteBuffer in, Values values) {
+    if (type == SnapshotFormat.HISTORY_PARTS) {
+      return new Part(HistoryPartCodec.decode(in, () -> decodeValue(null, in, values)));
+    }
     if (type == SnapshotFormat.HISTORY) {
       return new Past(decodeHistory(in, values));
     }
@@ -179,13 +206,8 @@ final class EntryCodec {
   }
 
   private static VersionedValue decodeVersion(byte type, Key key, ByteBuffer in, Values values) {
-    int length = in.getInt();
-    boolean isReference = (length & REFERENCE) != 0;
-    Value value =
-        isReference
-            ? values.at(key, in.getLong(), in.getInt(), length ^ REFERENCE)
-            : Value.wrap(SequenceCodec.bytes(in, length));
-    boolean hasDigest = isReference && type != SnapshotFormat.HISTORY;
+    Value value = decodeValue(key, in, values);
+    boolean hasDigest = value instanceof StoredValue && type != SnapshotFormat.HISTORY;
     long digestHigh = hasDigest ? in.getLong() : 0;
     long digestLow = hasDigest ? in.getLong() : 0;
     VersionedValue version =
@@ -200,5 +222,12 @@ final class EntryCodec {
       stored.digest(digestHigh, digestLow);
     }
     return version;
+  }
+
+  private static Value decodeValue(@Nullable Key key, ByteBuffer in, Values values) {
+    int length = in.getInt();
+    return (length & REFERENCE) != 0
+        ? values.at(key, in.getLong(), in.getInt(), length ^ REFERENCE)
+        : Value.wrap(SequenceCodec.bytes(in, length));
   }
 }

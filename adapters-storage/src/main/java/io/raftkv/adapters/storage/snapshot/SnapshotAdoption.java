@@ -85,7 +85,9 @@ public final class SnapshotAdoption {
       }
       try (InputStream blocks = snapshots.read(BLOCKS)) {
         Contents whole = arriving.contents();
-        Contents contents = new Contents(whole.wholeVersion(), whole.historyFloor(), files.sync());
+        Contents contents =
+            new Contents(
+                whole.wholeVersion(), whole.historyFloor(), whole.hasBlocks(), files.sync());
         SnapshotReader reader =
             new SnapshotReader(blocks).with(snapshots.valuesIn(contents.files()));
         Adopted adopted = store(reader, contents.beginning(reader.header()));

@@ -233,7 +233,8 @@ public final class SnapshotFolder {
     }
     Contents contents = beginning(stored).contents();
     // Without moves of keys, only a compaction or a limit ends the history, and would do so again.
-    return (contents.hasHistory() && !contents.wholeVersion().allowsShards)
+    return contents.hasBlocks()
+        || (contents.hasHistory() && !contents.wholeVersion().allowsShards)
         || contents.historyFloor()
             <= (older == null ? 0 : beginning(older).header().view().revision());
   }
@@ -269,12 +270,12 @@ public final class SnapshotFolder {
    * snapshot leaves them in their files, and has the history.
    */
   Written writeOwn(StateImage image, long nowMillis) throws IOException {
-    List<Changes> history = values.keepsHistory() ? image.changes() : List.of();
     Lock listing = values.listing();
     listing.lock();
     try {
-      return write(
-          image, new SnapshotHeader(image.view(), nowMillis), values.sync(), history, () -> {});
+      SnapshotHeader header = new SnapshotHeader(image.view(), nowMillis);
+      List<FileExtent> files = values.sync();
+      return write(header, out -> SnapshotWriter.write(image, header, files, out), () -> {});
     } finally {
       listing.unlock();
     }
@@ -287,14 +288,15 @@ public final class SnapshotFolder {
    * @throws IOException if the disk fails or is full; the unfinished file is removed
    */
   public Written write(StateSource image, long nowMillis) throws IOException {
-    return write(
-        image, new SnapshotHeader(image.view(), nowMillis), List.of(), List.of(), () -> {});
+    return write(image, List.of(), nowMillis);
   }
 
   /** Works as {@link #write(StateSource, long)}, and adds a history, the newest revision first. */
   public Written write(StateSource image, List<Changes> history, long nowMillis)
       throws IOException {
-    return write(image, new SnapshotHeader(image.view(), nowMillis), List.of(), history, () -> {});
+    SnapshotHeader header = new SnapshotHeader(image.view(), nowMillis);
+    return write(
+        header, out -> SnapshotWriter.write(image, header, List.of(), history, out), () -> {});
   }
 
   /** A step that runs between two others. */
@@ -312,11 +314,10 @@ public final class SnapshotFolder {
    *     the snapshot is removed
    */
   public Written writeSeed(StateImage image, long nowMillis, Step beforeNamed) throws IOException {
+    SnapshotHeader header = new SnapshotHeader(image.view(), nowMillis).asSeed(true);
     return write(
-        image,
-        new SnapshotHeader(image.view(), nowMillis).asSeed(true),
-        List.of(),
-        List.of(),
+        header,
+        out -> SnapshotWriter.write(image, header, List.of(), List.of(), out),
         () -> {
           // The seed may replace the only snapshot of the same entry.
           long index = image.view().appliedIndex();
@@ -330,21 +331,20 @@ public final class SnapshotFolder {
         });
   }
 
-  private Written write(
-      StateSource image,
-      SnapshotHeader header,
-      List<FileExtent> files,
-      List<Changes> history,
-      Step beforeNamed)
+  private interface Content {
+    SnapshotWriter.Size writeTo(OutputStream out) throws IOException;
+  }
+
+  private Written write(SnapshotHeader header, Content content, Step beforeNamed)
       throws IOException {
-    long index = image.view().appliedIndex();
+    long index = header.view().appliedIndex();
     String name = name(index);
     String temporary = name + TEMPORARY;
     SnapshotWriter.Size size;
     folder.delete(temporary);
     try (DiskFile file = folder.create(temporary)) {
       try (OutputStream out = writing(file)) {
-        size = SnapshotWriter.write(image, header, files, history, out);
+        size = content.writeTo(out);
       }
       file.sync();
       beforeNamed.run();

@@ -23,6 +23,7 @@ final class SnapshotFormat {
   static final byte CONTENTS = 19;
   static final byte HISTORY = 20;
   static final byte STANDBY = 21;
+  static final byte HISTORY_PARTS = 22;
   static final byte END = (byte) 255;
 
   /** The size at which a block ends, after the entry that reaches it. */

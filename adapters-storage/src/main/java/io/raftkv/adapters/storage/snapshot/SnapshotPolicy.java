@@ -7,6 +7,9 @@ final class SnapshotPolicy {
   private static final int LOG_SHARE = 4;
   private static final long LONG_LOG_BYTES = 256L << 20;
 
+  /** With values on disk, the log may grow as large as the snapshot, up to this size. */
+  private static final long SHORT_LOG_BYTES = 64L << 20;
+
   /** Values that go to files pay for a snapshot once they are this many times its size. */
   private static final int VALUES_PER_SNAPSHOT = 4;
 
@@ -110,6 +113,7 @@ final class SnapshotPolicy {
    */
   private boolean isWorthwhile() {
     long history = historyBytes;
-    return otherBytesSince() >= (newestBytes - history) / LOG_SHARE + history;
+    long least = history == 0 ? 0 : Math.min(newestBytes, SHORT_LOG_BYTES);
+    return otherBytesSince() >= Math.max(least, (newestBytes - history) / LOG_SHARE + history);
   }
 }

@@ -16,6 +16,7 @@ import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.Sha256;
 import io.raftkv.domain.hash.StateDigest;
+import io.raftkv.domain.history.HistoryPart;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.HistoryEntry;
@@ -108,7 +109,7 @@ public final class SnapshotReader {
     contents =
         version.hasContents
             ? Contents.of(nextBlock(), version)
-            : new Contents(least, Contents.NO_HISTORY, List.of());
+            : new Contents(least, Contents.NO_HISTORY, false, List.of());
     header =
         new SnapshotHeader(
             new AppliedState(
@@ -359,8 +360,9 @@ public final class SnapshotReader {
       case SnapshotFormat.FLOOR -> block.parse(() -> into.compactedTo(payload.getLong()));
       case SnapshotFormat.STANDBY ->
           block.parse(() -> into.setStandby(StandbyCodec.state(payload)));
-      case SnapshotFormat.HISTORY -> {
-        if (!contents.hasHistory()) {
+      case SnapshotFormat.HISTORY, SnapshotFormat.HISTORY_PARTS -> {
+        if (!contents.hasHistory()
+            || contents.hasBlocks() != (block.type() == SnapshotFormat.HISTORY_PARTS)) {
           throw block.malformed("history in a format without it");
         }
         last = SnapshotFormat.HISTORY;
@@ -412,6 +414,7 @@ public final class SnapshotReader {
       case EntryCodec.Past(HistoryEntry.Revision begun) when begun.revision() > revision ->
           throw new IllegalArgumentException("history that is newer than the snapshot");
       case EntryCodec.Past(HistoryEntry entry) -> into.add(entry);
+      case EntryCodec.Part(HistoryPart part) -> into.add(part);
     }
   }
 

@@ -65,7 +65,10 @@ public final class SnapshotValues {
                 try {
                   var _ = isNew.test(file, offset) ? value.inMemory() : value;
                 } catch (UnreadableValueException e) {
-                  damage.found(key, state.keys() == keys, String.valueOf(e.getMessage()));
+                  damage.found(
+                      key == null ? Key.of("(history)") : key,
+                      state.keys() == keys,
+                      String.valueOf(e.getMessage()));
                 }
                 return value;
               };

@@ -29,9 +29,10 @@ enum SnapshotVersion {
   FENCES(10, 9, true, false),
   FILES(11, 9, false, true),
   HISTORY(12, 9, false, true),
-  STANDBY(13, 9, true, false);
+  STANDBY(13, 9, true, false),
+  BLOCKS(14, 9, false, true);
 
-  static final SnapshotVersion NEWEST = STANDBY;
+  static final SnapshotVersion NEWEST = BLOCKS;
 
   final int number;
 

@@ -11,13 +11,14 @@ import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.Sha256;
+import io.raftkv.domain.history.HistoryImage;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.HistoryEntry;
 import io.raftkv.domain.mvcc.KeyChange;
-import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateSource;
@@ -31,6 +32,7 @@ import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a snapshot. The package description specifies the format. For one thread. */
@@ -74,7 +76,7 @@ public final class SnapshotWriter {
   /**
    * Writes a snapshot that refers to the values in these files, instead of holding them.
    *
-   * @param changes the history, as {@link StateImage#changes} returns it
+   * @param changes the history as an undo log, the newest revision first
    * @throws IOException also if a value cannot be read, or lies in none of the files
    */
   public static Size write(
@@ -84,13 +86,46 @@ public final class SnapshotWriter {
       List<Changes> changes,
       OutputStream out)
       throws IOException {
+    long floor = changes.isEmpty() ? Contents.NO_HISTORY : changes.getLast().revision() - 1;
+    Contents contents = new Contents(SnapshotVersion.leastFor(image), floor, false, files);
+    return write(image, header, contents, writer -> writer.addAll(changes), out);
+  }
+
+  /** Works as the method above, for the image of a running group with the blocks of its history. */
+  public static Size write(
+      StateImage image, SnapshotHeader header, List<FileExtent> files, OutputStream out)
+      throws IOException {
+    HistoryImage history = image.history();
+    if (history.isEmpty()) {
+      return write(image, header, files, List.of(), out);
+    }
+    Contents contents = new Contents(SnapshotVersion.leastFor(image), history.floor(), true, files);
+    return write(
+        image,
+        header,
+        contents,
+        writer ->
+            history.forEach(
+                part -> writer.add(new EntryCodec.Part(part), SnapshotFormat.HISTORY_PARTS)),
+        out);
+  }
+
+  private static Size write(
+      StateSource image,
+      SnapshotHeader header,
+      Contents contents,
+      Consumer<SnapshotWriter> history,
+      OutputStream out)
+      throws IOException {
     SnapshotWriter writer = new SnapshotWriter(out);
-    files.forEach(extent -> writer.files.put(extent.number(), extent));
-    writer.begin(header, SnapshotVersion.leastFor(image), changes);
+    contents.files().forEach(extent -> writer.files.put(extent.number(), extent));
+    writer.begin(header, contents);
     try {
       writer.writeState(image);
       long stateBytes = writer.written;
-      writer.writeHistory(changes);
+      writer.beginBlock();
+      history.accept(writer);
+      writer.endBlock(contents.hasBlocks() ? SnapshotFormat.HISTORY_PARTS : SnapshotFormat.HISTORY);
       long historyBytes = writer.written - stateBytes;
       writer.emit(SnapshotFormat.end(writer.sha256));
       return new Size(
@@ -143,15 +178,13 @@ public final class SnapshotWriter {
     endBlock(SnapshotFormat.CLIENTS);
   }
 
-  private void writeHistory(List<Changes> history) throws IOException {
-    beginBlock();
+  private void addAll(List<Changes> history) {
     for (Changes changes : history) {
       add(new EntryCodec.Past(HistoryEntry.Revision.of(changes)), SnapshotFormat.HISTORY);
       for (KeyChange change : changes.changes()) {
         add(new EntryCodec.Past(HistoryEntry.Change.of(change)), SnapshotFormat.HISTORY);
       }
     }
-    endBlock(SnapshotFormat.HISTORY);
   }
 
   private static void checkNotVoid(StateSource image) throws IOException {
@@ -164,11 +197,11 @@ public final class SnapshotWriter {
     }
   }
 
-  private void begin(SnapshotHeader header, SnapshotVersion least, List<Changes> history)
-      throws IOException {
-    long floor = history.isEmpty() ? Contents.NO_HISTORY : history.getLast().revision() - 1;
-    emit(new Contents(least, floor, List.copyOf(files.values())).beginning(header));
-    referred = SnapshotFormat.beginning(header, least.with(header.view())).remaining() - written;
+  private void begin(SnapshotHeader header, Contents contents) throws IOException {
+    emit(contents.beginning(header));
+    referred =
+        SnapshotFormat.beginning(header, contents.wholeVersion().with(header.view())).remaining()
+            - written;
   }
 
   private void beginBlock() {
@@ -193,25 +226,25 @@ public final class SnapshotWriter {
   }
 
   private void add(EntryCodec.Entry entry, byte type) {
-    VersionedValue version = entry.version();
-    ValuePlace place = version == null ? null : placeOf(version);
+    Value value = entry.value();
+    ValuePlace place = value == null ? null : placeOf(value);
     // Keys always count the room for a lease. That decides where their blocks end.
     makeRoom(
         type,
         EntryCodec.size(entry, place != null) + (type == SnapshotFormat.KEYS ? Long.BYTES : 0));
     EntryCodec.encode(entry, place, block);
-    if (version != null && place != null) {
+    if (value != null && place != null) {
       boolean isKey = entry instanceof EntryCodec.Current;
-      int bytes = version.value().size() - (isKey ? EntryCodec.REFERENCE_BYTES : 0);
+      int bytes = value.size() - (isKey ? EntryCodec.REFERENCE_BYTES : 0);
       referredInBlock += bytes;
       referred += isKey ? bytes : 0;
     }
     endFullBlock(type);
   }
 
-  /** Returns where the version's value lies, or null if the snapshot must hold the value. */
-  private @Nullable ValuePlace placeOf(VersionedValue version) {
-    if (files.isEmpty() || !(version.value() instanceof StoredValue value)) {
+  /** Returns where the value lies, or null if the snapshot must hold the value. */
+  private @Nullable ValuePlace placeOf(Value any) {
+    if (files.isEmpty() || !(any instanceof StoredValue value)) {
       return null;
     }
     if (value.location() instanceof ValuePlace place && isListed(place, value.size())) {

@@ -3,6 +3,7 @@ package io.raftkv.adapters.storage.snapshot;
 import io.raftkv.adapters.storage.value.IncomingValues;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.snapshot.StateCheck;
 import java.io.IOException;
@@ -52,9 +53,10 @@ final class ValueExtraction implements BlockTransformer.Blocks {
 
   /** Returns the entry's value if it belongs into a file, and otherwise null. */
   private byte @Nullable [] largeValue(EntryCodec.Entry entry) {
-    VersionedValue version = entry.version();
-    return version != null && files.takes(version.value().size())
-        ? version.value().unsafeArray()
+    Value value = entry.value();
+    return value != null
+            && (files.takes(value.size()) || (entry instanceof EntryCodec.Part && value.size() > 0))
+        ? value.unsafeArray()
         : null;
   }
 

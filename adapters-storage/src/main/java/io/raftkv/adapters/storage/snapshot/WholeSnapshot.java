@@ -1,6 +1,8 @@
 package io.raftkv.adapters.storage.snapshot;
 
+import io.raftkv.adapters.storage.codec.HistoryPartCodec;
 import io.raftkv.adapters.storage.value.ReadAhead;
+import io.raftkv.domain.history.HistoryPart;
 import io.raftkv.domain.key.UnreadableValueException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -54,7 +56,8 @@ final class WholeSnapshot extends InputStream {
     passesHistory = withHistory && contents.hasHistory();
     long floor = passesHistory ? contents.historyFloor() : Contents.NO_HISTORY;
     ByteBuffer beginning =
-        new Contents(contents.wholeVersion(), floor, List.of()).beginning(reader.header());
+        new Contents(contents.wholeVersion(), floor, contents.hasBlocks(), List.of())
+            .beginning(reader.header());
     whole = new BlockTransformer(beginning, this::nextBlock);
   }
 
@@ -118,7 +121,9 @@ final class WholeSnapshot extends InputStream {
         blocks.add(
             readAhead.begin(
                 block.payload().limit(), () -> new Filled(block.type(), block.encoded(), null)));
-      } else if (block.type() != SnapshotFormat.HISTORY || passesHistory) {
+      } else if (passesHistory
+          || (block.type() != SnapshotFormat.HISTORY
+              && block.type() != SnapshotFormat.HISTORY_PARTS)) {
         List<EntryCodec.Entry> entries = reader.entries(block);
         long bytes = entries.stream().mapToLong(entry -> EntryCodec.size(entry, false)).sum();
         if (bytes > SnapshotFormat.BLOCK_BYTES_MAX) {
@@ -129,7 +134,7 @@ final class WholeSnapshot extends InputStream {
     }
   }
 
-  /** Reads the values of the entries, up to the first damaged one. */
+  /** Reads the values of the entries, up to the first damaged one that the others need. */
   private static Filled fill(byte type, List<EntryCodec.Entry> entries, int bytes) {
     ByteBuffer block = SnapshotFormat.newBlock(bytes);
     for (EntryCodec.Entry entry : entries) {
@@ -137,6 +142,12 @@ final class WholeSnapshot extends InputStream {
       try {
         EntryCodec.encode(entry, null, block);
       } catch (UnreadableValueException e) {
+        if (entry instanceof EntryCodec.Part(HistoryPart part) && !e.isPassing()) {
+          LOG.warn("{}; another node gets the history without that part", e.getMessage());
+          HistoryPartCodec.encode(part, block.position(start));
+          block.putInt(0); // an empty value, which counts as damaged there
+          continue;
+        }
         boolean isFirst = start == SnapshotFormat.BLOCK_HEADER_BYTES;
         return new Filled(
             type, isFirst ? block.limit(0) : SnapshotFormat.finish(type, block.position(start)), e);

@@ -2,16 +2,23 @@ package io.raftkv.adapters.storage.value;
 
 import io.raftkv.application.port.log.ValueReplicas;
 import io.raftkv.domain.hash.ValueCheck;
+import io.raftkv.domain.history.HistoryRepair;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
@@ -55,19 +62,23 @@ final class GroupRepair {
    */
   int repair(Set<ValueFile.Address> damaged, Set<ValueFile.Address> later) {
     Map<ValuePlace, Owner> owners = new LinkedHashMap<>();
-    boolean isWalked =
-        state.forEachStoredVersion(
-            (key, version) -> {
-              if (version.value().location() instanceof ValuePlace place
-                  && damaged.contains(place.address())) {
-                owners.putIfAbsent(place, new Owner(key, version));
-              }
-            });
-    if (!isWalked) {
+    Predicate<Value> isDamaged =
+        value ->
+            value instanceof StoredValue stored
+                && stored.location() instanceof ValuePlace place
+                && damaged.contains(place.address());
+    BiConsumer<Key, VersionedValue.Stored> collect =
+        (key, version) -> {
+          if (isDamaged.test(version.value())) {
+            owners.putIfAbsent(placeOf(version.value()), new Owner(key, version));
+          }
+        };
+    if (!state.forEachStoredVersion(collect)) {
       later.addAll(damaged);
       return 0;
     }
-    int repaired = 0;
+    int repaired = repairHistory(isDamaged, later);
+    state.historyRepair().forEachAttached(isDamaged, collect);
     int lost = 0;
     String failure = null;
     for (Map.Entry<ValuePlace, Owner> next : owners.entrySet()) {
@@ -104,6 +115,44 @@ final class GroupRepair {
   boolean save() {
     isSaved = isSaved || replaceSnapshots.getAsBoolean();
     return isSaved;
+  }
+
+  /** Repairs blocks, and then the index pages, which are made from them. Returns how many. */
+  private int repairHistory(Predicate<Value> isDamaged, Set<ValueFile.Address> later) {
+    HistoryRepair history = state.historyRepair();
+    List<Value> replaced = new ArrayList<>();
+    int lost = 0;
+    for (HistoryRepair.Damage block : history.blocks(isDamaged)) {
+      ValuePlace place = placeOf(block.value());
+      try {
+        if (isSound(place)) {
+          place.isReported = false;
+        } else if (replicas.fetch(block.name(), HistoryRepair.OF_BLOCK, block::fits)
+            instanceof Value copy) {
+          block.replace(copy);
+          replaced.add(block.value());
+        } else if (!place.isNamed && ++lost <= NAMED_MAX) {
+          place.isNamed = true;
+          LOG.error(
+              "{} cannot be read, and no other node has it; see docs/values-on-disk.md", block);
+        }
+      } catch (IOException e) {
+        later.add(place.address());
+      }
+    }
+    replaced.addAll(history.repairPages(isDamaged));
+    try {
+      for (Value old : replaced) {
+        files.markDamaged(placeOf(old).file());
+      }
+    } catch (IOException e) {
+      LOG.warn("a damaged value file could not be closed", e);
+    }
+    return replaced.size();
+  }
+
+  private static ValuePlace placeOf(Value written) {
+    return (ValuePlace) Objects.requireNonNull(((StoredValue) written).location());
   }
 
   private static boolean isSound(ValuePlace place) throws IOException {

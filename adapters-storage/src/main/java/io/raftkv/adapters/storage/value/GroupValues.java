@@ -6,6 +6,7 @@ import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.application.port.log.ValueReplicas;
+import io.raftkv.domain.history.BlockStore;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.state.StateMachine;
@@ -124,6 +125,11 @@ public final class GroupValues implements ValueLog {
   }
 
   @Override
+  public @Nullable BlockStore blocks() {
+    return keepsHistory() ? new ValueBlocks(environment, () -> parts().queue()) : null;
+  }
+
+  @Override
   public Value keep(Value value) {
     if (value.size() < thresholdBytes()) {
       return value.inMemory();
@@ -138,7 +144,7 @@ public final class GroupValues implements ValueLog {
   @Override
   public void writeKept() {
     for (StoredValue value = kept.poll(); value != null; value = kept.poll()) {
-      parts().queue().add(value);
+      parts().queue().add(value, true);
     }
   }
 

@@ -164,7 +164,8 @@ final class ValueFiles {
     }
   }
 
-  private synchronized void markDamaged(long number) throws IOException {
+  /** Lets the collector empty a file, which gets no further values. */
+  synchronized void markDamaged(long number) throws IOException {
     if (inUse.containsKey(number)) {
       damaged.add(number);
     }

@@ -29,24 +29,27 @@ final class ValueQueue {
   private final ValueEnvironment environment;
 
   // Guarded by this.
-  private final Queue<StoredValue> values = new ArrayDeque<>();
+  private final Queue<Waiting> values = new ArrayDeque<>();
   private boolean hasTask;
   private boolean closed;
   private final AtomicLong bytes = new AtomicLong();
 
   private volatile @Nullable IOException failedWrite;
 
+  /** A value, and whether it will probably be read soon. */
+  private record Waiting(StoredValue value, boolean isCached) {}
+
   ValueQueue(ValueFiles files, ValueEnvironment environment) {
     this.files = files;
     this.environment = environment;
   }
 
-  void add(StoredValue value) {
+  void add(StoredValue value, boolean isCached) {
     synchronized (this) {
       if (closed) {
         return; // the value stays in memory
       }
-      values.add(value);
+      values.add(new Waiting(value, isCached));
       count(value.size());
     }
     if (bytes.get() >= IDLE_BYTES) {
@@ -99,9 +102,12 @@ final class ValueQueue {
     files.turn.lock();
     try {
       long written = 0;
-      for (StoredValue value = first(); value != null && written < atLeast; value = first()) {
-        byte[] content = value.unsafeArray();
-        files.append(value, content).cache(content);
+      for (Waiting next = first(); next != null && written < atLeast; next = first()) {
+        byte[] content = next.value.unsafeArray();
+        ValuePlace place = files.append(next.value, content);
+        if (next.isCached) {
+          place.cache(content);
+        }
         removeFirst();
         files.syncIfDue();
         written += content.length;
@@ -121,14 +127,14 @@ final class ValueQueue {
     }
   }
 
-  private synchronized @Nullable StoredValue first() {
+  private synchronized @Nullable Waiting first() {
     return values.peek();
   }
 
   private synchronized void removeFirst() {
-    StoredValue written = values.poll();
+    Waiting written = values.poll();
     if (written != null) { // else the queue was closed meanwhile
-      count(-written.size());
+      count(-written.value.size());
       notifyAll();
     }
   }

@@ -592,7 +592,7 @@ final class ValueFilesTest {
       file.write(ByteBuffer.allocate(100), 100);
     }
     if (hasReader) {
-      var _ = machine.changesAfter(0, ChangeCursor.afterEntry(0, 0), 1);
+      var _ = machine.changeLog().after(0, ChangeCursor.afterEntry(0, 0), 1);
     }
 
     write(new Command.Compact(3));

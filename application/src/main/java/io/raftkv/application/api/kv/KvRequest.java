@@ -133,14 +133,20 @@ public sealed interface KvRequest<R> {
    * Reads a key at a revision, or at a time.
    *
    * @param atMillis as in {@link PageQuery}
+   * @param retained as in {@link PageQuery}
    */
-  record Get(Key key, long revision, ReadConsistency consistency, long atMillis)
+  record Get(Key key, long revision, ReadConsistency consistency, long atMillis, boolean retained)
       implements Read<ReadReply> {
     /** Stands for the current revision. */
     public static final long NOW = -1;
 
     public Get {
       revision = atMillis == 0 ? revision : PageQuery.BY_TIME;
+    }
+
+    /** Creates a read that obeys compactions, unless it has a time. */
+    public Get(Key key, long revision, ReadConsistency consistency, long atMillis) {
+      this(key, revision, consistency, atMillis, false);
     }
 
     /** Creates a read at a revision. */
@@ -152,7 +158,7 @@ public sealed interface KvRequest<R> {
     public Get linearizable() {
       return consistency == ReadConsistency.LINEARIZABLE
           ? this
-          : new Get(key, revision, ReadConsistency.LINEARIZABLE, atMillis);
+          : new Get(key, revision, ReadConsistency.LINEARIZABLE, atMillis, retained);
     }
 
     @Override
@@ -277,12 +283,12 @@ public sealed interface KvRequest<R> {
     }
   }
 
-  /** Drops history. */
+  /** Refuses clients the history before a revision. */
   record Compact(long revision) implements Maintenance {}
 
   /**
-   * Works as {@link Compact}, but also in the shards that are set apart or have ended. Only admins
-   * may request it.
+   * Works as {@link Compact}, but hides the history from admins, too. It also acts in the shards
+   * that are set apart or have ended. Only admins may request it.
    */
   record CompactAll(long revision) implements Maintenance {
     /** Stands for the newest revision of each group. */

@@ -15,6 +15,7 @@ import java.util.List;
  * @param counts whether to count all keys of the ranges, even those beyond the limits
  * @param atMillis the time at which to read the keys, in milliseconds since the epoch; 0 for none.
  *     It replaces the revision: each group finds its own
+ * @param retained whether an admin may read a revision that clients have compacted, as at any time
  */
 public record PageQuery(
     List<KeyRange> ranges,
@@ -24,7 +25,8 @@ public record PageQuery(
     long valueBytes,
     ReadConsistency consistency,
     boolean counts,
-    long atMillis) {
+    long atMillis,
+    boolean retained) {
   /**
    * The revision of every read at a time. An older node does not see the time. It refuses this
    * revision as a future one, and so cannot respond with the wrong state.
@@ -34,6 +36,19 @@ public record PageQuery(
   public PageQuery {
     ranges = List.copyOf(ranges);
     revision = atMillis == 0 ? revision : BY_TIME;
+  }
+
+  /** Creates a query that obeys compactions, unless it has a time. */
+  public PageQuery(
+      List<KeyRange> ranges,
+      long revision,
+      boolean reverse,
+      int limit,
+      long valueBytes,
+      ReadConsistency consistency,
+      boolean counts,
+      long atMillis) {
+    this(ranges, revision, reverse, limit, valueBytes, consistency, counts, atMillis, false);
   }
 
   /** Creates a query without a time. */
@@ -68,12 +83,13 @@ public record PageQuery(
   /** Returns the same query for other ranges. */
   public PageQuery withRanges(List<KeyRange> others) {
     return new PageQuery(
-        others, revision, reverse, limit, valueBytes, consistency, counts, atMillis);
+        others, revision, reverse, limit, valueBytes, consistency, counts, atMillis, retained);
   }
 
   /** Returns the same query with another consistency. */
   public PageQuery withConsistency(ReadConsistency other) {
-    return new PageQuery(ranges, revision, reverse, limit, valueBytes, other, counts, atMillis);
+    return new PageQuery(
+        ranges, revision, reverse, limit, valueBytes, other, counts, atMillis, retained);
   }
 
   /** Returns the same query at a time, or this query for the time 0. */
@@ -81,6 +97,12 @@ public record PageQuery(
     return millis == 0
         ? this
         : new PageQuery(ranges, revision, reverse, limit, valueBytes, consistency, counts, millis);
+  }
+
+  /** Returns the same query, with or without an admin's access to compacted revisions. */
+  public PageQuery withRetained(boolean wanted) {
+    return new PageQuery(
+        ranges, revision, reverse, limit, valueBytes, consistency, counts, atMillis, wanted);
   }
 
   /** Returns the ranges that are left to scan after this key. */

@@ -22,4 +22,7 @@ public sealed interface ReadFailure extends ReadReply, PageReply, HistoryReply {
 
   /** The node did not serve the read. */
   record Refused(Refusal why) implements ReadFailure {}
+
+  /** This node's history of these revisions cannot be read, until another node has replaced it. */
+  record Damaged(long firstRevision, long lastRevision) implements ReadFailure {}
 }

@@ -54,7 +54,10 @@ public interface ReplicatedState {
   /** Drops the history that exceeds its limits. Any thread may call this. */
   void trimHistory();
 
-  /** Works as {@link StateMachine#dropCompacted}. Any thread may call this. */
+  /**
+   * Works as {@link StateMachine#eraseDropped} and {@link StateMachine#dropCompacted}. Any thread
+   * may call this.
+   */
   boolean dropCompacted();
 
   /** Reads the state while no entry is applied. Any thread may call this. */
@@ -120,8 +123,9 @@ public interface ReplicatedState {
       }
 
       @Override
-      public synchronized boolean dropCompacted() {
-        return machine.dropCompacted();
+      public boolean dropCompacted() {
+        machine.eraseDropped();
+        return betweenEntries(machine::dropCompacted);
       }
 
       @Override

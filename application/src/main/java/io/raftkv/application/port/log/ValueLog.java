@@ -1,6 +1,7 @@
 package io.raftkv.application.port.log;
 
 import io.raftkv.application.api.Refusal;
+import io.raftkv.domain.history.BlockStore;
 import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The files that take a group's large values after the log has made them durable. They are written
  * in the background, and synced before a snapshot refers to them.
  */
-public interface ValueLog extends ValueStore {
+public interface ValueLog extends ValueStore, BlockStore.Source {
   /** The value log of a node that leaves all values in the heap. */
   ValueLog NONE = () -> null;
 

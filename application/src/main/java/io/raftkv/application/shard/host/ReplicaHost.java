@@ -316,9 +316,11 @@ public final class ReplicaHost implements LocalReplicas {
     long used = 0;
     long heap = 0;
     long history = 0;
+    long blocks = 0;
     for (Group group : all.keySet()) {
       used += used(group);
       heap += usedHeap(group);
+      blocks += group.stateMachine().history().blockBytes();
       history += group.stateMachine().keySpace().historyBytes();
     }
     Retention total = options.retention();
@@ -326,11 +328,13 @@ public final class ReplicaHost implements LocalReplicas {
       Group group = quota.getKey();
       double share = 0.5 / all.size() + (used == 0 ? 0 : 0.5 * used(group) / used);
       long ofOthers = history - group.stateMachine().keySpace().historyBytes();
+      long othersBlocks = blocks - group.stateMachine().history().blockBytes();
       group.limit(
           new Retention(
               total.revisions(),
               (long) (total.bytes() * share),
-              Math.max((long) (total.imageBytes() * share), total.imageBytes() - ofOthers)),
+              Math.max((long) (total.imageBytes() * share), total.imageBytes() - ofOthers),
+              Math.max((long) (total.bytes() * share), total.bytes() - othersBlocks)),
           Math.clamp(options.quotaBytes() - (used - used(group)), 0, quota.getValue()));
       group
           .store()

@@ -53,7 +53,7 @@ final class RemoteScan {
             Math.min(room, PIECE_BYTES),
             query.consistency(),
             query.counts() && entries.isEmpty());
-    return send.apply(new KvRequest.Scan(piece.at(query.atMillis())))
+    return send.apply(new KvRequest.Scan(piece.at(query.atMillis()).withRetained(query.retained())))
         .thenCompose(
             result ->
                 result.reply() instanceof PageReply.Page page

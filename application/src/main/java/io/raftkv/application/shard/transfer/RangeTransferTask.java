@@ -11,12 +11,13 @@ import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.history.HistoryCursor;
+import io.raftkv.domain.history.HistoryRecord;
+import io.raftkv.domain.history.Mark;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
-import io.raftkv.domain.mvcc.ChangeHistory;
-import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.KeySpace;
@@ -34,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to transfer the keys of a range from one group to another, while clients read and
@@ -217,28 +217,26 @@ final class RangeTransferTask {
   /** Repeats the changes up to this revision at the target. */
   private void follow(long upTo) throws Stopped, InterruptedException {
     Map<Key, TransferredKey> changed = new LinkedHashMap<>();
-    long copiedBytes = 0; // from disk; other values are shared with the history
-    while (copied < upTo) {
-      ChangeHistory history = from.stateMachine().history();
-      long next = history.afterBump(copied + 1);
-      if (next > upTo) {
-        copied = upTo;
-        break;
-      }
-      @Nullable Changes changes = history.at(next);
-      if (changes == null) {
+    long copiedBytes = 0;
+    HistoryCursor cursor = from.stateMachine().past().reader().cursorAfter(copied);
+    for (Mark at = null; copied < upTo; ) {
+      HistoryRecord next = cursor.next();
+      if (next == null
+          || (at == null ? next.from().revision() > copied : !next.from().equals(at))) {
         throw new Stopped("the history since revision " + copied + " is gone");
       }
-      for (KeyChange change : changes.changes()) {
-        if (range.contains(change.key())) {
-          changed.put(change.key(), transferredKey(change.key(), change.now()));
-          copiedBytes +=
-              change.now() instanceof VersionedValue.Stored stored ? stored.value().size() : 0;
+      at = next.to();
+      for (KeyChange change : next.changes().changes()) {
+        if (next.hasKeys() && at.revision() <= upTo && range.contains(change.key())) {
+          TransferredKey key = transferredKey(change.key(), change.now());
+          changed.put(change.key(), key);
+          copiedBytes += key.approximateBytes();
         }
       }
-      copied = changes.revision();
+      long reached = Math.min(upTo, at.revision());
+      copied = at.left() == 0 ? reached : copied;
       if (changed.size() >= KEYS_PER_COMMAND || copiedBytes >= commandBytes) {
-        ingest(List.copyOf(changed.values()), copied);
+        ingest(List.copyOf(changed.values()), reached);
         changed.clear();
         copiedBytes = 0;
       }

@@ -228,7 +228,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
 
   private void endCompacted(long resumeRevision) {
     ShardOwnership ownership = state.ownership();
-    long floor = Math.max(state.history().floor(), ownership.journal().forgotten());
+    long floor = Math.max(state.watchFloor(), ownership.journal().forgotten());
     List<TransferJournal.Entry> transfers = ownership.journal().after(floor, query.range());
     end(
         ownership.ownedRanges().covers(query.range())

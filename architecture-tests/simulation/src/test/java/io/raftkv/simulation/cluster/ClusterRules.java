@@ -1,8 +1,8 @@
 package io.raftkv.simulation.cluster;
 
 import io.raftkv.application.group.Group;
+import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.mvcc.ChangeHistory;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.VersionedValue;

@@ -1,8 +1,11 @@
 package io.raftkv.simulation.cluster;
 
+import io.raftkv.adapters.storage.codec.HistoryBlockCodec;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.application.port.log.ValueReplicas;
+import io.raftkv.domain.history.BlockStore;
+import io.raftkv.domain.history.HistoryCodec;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * back. Garbage stays on the disk until a snapshot after the one that has rewritten the marked
  * files.
  */
-final class SimulatedValues implements ValueLog {
+final class SimulatedValues implements ValueLog, BlockStore {
   private final Simulator simulator;
   private final int thresholdBytes;
   private final BooleanSupplier isDiskLow;
@@ -48,6 +51,7 @@ final class SimulatedValues implements ValueLog {
 
   private final class Place implements StoredValue.Location {
     private final byte[] bytes;
+    private boolean isBlock;
     private boolean isLive;
     private boolean isCollected;
     private boolean isErased;
@@ -93,6 +97,36 @@ final class SimulatedValues implements ValueLog {
     places.add(new Place(value.unsafeArray()));
     return StoredValue.at(places.getLast(), value.size(), value.size());
   }
+
+  @Override
+  public @Nullable BlockStore blocks() {
+    return keepsHistory() ? this : null;
+  }
+
+  @Override
+  public HistoryCodec codec() {
+    return new HistoryBlockCodec(null);
+  }
+
+  @Override
+  public int attachedBytes() {
+    return 2 * thresholdBytes;
+  }
+
+  @Override
+  public Value keepBlock(Value bytes) {
+    Place place = new Place(bytes.unsafeArray());
+    place.isBlock = true;
+    return StoredValue.at(place, bytes.size(), bytes.size() / 8);
+  }
+
+  @Override
+  public void writeBlock(Value kept) {
+    places.add((Place) Objects.requireNonNull(((StoredValue) kept).location()));
+  }
+
+  @Override
+  public void awaitRoom() {}
 
   @Override
   public @Nullable Refusal unavailableReason() {
@@ -171,7 +205,7 @@ final class SimulatedValues implements ValueLog {
     List<Place> compacted =
         Stream.of(places, garbage, retired)
             .flatMap(List::stream)
-            .filter(place -> !needed.contains(Value.wrap(place.bytes)))
+            .filter(place -> !place.isBlock && !needed.contains(Value.wrap(place.bytes)))
             .toList();
     return () -> compacted.stream().anyMatch(place -> !place.isErased);
   }

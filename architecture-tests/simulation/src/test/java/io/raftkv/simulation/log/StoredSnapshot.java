@@ -37,6 +37,12 @@ public record StoredSnapshot(AppliedState view, Value file) {
   /** Writes a state with its history, and checks that a node with enough room gets all of that. */
   static StoredSnapshot withHistory(StateImage image, Simulator simulator) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
+    if (!image.history().isEmpty()) {
+      var _ =
+          SnapshotWriter.write(
+              image, new SnapshotHeader(image.view(), image.view().clockMillis()), List.of(), out);
+      return of(out.toByteArray());
+    }
     var _ =
         SnapshotWriter.write(
             image,

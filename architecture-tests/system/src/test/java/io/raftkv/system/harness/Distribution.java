@@ -53,7 +53,8 @@ public final class Distribution {
         new ArrayList<>(List.of("/bin/sh", "-c", "exec \"$@\" 7<\"$0\"", lib.toString()));
     command.addAll(JAVA);
     command.add("--sun-misc-unsafe-memory-access=allow");
-    command.add("--enable-native-access=org.apache.ratis,io.grpc.netty.shaded,io.raftkv.bootstrap");
+    command.add(
+        "--enable-native-access=aircompressor.v3,org.apache.ratis,io.grpc.netty.shaded,io.raftkv.bootstrap");
     command.addAll(List.of(jvm));
     if (Files.exists(lib.resolve("raftkv.aot"))) {
       command.add("-XX:AOTCache=" + lib.resolve("raftkv.aot"));
@@ -67,7 +68,8 @@ public final class Distribution {
   /** Returns the flags for {@code KVTOOL_OPTS} that let the tools use the server's AOT cache. */
   public static String toolFlags() {
     List<String> flags = new ArrayList<>(JAVA.subList(1, JAVA.size()));
-    flags.add("--enable-native-access=org.apache.ratis,io.grpc.netty.shaded,io.raftkv.bootstrap");
+    flags.add(
+        "--enable-native-access=aircompressor.v3,org.apache.ratis,io.grpc.netty.shaded,io.raftkv.bootstrap");
     if (Files.exists(LIB.resolve("raftkv.aot"))) {
       flags.add("-XX:AOTCache=" + LIB.resolve("raftkv.aot"));
     }

@@ -169,7 +169,7 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
   @Override
   public Reply read(long storeId, ChangePosition after) {
     GroupChanges changes =
-        after.revision() < lostBelow ? null : machine.changesAfter(0, after.first(), 1 << 20);
+        after.revision() < lostBelow ? null : machine.changeLog().after(0, after.first(), 1 << 20);
     if (changes == null) {
       return new Reply.Gap("the history is gone");
     }

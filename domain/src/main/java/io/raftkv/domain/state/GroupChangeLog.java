@@ -1,0 +1,219 @@
+package io.raftkv.domain.state;
+
+import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.ChangeEvent;
+import io.raftkv.domain.changelog.ChangeRecord;
+import io.raftkv.domain.changelog.GroupChanges;
+import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.history.DamagedHistoryException;
+import io.raftkv.domain.history.HistoryCursor;
+import io.raftkv.domain.history.HistoryReader;
+import io.raftkv.domain.history.HistoryRecord;
+import io.raftkv.domain.history.Mark;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.ownership.ShardOwnership;
+import io.raftkv.domain.ownership.TransferJournal;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's part of the change log up to one log entry, as its history has it. For one thread,
+ * which may wait for the disk while further entries are applied.
+ */
+public final class GroupChangeLog {
+  /** The largest record. A message between nodes has 64 MiB at most. */
+  private static final long RECORD_BYTES_MAX = 48L << 20;
+
+  private final HistoryReader reader;
+  private final RecentHashes hashes;
+  private final Mark end;
+  private final ChangeCursor now;
+  private final ChangeBatch.End atEnd;
+  private final List<TransferJournal.Entry> transfers;
+  private final boolean awaitsKeys;
+
+  GroupChangeLog(KeyApplier keys, AppliedState view, ChangeBatch.End atEnd) {
+    ShardOwnership ownership = keys.ownership();
+    this.reader = keys.past().reader();
+    this.hashes = keys.journal().hashes();
+    this.end = keys.history().end();
+    this.now = ChangeCursor.afterEntry(view.revision(), view.appliedIndex());
+    this.atEnd = atEnd;
+    this.transfers = ownership.journal().after(0, KeyRange.ALL);
+    // A shard that has given its keys back has none either, and only its transfers show that.
+    this.awaitsKeys =
+        (ownership.isUndivided() || ownership.ownedRanges().isEmpty())
+            && keys.journal().beganEmpty()
+            && transfers.isEmpty();
+  }
+
+  /** Returns the place with this group's time and hash there, as far as they are known. */
+  ChangeCursor own(ChangeCursor place) {
+    return new ChangeCursor(
+        place.revision(),
+        millisOf(place.revision()),
+        place.index(),
+        place.ordinal(),
+        hashes.after(place.lastEntry()));
+  }
+
+  /** Returns the time of a revision; 0 if the history lacks it, or if replicas may differ. */
+  private long millisOf(long revision) {
+    try {
+      HistoryRecord record = reader.first(mark -> mark.revision() >= revision);
+      return record != null
+              && record.hasKeys()
+              && record.to().revision() == revision
+              && record.changes().index() != Changes.NO_ENTRY
+          ? record.changes().atMillis()
+          : 0;
+    } catch (DamagedHistoryException e) {
+      return 0;
+    }
+  }
+
+  /**
+   * Returns the records after a place; null if some are no longer kept, or the group never was at
+   * that place. If the hash proves the latter, the result's {@code to} contradicts the place.
+   *
+   * @param group the id that the records get
+   * @param bytesMax the size after which the result is full; the last record may make it larger
+   */
+  public @Nullable GroupChanges after(long group, ChangeCursor place, long bytesMax) {
+    ChangeCursor from = place.equals(ChangeCursor.NEW_GROUP) ? beginningOfGroup() : place;
+    if (from == null) {
+      return awaitsKeys ? new GroupChanges(List.of(), place, atEnd, List.of()) : null;
+    }
+    ChangeCursor own = own(from);
+    if (from.withHash(own.hash()).contradicts(from)) {
+      return new GroupChanges(List.of(), own, ChangeBatch.End.PARTIAL, List.of());
+    }
+    return !now.covers(from) || own.contradicts(from) ? null : read(group, from.max(own), bytesMax);
+  }
+
+  /**
+   * Returns the place before the group has acquired its first keys; null if the history lacks that.
+   */
+  private @Nullable ChangeCursor beginningOfGroup() {
+    for (TransferJournal.Entry entry : transfers) {
+      if (entry.incoming() && !entry.transfer().back()) {
+        HistoryRecord record = reader.first(mark -> mark.revision() >= entry.revision());
+        return record == null || record.from().revision() >= entry.revision()
+            ? null
+            : record.from().cursor();
+      }
+    }
+    return null;
+  }
+
+  private @Nullable GroupChanges read(long group, ChangeCursor from, long bytesMax) {
+    List<ChangeRecord> records = new ArrayList<>();
+    HistoryCursor cursor = reader.cursor(mark -> !from.covers(mark.cursor()));
+    ChangeCursor at = from;
+    long size = 0;
+    while (!at.covers(end.cursor())) {
+      HistoryRecord next = cursor.next();
+      if (next == null || !at.covers(next.from().cursor())) {
+        return null;
+      }
+      if (at.covers(next.to().cursor())) {
+        continue;
+      }
+      if (size >= bytesMax) {
+        return partial(group, records, at, next.from());
+      }
+      ChangeRecord record =
+          next.from().revision() == at.revision() ? record(group, next, cursor, at) : null;
+      if (record == null) {
+        return null;
+      }
+      record = record.withHash(hashes.after(record.end().lastEntry()));
+      records.add(record);
+      size += record.approximateBytes();
+      at = at.max(record.end());
+    }
+    return new GroupChanges(records, at.max(own(now)), atEnd, List.of());
+  }
+
+  private @Nullable GroupChanges partial(
+      long group, List<ChangeRecord> records, ChangeCursor to, Mark place) {
+    List<ChangeRecord> laterParts = new ArrayList<>();
+    for (Mark resolved : reader.resolving(place.position(), to.revision())) {
+      if (resolved.position() <= end.position()) {
+        HistoryCursor cursor =
+            reader.cursor(mark -> mark.position() + mark.left() >= resolved.position());
+        HistoryRecord first = cursor.next();
+        ChangeRecord part = first == null ? null : record(group, first, cursor, to);
+        if (part == null) {
+          return null;
+        }
+        laterParts.add(part);
+      }
+    }
+    // The search does not notice records that were dropped meanwhile.
+    return reader.before(mark -> mark.position() > place.position()).position() > place.position()
+        ? null
+        : new GroupChanges(records, to, ChangeBatch.End.PARTIAL, laterParts);
+  }
+
+  /**
+   * Joins the pieces of a record for a reader at this place; null if some are gone, or they are too
+   * large.
+   */
+  private static @Nullable ChangeRecord record(
+      long group, HistoryRecord first, HistoryCursor rest, ChangeCursor at) {
+    List<KeyWrite> keys = new ArrayList<>();
+    HistoryRecord last = first;
+    first.changes().changes().forEach(change -> keys.add(write(change)));
+    while (last.to().left() > 0) {
+      HistoryRecord next = rest.next();
+      if (next == null || !next.from().equals(last.to())) {
+        return null;
+      }
+      next.changes().changes().forEach(change -> keys.add(write(change)));
+      last = next;
+    }
+    Changes changes = first.changes();
+    boolean hasEvents = ChangeCursor.BY_ENTRY.compare(last.to().cursor(), at) > 0;
+    if (first.from().left() > 0
+        || (!hasEvents && (keys.isEmpty() || changes.revision() != at.revision() + 1))) {
+      return null;
+    }
+    // The leases and the auth state of a shard are copies, and its revisions are its own.
+    List<ChangeEvent> shown =
+        hasEvents
+            ? last.events().stream()
+                .filter(event -> group == 0 || event instanceof ChangeEvent.Ordering)
+                .toList()
+            : List.of();
+    ChangeCursor to =
+        new ChangeCursor(
+            changes.revision(),
+            keys.isEmpty() ? 0 : changes.atMillis(),
+            changes.index(),
+            hasEvents ? last.to().ordinal() : 0);
+    ChangeRecord record =
+        new ChangeRecord(
+            group, to, changes.atMillis(), keys.isEmpty() ? null : changes.author(), keys, shown);
+    return record.approximateBytes() > RECORD_BYTES_MAX ? null : record;
+  }
+
+  private static KeyWrite write(KeyChange change) {
+    KeyWrite.Kind kind =
+        switch (change.kind()) {
+          case PUT -> change.conditional() ? KeyWrite.Kind.CONDITIONAL_PUT : KeyWrite.Kind.PUT;
+          case TTL -> KeyWrite.Kind.TTL;
+          case DELETE -> KeyWrite.Kind.DELETE;
+          case EXPIRE -> KeyWrite.Kind.EXPIRE;
+        };
+    VersionedValue now = change.now();
+    return new KeyWrite(
+        kind, change.key(), now.isTombstone() ? null : now.contentWith(now.value()));
+  }
+}
