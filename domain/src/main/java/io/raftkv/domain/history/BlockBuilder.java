@@ -3,6 +3,7 @@ package io.raftkv.domain.history;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +76,7 @@ final class BlockBuilder {
       now = loaded(now);
       before = loaded(before);
       if (before instanceof VersionedValue.Stored) {
+        bytesLeft -= MemoryEstimate.inHistory(before.value(), 0);
         attachments.add(
             new HistoryPart.Attachment((int) (position - from.position()), before.value()));
       }

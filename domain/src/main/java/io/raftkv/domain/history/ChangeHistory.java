@@ -28,7 +28,9 @@ public final class ChangeHistory {
   /** The part of the limit for packed records in the heap, and for those that wait for a block. */
   private static final int CACHE_SHARE = 4;
 
-  /** The part of the limit by which dropped records may exceed it for a moment. */
+  /**
+   * The part of the limit by which events may exceed it, and so may dropped records for a moment.
+   */
   private static final int GRACE_SHARE = 8;
 
   private final Supplier<Retention> limits;
@@ -195,7 +197,8 @@ public final class ChangeHistory {
         oldest = recent.oldestPending()) {
       boolean byCount = oldest.from().revisions() < surplus;
       boolean isNewest = oldest.to().revision() == end.revision(); // stays, whatever its size
-      if (!byCount && (isNewest ? recent.backlogBytes() : recent.pendingBytes()) <= bytesMax) {
+      long bytes = (isNewest ? recent.backlogBytes() : recent.pendingBytes()) - uncountedBytes();
+      if (!byCount && bytes <= bytesMax) {
         break;
       }
       countEviction(oldest.from(), oldest.to(), oldest.to().revision(), byCount);
@@ -256,7 +259,15 @@ public final class ChangeHistory {
 
   /** Returns what the blocks and the pending records count as in the {@link Retention}. */
   public synchronized long bytes() {
-    return packed.bytes() + recent.pendingBytes();
+    return packed.bytes() + recent.pendingBytes() - uncountedBytes();
+  }
+
+  /**
+   * Events have some room of their own. Otherwise the compaction after an eviction would cause the
+   * next.
+   */
+  private long uncountedBytes() {
+    return Math.min(recent.eventBytes(), limitBytes() / GRACE_SHARE);
   }
 
   /** Returns the part of {@link #bytes} that the blocks and their index have. */

@@ -18,10 +18,15 @@ final class RecentRecords {
   private int cached;
   private long cachedBytes;
   private long pendingBytes;
+  private long eventBytes; // the part of those that events take
   private Mark boundary;
 
   /** A record with its memory. It is not whole if it lacks the versions that it has replaced. */
-  private record Slot(HistoryRecord record, long bytes, boolean isWhole) {}
+  private record Slot(HistoryRecord record, long bytes, boolean isWhole) {
+    long eventBytes() {
+      return record.changes().changes().isEmpty() ? bytes : record.eventBytes();
+    }
+  }
 
   RecentRecords(Mark beginning) {
     boundary = beginning;
@@ -40,6 +45,10 @@ final class RecentRecords {
     return pendingBytes;
   }
 
+  long eventBytes() {
+    return eventBytes;
+  }
+
   /** Returns the memory of the pending records after the oldest, which may be of any size. */
   long backlogBytes() {
     return cached == slots.size() ? 0 : pendingBytes - slots.get(cached).bytes;
@@ -49,6 +58,7 @@ final class RecentRecords {
     long bytes = record.changes().approximateBytes() + record.eventBytes();
     slots.add(new Slot(record, bytes, true));
     pendingBytes += bytes;
+    eventBytes += slots.getLast().eventBytes();
   }
 
   @Nullable HistoryRecord oldestPending() {
@@ -102,9 +112,10 @@ final class RecentRecords {
   void advance(Mark to) {
     boundary = to;
     while (cached < slots.size() && slots.get(cached).record.to().position() <= to.position()) {
-      long bytes = slots.get(cached++).bytes;
-      pendingBytes -= bytes;
-      cachedBytes += bytes;
+      Slot passed = slots.get(cached++);
+      pendingBytes -= passed.bytes;
+      eventBytes -= passed.eventBytes();
+      cachedBytes += passed.bytes;
     }
   }
 

@@ -168,7 +168,7 @@ final class SnapshotTransferTest {
       new TreeMap<>(follower.disk.contents("snapshots")).values().forEach(all::update);
     }
     assertEquals(
-        "552d97d14c318797cf28476c32a8b091f4ba92c6c931e0f7de96818b47fba451",
+        "212220145f5430f9de3adf1d9563ab7983a1d663b2be52d5d91a6036772b7dee",
         HexFormat.of().formatHex(all.digest()));
   }
 
@@ -178,11 +178,10 @@ final class SnapshotTransferTest {
     Member follower = new Member();
     follower.adopt(sent);
     follower.install();
+    assertEquals(0, follower.environment.reads());
     follower.snapshot();
-
     assertTrue(
         follower.disk.writtenBytes() < 1.1 * sent.length, follower.disk.writtenBytes() + " bytes");
-    assertEquals(0, follower.environment.reads());
   }
 
   @Test

@@ -185,6 +185,7 @@ final class ValueScrubberTest {
     group.put("k0", 1);
     group.put("small", 1);
     group.apply(new Command.Compact(group.machine.view().revision()));
+    group.apply(Command.Expire.droppingHistory(Long.MAX_VALUE));
     group.put("small", 1);
     assertEquals(KEYS - 1, tick(Duration.ZERO, ALL));
     assertEquals(0, scrubber.damagedValues());

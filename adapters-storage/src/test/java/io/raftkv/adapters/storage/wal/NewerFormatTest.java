@@ -49,7 +49,7 @@ final class NewerFormatTest {
   void newerSnapshotIsRefused() throws IOException {
     folder.segment(1, CraftedFolder.entries(1, 4).bytes()).snapshot(2).snapshot(3);
     String name = CraftedFolder.snapshotName(3);
-    folder.file("snapshots", name, with(folder.bytes("snapshots", name), 7, (char) 14, 72));
-    folder.assertNewer("snapshots/" + name, 14, 13);
+    folder.file("snapshots", name, with(folder.bytes("snapshots", name), 7, (char) 15, 72));
+    folder.assertNewer("snapshots/" + name, 15, 14);
   }
 }

@@ -30,13 +30,13 @@ import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
-import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
@@ -146,9 +146,22 @@ final class ValueFilesTest {
 
   private void assertHasAll() {
     assertEquals(model.view().hash(), machine.view().hash());
-    for (long at = machine.keySpace().floor(); at <= machine.view().revision(); at++) {
-      assertEquals(Batches.contents(model, at), Batches.contents(machine, at));
+    for (long at = Math.max(machine.history().readFloor(), machine.compacted());
+        at <= machine.view().revision();
+        at++) {
+      assertEquals(Batches.contents(model, at), past(machine, at));
     }
+  }
+
+  private static Map<Key, Value> past(StateMachine of, long revision) {
+    Map<Key, Value> keys = new TreeMap<>();
+    of.past()
+        .scan(
+            KeyRange.ALL,
+            revision,
+            false,
+            entry -> keys.put(entry.key(), entry.versioned().value().inMemory()) == null);
+    return keys;
   }
 
   private Map<String, byte[]> valueFiles() {
@@ -208,7 +221,8 @@ final class ValueFilesTest {
   private void deleteAndCompact(String key) {
     write(new Command.Delete(Key.of(key), Precondition.NONE));
     write(new Command.Compact(machine.view().revision()));
-    assertTrue(machine.dropCompacted());
+    write(Command.Expire.droppingHistory(Long.MAX_VALUE));
+    assertTrue(ReplicatedState.of(machine).dropCompacted());
   }
 
   @ParameterizedTest
@@ -344,18 +358,18 @@ final class ValueFilesTest {
       var _ = snapshot();
       start();
       assertEquals(0, environment.reads());
-      assertEquals(Math.max(0, model.view().revision() - history), machine.keySpace().floor());
+      assertEquals(Math.max(0, model.view().revision() - history), machine.history().floor());
       assertHasAll();
     }
   }
 
   @Test
-  void anotherNodeGetsTheHistoryUpToADamagedValue() throws Exception {
+  void anotherNodeGetsTheHistoryWithoutADamagedValue() throws Exception {
     for (int i = 0; i < 5; i++) {
       write(put("k", VALUE_BYTES));
     }
     var _ = snapshot();
-    assertEquals(0, fetched().keySpace().floor());
+    assertEquals(0, fetched().history().floor());
 
     change(
         FIRST_FILE,
@@ -364,8 +378,9 @@ final class ValueFilesTest {
           return bytes;
         });
     StateMachine follower = fetched();
-    assertEquals(3, follower.keySpace().floor());
-    assertEquals(Batches.contents(model, 3), Batches.contents(follower, 3));
+    assertEquals(Batches.contents(model, 1), past(follower, 1));
+    assertThrows(UnreadableValueException.class, () -> past(follower, 2));
+    assertEquals(Batches.contents(model, 3), past(follower, 3));
 
     SnapshotFolder folder = new SnapshotFolder(disk.folder("snapshots"));
     List<String> damaged = new ArrayList<>();
@@ -405,7 +420,7 @@ final class ValueFilesTest {
     var _ = snapshot();
     start();
     assertEquals(0, values.addedBytes());
-    assertEquals(model.view().revision() - HISTORY, machine.keySpace().floor());
+    assertEquals(model.view().revision() - HISTORY, machine.history().floor());
     assertHasAll();
   }
 
@@ -582,21 +597,18 @@ final class ValueFilesTest {
     assertHasAll();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aCompactionDropsADamagedValue(boolean hasReader) throws IOException {
+  @Test
+  void aCompactionDropsADamagedValue() throws IOException {
     write(put("k", VALUE_BYTES));
     write(put("k", 10));
     var _ = snapshot();
     try (DiskFile file = disk.folder("snapshots").open(FIRST_FILE)) {
       file.write(ByteBuffer.allocate(100), 100);
     }
-    if (hasReader) {
-      var _ = machine.changeLog().after(0, ChangeCursor.afterEntry(0, 0), 1);
-    }
 
     write(new Command.Compact(3));
-    assertEquals(hasReader ? 1 : 0, environment.reads());
+    write(Command.Expire.droppingHistory(3));
+    assertEquals(0, environment.reads());
     start();
     assertHasAll();
   }
