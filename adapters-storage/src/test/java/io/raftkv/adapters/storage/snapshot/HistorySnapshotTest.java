@@ -77,7 +77,7 @@ final class HistorySnapshotTest {
         ? new Command.Delete(key, precondition)
         : new Command.Put(
             key,
-            Value.of("v".repeat(random.nextInt(4)) + random.nextInt(100)),
+            Value.of("v".repeat(1_000 * random.nextInt(4)) + random.nextInt(100)),
             random.nextInt(2) * 99_999L,
             precondition,
             random.nextInt(4) == 0 ? LEASE : Command.NO_LEASE);
@@ -186,7 +186,7 @@ final class HistorySnapshotTest {
       Retention retention =
           seed % 3 == 0
               ? new Retention(20, 1 << 20)
-              : seed % 3 == 1 ? new Retention(1_000, 4_000) : AMPLE;
+              : seed % 3 == 1 ? new Retention(1_000, 100_000) : AMPLE;
       StateMachine running = machine(retention);
       StateMachine restarted = machine(retention);
       for (int round = 0; round < 4; round++) {

@@ -151,7 +151,7 @@ public final class Settings {
           "storage.history_bytes",
           SettingType.number("bytes", 0, Long.MAX_VALUE),
           "67108864",
-          "the most memory for superseded values, in bytes; never more than an eighth of the heap;"
+          "the most memory for the history, in bytes; never more than an eighth of the heap;"
               + " if storage.disk_quota_bytes is a number above 0, the default is 256 MiB");
 
   public static final Setting<Long> QUOTA_BYTES =
@@ -177,7 +177,7 @@ public final class Settings {
           "storage.erase_interval",
           SettingType.DURATION,
           "168h",
-          "how often a node with values on disk erases all compacted values there; 0 means never");
+          "how often a node with values on disk erases the old values there; 0 means never");
 
   public static final Setting<Long> SCRUB_BYTES_PER_SECOND =
       plain(
