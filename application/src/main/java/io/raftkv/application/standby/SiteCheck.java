@@ -122,7 +122,7 @@ public final class SiteCheck {
       }
       case SiteVerdict.StepDown(String why) -> {
         hasSeenConflict = true;
-        holdBack(why);
+        holdBack(why + SiteVerdict.CHOOSE);
         if (!mayNeedFirstAdmin(own, other) && !hasRole()) {
           site.stepDown(other.storeId(), why, log);
         }
@@ -192,7 +192,8 @@ public final class SiteCheck {
       if (failure == null || !isUnused) {
         serve(false);
       } else if (groups.nanoTime() - startNanos >= START_TIMEOUT.toNanos()) {
-        holdBack(failure);
+        holdBack(
+            failure + "; repair that, or run kvcli standby promote --force if that site is lost");
       }
     }
     pause(hold == null && (failure != null || source.isArchive()) ? RETRY_WHILE_SERVING : RETRY);
@@ -204,9 +205,7 @@ public final class SiteCheck {
   }
 
   private void holdBack(String why) {
-    WriteHold next =
-        new WriteHold(
-            false, why + "; run kvcli standby follow here, or kvcli standby promote --force");
+    WriteHold next = new WriteHold(false, why);
     if (hold == null || STARTING.equals(hold)) {
       log.warn(SiteCheck.class, "This node takes no writes: " + next.why());
     }

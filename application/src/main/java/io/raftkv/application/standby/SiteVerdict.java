@@ -8,6 +8,9 @@ sealed interface SiteVerdict {
   /** A live site renews its continuous backup every 10 s. The rest allows for the clocks. */
   long ARCHIVE_AGE_MAX_MILLIS = 30_000;
 
+  /** The advice for two sites that both could be the primary. */
+  String CHOOSE = "; run kvcli standby follow here, or kvcli standby promote --force";
+
   /**
    * The node takes writes.
    *
@@ -15,7 +18,7 @@ sealed interface SiteVerdict {
    */
   record Serve(boolean isFinal) implements SiteVerdict {}
 
-  /** A node that takes no writes yet goes on waiting. */
+  /** A node that takes no writes yet goes on waiting. The text ends with advice. */
   record Wait(String why) implements SiteVerdict {}
 
   /** The cluster demotes itself. */
@@ -26,7 +29,8 @@ sealed interface SiteVerdict {
     if (other.storeId() == own.storeId()
         && own.storeId() != Command.NO_STORE_ID
         && other.writes() != SiteReport.Writes.REFUSED) {
-      return new Wait("standby.peer names this store itself, or a copy of its folders");
+      return new Wait(
+          "standby.peer names this store itself, or a copy of its folders; correct that setting, or start the copy with empty folders");
     }
     boolean namesThisStore = other.peer() == own.storeId();
     if (other.isEmpty()) {
@@ -34,7 +38,8 @@ sealed interface SiteVerdict {
     }
     return switch (other.writes()) {
       case TAKEN -> new StepDown("the other site is a primary");
-      case UNDECIDED -> new Wait("the other site has keys, and has also started as a primary");
+      case UNDECIDED ->
+          new Wait("the other site has keys, and has also started as a primary" + CHOOSE);
       case REFUSED ->
           own.isEmpty() || (namesThisStore && other.followedRevision() > own.revision())
               ? new StepDown("the other site has writes that this cluster lacks")
@@ -64,7 +69,7 @@ sealed interface SiteVerdict {
       return new StepDown("standby.from shows that the other site is a primary");
     }
     return isRestored && nowMillis - other.archivedMillis() < ARCHIVE_AGE_MAX_MILLIS
-        ? new Wait("standby.from shows that the other site was a primary a moment ago")
+        ? new Wait("standby.from shows that the other site was a primary a moment ago" + CHOOSE)
         : new Serve(isPrimary && !isRestored);
   }
 }

@@ -220,7 +220,7 @@ public final class StandbyFollower {
       ChangePosition own = state.position();
       if (base.storeId() != state.peer()) {
         throw new IOException(
-            "the other site is another store now; promote this one, or replace its keys by kvcli standby follow");
+            "the other site is another store now; replace this cluster's keys by kvcli standby follow --discard, or keep a complete copy by kvcli standby promote --force");
       }
       // A primary that has lost data must not take them from its standby, too.
       if (own != null

@@ -14,6 +14,7 @@ import io.raftkv.system.harness.InProcessServer;
 import io.raftkv.system.harness.KvCliProcess;
 import io.raftkv.system.harness.NodeClient;
 import io.raftkv.system.harness.NodeResponse;
+import io.raftkv.system.harness.RaftFiles;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
 import java.net.URI;
@@ -27,6 +28,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes two sites with access control through a planned and a forced promotion. */
 final class StandbyIT {
@@ -145,6 +148,91 @@ final class StandbyIT {
             .filter(line -> line.contains("/standby/changes"))
             .count();
     assertTrue(polls == 1 || polls == 2, "one in each hour, not " + polls);
+  }
+
+  /** Leaves both sites with keys of their own, each unknown to the other. The west is ahead. */
+  private void writeApart() throws IOException {
+    for (int port : List.of(eastPort, westPort, westPort)) {
+      InProcessNode node = start(port, LoopbackPort.next());
+      expect(201, client(port).put("k", "of " + port));
+      stop(node);
+    }
+  }
+
+  private static void assertAdvises(String advice, NodeResponse response) {
+    assertTrue(response.status() >= 400 && response.body().contains(advice), response::toString);
+  }
+
+  @Test
+  void errorsLeadFromTwoPrimariesToAPrimaryAndItsStandby() throws IOException {
+    writeApart();
+    var _ = start(eastPort, westPort);
+    var _ = start(westPort, eastPort);
+    await(west, "/admin/standby", "demoted");
+    assertAdvises("use --force", west.post("/admin/standby/promote", ""));
+    assertAdvises("ahead of the other site", west.post("/admin/standby/follow", ""));
+    expect(200, west.post("/admin/standby/promote?force=true", ""));
+    await(east, "/admin/standby", "demoted");
+    assertAdvises("with --discard", east.post("/admin/standby/follow", ""));
+    expect(200, east.post("/admin/standby/follow?discard=true", ""));
+    await(east, "/keys/k", "of " + westPort);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"promote?force=true, lost", "follow?discard=true, kept"})
+  void aStandbyOfARolledBackPrimaryKeepsOrDiscardsItsWrites(String cure, String value)
+      throws IOException {
+    Path data = folder.resolve("data" + eastPort);
+    InProcessNode eastNode = start(eastPort, westPort);
+    expect(201, east.put("k", "first"));
+    stop(eastNode);
+    RaftFiles.copy(data, folder.resolve("copy"));
+    eastNode = start(eastPort, westPort);
+    expect(201, east.put("k", "lost"));
+    InProcessNode westNode = start(westPort, eastPort);
+    expect(200, west.post("/admin/standby/follow", ""));
+    await(west, "/keys/k", "lost");
+    stop(westNode);
+    stop(eastNode);
+    RaftFiles.remove(data);
+    Files.move(folder.resolve("copy"), data);
+    var _ = start(eastPort, westPort);
+    expect(201, east.put("k", "kept"));
+    var _ = start(westPort, eastPort);
+    await(west, "/admin/standby", "the primary has lost writes");
+    expect(200, west.post("/admin/standby/" + cure, ""));
+    await(west, "/keys/k", value);
+    assertFalse(west.get("/admin/standby").body().contains("has lost writes"));
+  }
+
+  @Test
+  void aSiteThatNamesItselfNeedsAnotherPeer() throws IOException {
+    InProcessNode node = start(eastPort, eastPort);
+    await(east, "/admin/standby", "correct that setting");
+    stop(node);
+    var _ = start(eastPort, westPort);
+    expect(201, east.put("k", "v"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"promote?force=true, old", "follow?discard=true, new"})
+  void aStandbyOfAReplacedStoreKeepsOrDiscardsItsKeys(String cure, String value)
+      throws IOException {
+    InProcessNode eastNode = start(eastPort, westPort);
+    expect(201, east.put("k", "old"));
+    var _ = start(westPort, eastPort);
+    expect(200, west.post("/admin/standby/follow", ""));
+    await(west, "/keys/k", "old");
+    stop(eastNode);
+    Files.move(folder.resolve("data" + eastPort), folder.resolve("away"));
+    var _ = start(eastPort, LoopbackPort.next());
+    expect(201, east.put("k", "new"));
+    await(west, "/admin/standby", "the store there is");
+    expect(503, west.post("/admin/standby/promote", ""));
+    expect(409, west.post("/admin/standby/follow", ""));
+    expect(200, west.post("/admin/standby/" + cure, ""));
+    await(west, "/keys/k", value);
+    assertEquals(value.equals("old") ? 201 : 503, west.put("other", "v").status());
   }
 
   private NodeResponse rangeByJson(InProcessNode node) throws IOException {
