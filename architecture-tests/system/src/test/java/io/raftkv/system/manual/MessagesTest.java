@@ -32,22 +32,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import picocli.CommandLine;
 
-/** Checks that what the messages of the server, its console and its alerts name exists. */
+/**
+ * Checks that what the messages of the server, its tools, clients, console and alerts name exists.
+ */
 final class MessagesTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final Pattern SOURCE =
       Pattern.compile(
-          "(?!.*/(testkit|benchmarks|client)/)"
+          "(?!.*/(testkit|benchmarks)/)"
               + "(adapters|application|bootstrap).*/src/main/.*\\.(java|js)"
               + "|deploy/monitoring/rules/.*");
   private static final List<String> MESSAGES = new ArrayList<>();
+  private static final List<String> OF_KVCLI = new ArrayList<>();
+  private static final CommandLine KVCLI =
+      new KvCli(
+              new CliContext(
+                  InputStream.nullInputStream(), System.out, System.err, _ -> null, Map.of()))
+          .commands();
 
   @BeforeAll
   static void readMessages() {
-    read(ROOT);
+    read(ROOT, MESSAGES);
+    read(ROOT.resolve("bootstrap/kvcli"), OF_KVCLI);
   }
 
-  private static void read(Path path) {
+  private static void read(Path path, List<String> messages) {
     try {
       if (SOURCE.matcher(ROOT.relativize(path).toString()).matches()) {
         String code = Files.readString(path).replaceAll("(?m)^ *(/\\*|\\*|//).*|\"\\s+\\+ \"", "");
@@ -57,10 +66,10 @@ final class MessagesTest {
             .map(MatchResult::group)
             .map(text -> text.replaceAll("\\$\\{.*?}", ""))
             .filter(text -> text.contains(" "))
-            .forEach(MESSAGES::add);
+            .forEach(messages::add);
       } else if (Files.isDirectory(path) && !path.endsWith("target") && !path.endsWith(".git")) {
         try (Stream<Path> children = Files.list(path)) {
-          children.forEach(MessagesTest::read);
+          children.forEach(child -> read(child, messages));
         }
       }
     } catch (IOException e) {
@@ -69,9 +78,14 @@ final class MessagesTest {
   }
 
   private static void assertAllExist(String regex, Predicate<String> exists) {
+    assertAllExist(MESSAGES, regex, exists);
+  }
+
+  private static void assertAllExist(
+      List<String> messages, String regex, Predicate<String> exists) {
     Pattern pattern = Pattern.compile(regex);
     List<String> named =
-        MESSAGES.stream()
+        messages.stream()
             .flatMap(text -> pattern.matcher(text).results())
             .map(MatchResult::group)
             .distinct()
@@ -112,15 +126,11 @@ final class MessagesTest {
 
   @Test
   void commandsOfKvcliExistWithTheirOptions() {
-    CommandLine all =
-        new KvCli(
-                new CliContext(
-                    InputStream.nullInputStream(), System.out, System.err, _ -> null, Map.of()))
-            .commands();
+
     assertAllExist(
-        "(?<=kvcli )(?!and )[a-z]+( (?!for )[a-z][a-z-]+)?( [A-Z]+| --[a-z-]+)*",
+        "(?<=kvcli )(?!(and|dies|end|is|more|reads|without)\\b)[a-z]+( (?!for )[a-z][a-z-]+)?( [A-Z]+| --[a-z-]+)*",
         line -> {
-          CommandLine command = all;
+          CommandLine command = KVCLI;
           for (String word : line.split(" ", -1)) {
             if (word.startsWith("--")) {
               if (command.getCommandSpec().findOption(word) == null) {
@@ -135,6 +145,21 @@ final class MessagesTest {
           }
           return true;
         });
+  }
+
+  @Test
+  void optionsInTheMessagesOfKvcliExist() {
+    Set<String> ofOtherPrograms =
+        Set.of("--data-dir", "--auto-compaction-retention", "--max-request-bytes");
+    assertAllExist(
+        OF_KVCLI,
+        "--[a-z-]++(?!…|\\.[a-z])",
+        option -> ofOtherPrograms.contains(option) || hasOption(KVCLI, option));
+  }
+
+  private static boolean hasOption(CommandLine command, String option) {
+    return command.getCommandSpec().findOption(option) != null
+        || command.getSubcommands().values().stream().anyMatch(sub -> hasOption(sub, option));
   }
 
   @Test

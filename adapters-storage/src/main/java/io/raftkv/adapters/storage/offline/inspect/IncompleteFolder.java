@@ -44,7 +44,7 @@ public final class IncompleteFolder {
       return dataFolder
           + " has files of a server, but neither its log nor "
           + DataFolderNames.MEMBER
-          + "; nothing was changed: copy the whole folder, or give up the writes after the newest snapshot with raftkv restore --from SNAPSHOT";
+          + "; nothing was changed: copy the whole folder, or give up the writes after the newest snapshot with raftkv restore --from SNAPSHOT --data-dir NEW";
     }
     return snapshots == 0
             && (names.stream().anyMatch(SnapshotFolder::isUnfinished)
