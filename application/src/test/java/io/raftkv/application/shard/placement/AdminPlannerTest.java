@@ -16,6 +16,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,8 @@ final class AdminPlannerTest {
     assertRefused("no_such_shard", planner -> planner.merge(1, 9));
     cluster.execute(planner -> planner.merge(3, 2));
     assertEquals(List.of(range(10, 20), range(20, 50)), ranges());
+    cluster.execute(planner -> planner.merge(2, 0));
+    cluster.execute(planner -> planner.split(range(40, 60), 0, false));
   }
 
   @Test
@@ -80,6 +83,40 @@ final class AdminPlannerTest {
   }
 
   @Test
+  void aNodeHasRoomOnceOtherShardsHaveLeft() {
+    cluster.execute(planner -> planner.split(range(60, 70), 0, false));
+    cluster.join(3, 0);
+    cluster.bytes[10] = 18_000 * MIB;
+    cluster.bytes[60] = 18_000 * MIB;
+    assertRefused("no_room", planner -> planner.move(new Shards.MoveReplica(1, "n1", "n4")));
+    cluster.execute(planner -> planner.move(new Shards.MoveReplica(2, "n4", "n7")));
+    cluster.execute(planner -> planner.move(new Shards.MoveReplica(1, "n1", "n4")));
+  }
+
+  @Test
+  void aRangeIsSplitOnceItIsWideEnoughAndAtRest() {
+    cluster.execute(
+        planner -> planner.keepTogether(new Shards.KeepTogether(range(10, 20), 0, false)));
+    assertRefused("empty_range", planner -> planner.split(range(10, 10), 0, false));
+    assertRefused("kept_together", planner -> planner.split(range(10, 15), 0, false));
+    assertRefused("no_such_shard", planner -> planner.merge(0, 1));
+    cluster.planner().merge(1, 0).commands().forEach(cluster::apply);
+    assertRefused("keys_moving", planner -> planner.split(range(10, 20), 0, false));
+    cluster.runMinutes(1);
+    cluster.execute(planner -> planner.split(range(10, 20), 0, false));
+  }
+
+  @Test
+  void fewerReplicasLetANodeBeDrained() {
+    cluster.setReachable("n4", false);
+    assertRefused("no_room", planner -> planner.drain("n1"));
+    cluster.restartWithReplicas(2);
+    cluster.runMinutes(2);
+    assertEquals(new Reply.Moves(List.of(), 0), cluster.planner().drain("n1").reply());
+    assertEquals(Set.of("n2", "n3"), cluster.nodesOf(1));
+  }
+
+  @Test
   void oneReplicaMovesAtATimeToANodeThatAnswers() {
     assertRefused("wrong_nodes", planner -> planner.move(new Shards.MoveReplica(1, "n1", "n2")));
     cluster.setReachable("n4", false);
@@ -93,6 +130,8 @@ final class AdminPlannerTest {
         .forEach(cluster::apply);
     assertRefused("replica_moving", planner -> planner.move(new Shards.MoveReplica(1, "n2", "n1")));
     assertEquals(new Reply.Moves(List.of(), 1), cluster.planner().drain("n1").reply());
+    cluster.runMinutes(1);
+    cluster.execute(planner -> planner.move(new Shards.MoveReplica(1, "n2", "n1")));
   }
 
   @Test
@@ -108,6 +147,8 @@ final class AdminPlannerTest {
     assertEquals(
         new Reply.Failed(new ChangeReply.Refused("wrong_nodes", reason)),
         three.planner().move(new Shards.MoveReplica(1, "n1", "n2")).reply());
+    three.join(1, 0);
+    three.execute(planner -> planner.drain("n1"));
   }
 
   @Test
@@ -152,6 +193,8 @@ final class AdminPlannerTest {
     cluster.setReachable("n2", false);
     assertEquals(cluster.map().all(), cluster.clusterView().needing("n1"));
     assertEquals(List.of(), cluster.clusterView().needing("n2"));
+    cluster.execute(planner -> planner.drain("n1"));
+    assertEquals(List.of(), cluster.clusterView().needing("n1"));
   }
 
   @Test
@@ -159,6 +202,8 @@ final class AdminPlannerTest {
     cluster.nodes.replaceAll(
         (id, _) -> new ClusterView.Node(id, id, "", true, true, MIB, 1, LeaderPreference.NEUTRAL));
     assertRefused("no_room", planner -> planner.split(range(60, 70), 0, false));
+    cluster.join(2, 0);
+    cluster.execute(planner -> planner.split(range(60, 70), 0, false));
   }
 
   @Test

@@ -59,11 +59,11 @@ public final class SimulatedCluster {
   BooleanSupplier transfersLeader = () -> true;
 
   int cancelled;
-  private final BalancerOptions options;
+  private BalancerOptions options;
   private final StateMachine state = new StateMachine(new Retention(10, MIB), ChangeListener.NONE);
   private final Map<Long, List<String>> members = new HashMap<>();
   private final Map<Long, String> leaders = new HashMap<>();
-  private final RebalancePolicy replicas;
+  private RebalancePolicy replicas;
   private final SplitMergePolicy ranges;
   private final LeaderPolicy leaderPolicy = new LeaderPolicy();
   private long index;
@@ -115,6 +115,11 @@ public final class SimulatedCluster {
     for (int i = 0; i < count; i++) {
       put("n" + (nodes.size() + 1), zones == 0 ? "" : "z" + i % zones, true);
     }
+  }
+
+  void restartWithReplicas(int count) {
+    options = options(count, 0, 0);
+    replicas = new RebalancePolicy(options, 0);
   }
 
   void setReachable(String id, boolean answers) {

@@ -160,6 +160,7 @@ final class ClusterCreationTest {
     assertTrue(
         Files.readString(MemberSnapshots.memberFile(nodes.data("n3"))).contains("removed=false"));
     write("n2", "c");
+    nodes.joinAgain("n3", "n1");
   }
 
   /** Kubernetes always starts a node with the same flags, and sometimes with an empty volume. */
@@ -254,6 +255,8 @@ final class ClusterCreationTest {
     assertTrue(reason.contains("does not name this node"), reason);
     reason = refusal("n3", new StartMode.ExistingDataOnly());
     assertTrue(reason.contains("raft.bootstrap"), reason);
+    nodes.start("n3", nodes.together());
+    write("n3", "a");
   }
 
   @Test

@@ -243,6 +243,8 @@ final class DamagedMemberTest {
     String absent = stopFollower();
     remove(name, VOTE);
     assertRefused(name, nodes.together(), "start " + absent + " first");
+    start(absent);
+    assertRepaired(name);
   }
 
   /** Leaves three stopped members, and a copy of the first one from before the others joined. */
@@ -326,6 +328,9 @@ final class DamagedMemberTest {
         "n1 stops", () -> nodes.get("n1").node().unavailableReason() == Refusal.REMOVED);
     nodes.stop("n1");
     put(1);
+    assertInstanceOf(
+        Cluster.ChangeReply.Done.class, nodes.get("n2").node().cluster().remove("n1").join());
+    nodes.joinAgain("n1", "n2");
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.system.harness.RaftFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -162,5 +163,27 @@ final class LearnerTest {
         "the log names them",
         () -> at("n1").lastReported().stream().map(Cluster.Member::address).toList().equals(moved));
     put();
+  }
+
+  @Test
+  void refusedChangesSucceedAfterTheStepsThatTheyName() throws IOException {
+    JoinRequest learner = new JoinRequest("n2", nodes.address("n2"), true);
+    assertAdvises("start it with raft.join_addr", at("n1").join(learner));
+    nodes.start("n2", new StartMode.CreateAlone());
+    assertAdvises("move its folders away", at("n1").join(learner));
+    nodes.joinAgain("n2", "n1");
+    assertAdvises("remove it first", at("n1").join(learner));
+    assertDone(at("n1").remove("n2"));
+    nodes.stop("n2");
+    RaftFiles.remove(nodes.data("n2"));
+    join("n2", true);
+    put();
+    assertAdvises("promote it first", at("n1").transfer("n2"));
+    assertDone(at("n1").promote("n2"));
+    TestNodes.await("n2 leads", () -> at("n1").transfer("n2").join() instanceof ChangeReply.Done);
+  }
+
+  private static void assertAdvises(String advice, CompletableFuture<ChangeReply> reply) {
+    assertTrue(reply.join().toString().contains(advice), reply.join().toString());
   }
 }

@@ -210,7 +210,11 @@ final class RatisWorkaroundsTest {
     applied(log, put("poison", 1));
     TestNodes.await(
         "n3 stops serving", () -> nodes.get("n3").node().unavailableReason() == Refusal.DIVERGED);
-    assertTrue(nodes.get("n3").node().participation().mismatches() > 0);
+    for (String name : nodes.names()) {
+      TestNodes.await(
+          name + " has the alarm",
+          () -> nodes.alarms(name).matches("state_differs: .*StateDiverged.*"));
+    }
     assertEquals(Refusal.DIVERGED, nodes.get("n3").node().barrier().reach().join().refusal());
     assertEquals(Refusal.DIVERGED, nodes.get("n3").node().barrier().unavailableReason());
     applied(log, put("after", 1));
@@ -218,9 +222,10 @@ final class RatisWorkaroundsTest {
 
     assertEquals(new ChangeReply.Done("n3"), nodes.get("n1").node().cluster().remove("n3").join());
     for (String name : List.of("n1", "n2")) {
-      TestNodes.await(
-          "the alarm is over", () -> nodes.get(name).node().participation().mismatches() == 0);
+      TestNodes.await("the alarm is over", () -> nodes.alarms(name).isEmpty());
     }
+    nodes.joinAgain("n3", "n1");
+    nodes.names().forEach(name -> assertEquals("", nodes.alarms(name)));
   }
 
   /**

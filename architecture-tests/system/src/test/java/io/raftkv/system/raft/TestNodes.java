@@ -1,5 +1,7 @@
 package io.raftkv.system.raft;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.raftkv.adapters.raft.RaftGroup;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.options.BatchLimits;
@@ -13,8 +15,11 @@ import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.wal.WalObserver;
+import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.health.AlarmRules;
+import io.raftkv.application.health.Alarms;
 import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
@@ -24,6 +29,7 @@ import io.raftkv.domain.state.StateMachine;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +43,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** The Raft nodes of an in-process test by name, each with its own folders, port and state. */
 final class TestNodes implements AutoCloseable {
@@ -58,6 +65,7 @@ final class TestNodes implements AutoCloseable {
   private final Map<String, Instant> clocks = new ConcurrentHashMap<>();
 
   private final Map<String, NodeCondition> conditions = new ConcurrentHashMap<>();
+  private final Map<String, Alarms> alarms = new HashMap<>();
   private Duration heartbeatTimeout = Duration.ofMillis(600);
 
   /** A running node and its state. */
@@ -199,6 +207,31 @@ final class TestNodes implements AutoCloseable {
       throw new IllegalArgumentException(name);
     }
     return found;
+  }
+
+  /** Evaluates the alarms about the node's data and clock, and returns their codes and messages. */
+  String alarms(String name) {
+    Alarms raised =
+        alarms.computeIfAbsent(name, _ -> new Alarms(() -> LONG_AGO, (_, _, _, _) -> {}));
+    var part = get(name).node().participation();
+    new AlarmRules(raised, heartbeatTimeout).comparison(part.mismatches(), part.clockAheadMillis());
+    return raised.all().stream()
+        .map(alarm -> alarm.code() + ": " + alarm.message())
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** Moves the node's folders away, and lets it join through a member. Waits for equal data. */
+  void joinAgain(String name, String member) throws IOException {
+    stop(name);
+    Files.move(data(name), folder.resolve(name + ".away"));
+    StateMachine state = start(name, new StartMode.Join()).state();
+    assertEquals(
+        new Cluster.ChangeReply.Done(name),
+        get(member).node().cluster().join(new Cluster.JoinRequest(name, address(name))).join());
+    await(name + " serves", () -> get(name).node().unavailableReason() == null);
+    await(
+        name + " has the data",
+        () -> state.view().hash().equals(get(member).state().view().hash()));
   }
 
   /** Waits for a leader, and returns its name. */

@@ -208,11 +208,13 @@ final class ConvertTest {
   }
 
   @Test
-  void writesThatOnlyTheLogHasAreNotLost() {
+  void writesThatOnlyTheLogHasAreNotLost() throws IOException {
     assertRefused("has 1 write that", run("killed-3.4", "new"));
     assertRefused("has 1 write that", run("killed-3.7", "new"));
     assertRefused("has 1 write that", run("snapshot.db", "killed-3.7"));
     assertFalse(Files.exists(folder.resolve("new")));
+    Files.move(folder.resolve("killed-3.7/member"), folder.resolve("away"));
+    assertEquals(4, convert("snapshot.db", "killed-3.7").view().keys());
   }
 
   @Test
@@ -230,6 +232,7 @@ final class ConvertTest {
       assertRefused("etcd is running", run("3.7", "new"));
       assertRefused("etcd is running", run("snapshot.db", "3.7"));
     }
+    assertEquals(0, run("3.7", "new").code());
   }
 
   private void flip(String name, int offset) throws IOException {
@@ -257,6 +260,9 @@ final class ConvertTest {
     assertEquals(
         Map.of("m1", "127.0.0.1:23201", "m2", "127.0.0.1:23202", "m3", "127.0.0.1:23203"),
         conversion("m2").initialMembers());
+    assertRefused("give --node-id and --initial-cluster", run("m2", "m2", "--node-id=n"));
+    assertEquals(0, run("m2", "m2", "--node-id=n", "--initial-cluster=n=localhost:1").code());
+    assertRefused("name them with --initial-cluster", run("m2", "m2", "--initial-cluster=n"));
     assertEquals(0, run("m2", "m2", "--initial-cluster=n=localhost:1").code());
     assertEquals(Map.of("n", "localhost:1"), conversion("m2").initialMembers());
     assertEquals(0, run("snapshot.db", "new").code());
@@ -288,6 +294,7 @@ final class ConvertTest {
     assertEquals(0, run("3.7", "3.7").code());
     assertEquals(4, start(folder.resolve("3.7")).view().keys());
     assertRefused("holds data of RaftKV", run("3.7", "3.7"));
+    assertEquals(0, run("3.7", "new").code());
     Files.write(
         folder.resolve("3.7/member/snap/db"),
         Files.readAllBytes(folder.resolve("killed-3.7/member/snap/db")));

@@ -178,6 +178,7 @@ final class InitTest {
 
     assertRefused("--add db5 n4=db6", "name is taken");
     assertRefused("--add n5=db4", "port is taken");
+    succeed("--add db5 n6=db6 n5=db4:18080,19090,17000");
     Files.writeString(folder.resolve("secrets/jwt-secret"), "");
     assertRefused("--add db5", "jwt-secret must hold");
     Files.move(folder.resolve("secrets"), temporary.resolve("safe"));
