@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class TimeText {
   /** The forms that {@link #parse} reads, for help texts and messages. */
   public static final String FORMS =
-      "a local time such as 14:05 or 2026-03-01T14:05, RFC 3339, or a duration ago such as 10m";
+      "a local time such as 14:05, 2026-03-01 or 2026-03-01T14:05, RFC 3339, or a duration ago such as 10m";
 
   private static final Pattern TIME =
       Pattern.compile(
@@ -40,7 +40,8 @@ public final class TimeText {
 
   /**
    * Returns the time, or empty if the text has none of the {@link #FORMS}. A time of day means
-   * today: to guess yesterday would turn a typing error into a day's undo.
+   * today: to guess yesterday would turn a typing error into a day's undo. A date means the
+   * midnight at its start.
    *
    * @throws LocalZone.ClockChangeException if the local time is skipped or occurs twice
    */
@@ -58,7 +59,7 @@ public final class TimeText {
   }
 
   private static @Nullable Instant clockTime(String text, Instant now, LocalZone local) {
-    Matcher parts = TIME.matcher(text);
+    Matcher parts = TIME.matcher(text.replaceFirst("^\\d{4}-\\d\\d-\\d\\d$", "$0T00:00"));
     if (!parts.matches()) {
       return null;
     }

@@ -38,6 +38,7 @@ final class TimeTextTest {
     "0:30 UTC, 03-01T00:30",
     "1d12h, 02-28T11:00",
     "5m ago, 03-01T22:55",
+    "2026-01-05, 01-04T22:00",
     "2026-01-05 14:05, 01-05T12:05"
   })
   void otherTimesNeedTheUsersClock(String text, String utc) {
@@ -50,6 +51,7 @@ final class TimeTextTest {
   @ValueSource(
       strings = {
         "2026-02-30 14:05",
+        "2026-02-30",
         "14:05 CST",
         "14:05 GMT+3",
         "14:05+19",

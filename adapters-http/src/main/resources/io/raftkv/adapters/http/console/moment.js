@@ -11,7 +11,7 @@ export function pastOf(text) {
     return { revision: text };
   }
   const ago = text !== '' && text.replace(TERM, '') === '';
-  const time = TIME.exec(text);
+  const time = TIME.exec(text.replace(/^\d{4}-\d\d-\d\d$/, '$& 0:00'));
   const millis = ago ? Date.now() - durationMillis(text) : time && millisOf(time);
   if (!(millis > 0)) {
     throw new Error('This is no duration, time or revision.');
