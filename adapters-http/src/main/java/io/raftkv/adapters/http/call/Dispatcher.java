@@ -158,6 +158,7 @@ public final class Dispatcher implements HttpHandler {
       return;
     }
     crossOrigin.refuseForeignWrite(exchange);
+    boolean isOverridden = MethodOverride.apply(exchange, match.route());
     Route.Entry entry = match.route().entry(exchange.getRequestMethod());
     if (entry == null) {
       call.header(Headers.ALLOW, match.route().allow());
@@ -170,6 +171,10 @@ public final class Dispatcher implements HttpHandler {
         call,
         entry.rule(),
         () -> {
+          if (isOverridden) {
+            MethodOverride.handle(call, entry, path.substring(match.keyStart(), match.keyEnd()));
+            return;
+          }
           if (match.keyStart() > 0) {
             byte[] written =
                 PercentDecoding.decode(

@@ -68,6 +68,7 @@ public final class HttpCall {
   private @Nullable RequestBody body;
   private boolean endNotified;
   private @Nullable Query query;
+  private boolean isQueryFromBody;
   private Admission.@Nullable Granted admission;
 
   /**
@@ -206,6 +207,11 @@ public final class HttpCall {
     return parsed;
   }
 
+  void queryFromBody(Query parsed) {
+    query = parsed;
+    isQueryFromBody = true;
+  }
+
   /** Runs the step, and responds with an error if the step throws. */
   public void guard(Runnable step) {
     try {
@@ -278,6 +284,10 @@ public final class HttpCall {
 
   /** Receives a body that has a limit of its own, in bytes. */
   public void body(int bytesMax, Consumer<byte[]> then) {
+    if (isQueryFromBody) {
+      throw RequestException.badRequest(
+          "invalid_request", name() + " needs its body, so it takes no " + MethodOverride.NAME);
+    }
     if (exchange.isRequestComplete()) {
       then.accept(NO_BYTES);
     } else {

@@ -14,6 +14,9 @@ public final class Query {
   /** The parameter that says how the keys in the path and in the query are written. */
   public static final String KEY_ENCODING = "key_encoding";
 
+  /** The most parameters of a request. */
+  public static final int PARAMETERS_MAX = 1_000;
+
   private static final Query EMPTY = new Query(Map.of());
 
   private final Map<String, String> values;
@@ -33,14 +36,19 @@ public final class Query {
     }
     Map<String, String> values = new LinkedHashMap<>();
     int start = 0;
+    int count = 0;
     while (start <= raw.length()) {
       int end = raw.indexOf('&', start);
       if (end < 0) {
         end = raw.length();
       }
       if (end > start) {
-        int equals = raw.indexOf('=', start);
-        int nameEnd = equals < 0 || equals > end ? end : equals;
+        if (++count > PARAMETERS_MAX) {
+          throw RequestException.badRequest(
+              "invalid_query", "a request has at most " + PARAMETERS_MAX + " parameters");
+        }
+        int equals = raw.indexOf('=', start, end);
+        int nameEnd = equals < 0 ? end : equals;
         values.putIfAbsent(
             text(raw, start, nameEnd), nameEnd == end ? "" : text(raw, nameEnd + 1, end));
       }

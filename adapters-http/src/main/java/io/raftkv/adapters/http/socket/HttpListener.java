@@ -1,5 +1,6 @@
 package io.raftkv.adapters.http.socket;
 
+import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestBody;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.admission.ConnectionLimit;
@@ -36,7 +37,7 @@ public final class HttpListener {
   private static final Logger LOG = LogManager.getLogger(HttpListener.class);
   private static final int WORKER_THREADS = 8;
   static final int HEADERS_MAX = 100;
-  static final int PARAMETERS_MAX = 1_000;
+  static final int PARAMETERS_MAX = Query.PARAMETERS_MAX;
   static final int IDLE_MILLIS = 120_000;
   private static final int HEAD_MILLIS = 10_000;
   private static final int BACKLOG = 1_000;

@@ -9,6 +9,9 @@ const ROOT = new URL('../', import.meta.url);
 const PATIENCE_MILLIS = 20_000;
 const KEY_PARAMETERS = ['key', 'prefix', 'start', 'end'];
 
+/** The longest URL that every node takes. */
+const URL_CHARS_MAX = 14_000;
+
 let credential = {};
 let refused = () => false;
 let heard = () => {};
@@ -42,16 +45,25 @@ export function isReachable(name) {
   return name !== '.' && name !== '..';
 }
 
-/** Returns the URL of a request. Its keys are in Base64 only if need be, because older nodes lack that. */
-function urlOf(path, key, query) {
+/**
+ * Returns the URL of a request, and the form that has its key and query if they are too long for a
+ * URL. Keys are in Base64 only if need be, because older nodes lack that.
+ */
+function targetOf(path, key, query, hasBody) {
   const named = KEY_PARAMETERS.filter((name) => name in query);
   const isText = isReachable(key) && [key, ...named.map((name) => query[name])].every((name) => name.isWellFormed());
   const encoded = (name) => toBase64(nameBytes(name)).replaceAll('+', '-').replaceAll('/', '_');
   const url = new URL(path.replace('{key}', encodeURIComponent(isText ? key : encoded(key))), ROOT);
-  url.search = new URLSearchParams(isText
-    ? query
-    : { ...query, ...Object.fromEntries(named.map((name) => [name, encoded(query[name])])), key_encoding: 'base64url' });
-  return url;
+  const inBase64 = () => (
+    { ...query, ...Object.fromEntries(named.map((name) => [name, encoded(query[name])])), key_encoding: 'base64url' });
+  url.search = new URLSearchParams(isText ? query : inBase64());
+  if (hasBody || url.href.length <= URL_CHARS_MAX) {
+    return { url };
+  }
+  return {
+    url: new URL(path.replace('{key}', '-'), ROOT),
+    form: new URLSearchParams({ ...inBase64(), ...(key !== '' && { key: encoded(key) }) }),
+  };
 }
 
 /**
@@ -60,15 +72,15 @@ function urlOf(path, key, query) {
  * {key} in the path.
  */
 export async function ask(method, path, { key = '', query = {}, headers = {}, body, signal, patient } = {}) {
-  const url = urlOf(path, key, query);
+  const { url, form } = targetOf(path, key, query, body !== undefined);
   const limits = [signal, patient ? null : AbortSignal.timeout(PATIENCE_MILLIS)].filter(Boolean);
   const shown = Object.keys(credential).length > 0;
   let response;
   try {
     response = await fetch(url, {
-      method,
-      headers: { ...credential, ...headers },
-      body,
+      method: form ? 'POST' : method,
+      headers: { ...credential, ...headers, ...(form && { 'X-HTTP-Method-Override': method }) },
+      body: form ?? body,
       signal: AbortSignal.any(limits),
       credentials: 'same-origin', // otherwise the browser would not send its client certificate
     });

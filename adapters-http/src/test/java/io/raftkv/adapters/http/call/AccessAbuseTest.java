@@ -370,4 +370,15 @@ final class AccessAbuseTest extends LockedTestCase {
       assertFalse(all.contains(secret), secret);
     }
   }
+
+  @Test
+  void anOverriddenMethodNeedsItsUsualRights() throws IOException {
+    user("ann", Role.READ, APP);
+    String ann = login("ann");
+    String as = "X-HTTP-Method-Override: ";
+    assertEquals(401, send("POST", "/keys/-", "key=app/none", as + "GET").status());
+    assertError(404, "key_not_found", send("POST", "/keys/-", "key=app/none", as + "GET", ann));
+    assertError(403, "forbidden", send("POST", "/keys/-", "key=other", as + "GET", ann));
+    assertError(403, "forbidden", send("POST", "/keys/-", "key=app/none", as + "DELETE", ann));
+  }
 }

@@ -54,6 +54,12 @@ final class EveryKeyTest extends HttpTestCase {
     assertNames(key, page.at("/keys/0"), page.at("/keys_base64/0"));
   }
 
+  private void serveKeysOfEtcd() throws IOException {
+    stopServer();
+    server = new ServedStore(new ServedStore.Setup().with(setup -> setup.etcdBytesMax = 3 << 19));
+    http = server.connect();
+  }
+
   private RawHttp.Response send(String path, String body) throws IOException {
     return post(path, body.replace('\'', '"'));
   }
@@ -106,9 +112,7 @@ final class EveryKeyTest extends HttpTestCase {
 
   @Test
   void aLongKeyOfEtcdIsReadAndDeletedButNotCreated() throws IOException {
-    stopServer();
-    server = new ServedStore(new ServedStore.Setup().with(setup -> setup.etcdBytesMax = 3 << 19));
-    http = server.connect();
+    serveKeysOfEtcd();
     String key = "k".repeat(10_000);
     assertError(400, "key_too_large", put("/keys/" + key, "v"));
     assertEquals(204, send("/import", "{'op':'put','key':'" + key + "','value':'v'}").status());
@@ -123,9 +127,7 @@ final class EveryKeyTest extends HttpTestCase {
 
   @Test
   void aListGetsPastAKeyThatFitsIntoNoCursor() throws IOException {
-    stopServer();
-    server = new ServedStore(new ServedStore.Setup().with(setup -> setup.etcdBytesMax = 3 << 19));
-    http = server.connect();
+    serveKeysOfEtcd();
     List<String> keys = List.of("a", "b".repeat(100_000), "c", "d");
     for (String key : keys) {
       assertEquals(204, send("/import", "{'op':'put','key':'" + key + "','value':''}").status());
@@ -145,5 +147,48 @@ final class EveryKeyTest extends HttpTestCase {
     assertError(400, "invalid_query", put("/keys/YQ?key_encoding=hex", ""));
     assertError(400, "invalid_key", put("/keys/a+b?" + ENCODED, ""));
     assertError(400, "invalid_key", delete("/keys?prefix=a&" + ENCODED));
+  }
+
+  private RawHttp.Response overridden(String method, String path, String query) throws IOException {
+    return http.call("POST", path, query.getBytes(ISO_8859_1), "X-HTTP-Method-Override: " + method);
+  }
+
+  @Test
+  void keysThatFitIntoNoUrlAreNamedInTheBody() throws IOException {
+    serveKeysOfEtcd();
+    String stem = "k".repeat(1_200_000);
+    List<String> keys = List.of(stem + "a", stem + "b", stem + "c");
+    for (String key : keys) {
+      assertEquals(204, send("/import", "{'op':'put','key':'" + key + "','value':'v'}").status());
+    }
+    String cursor = "";
+    for (String key : keys) {
+      JsonNode page = json(overridden("GET", "/keys", "limit=1&cursor=" + cursor));
+      assertLists(key, page);
+      cursor = page.path("next_cursor").asText();
+    }
+    assertEquals("", cursor);
+    String first = "key=" + keys.getFirst();
+    assertEquals("v", overridden("GET", "/keys/-", first).text());
+    assertEquals(200, overridden("PUT", "/keys/-/ttl", first + "&ttl=1h").status());
+    assertEquals(204, overridden("DELETE", "/keys/-", first).status());
+    assertEquals(204, send("/rename", "{'key':'" + stem + "b','to':'short'}").status());
+    assertEquals(1, json(overridden("DELETE", "/keys", "prefix=" + stem)).path("deleted").asInt());
+    assertEquals("[\"short\"]", json(get("/keys")).path("keys").toString());
+  }
+
+  @Test
+  void aWrongOverrideChangesNothing() throws IOException {
+    put("/keys/a", "v");
+    assertError(400, "invalid_request", overridden("PUT", "/keys/-", "key=a"));
+    assertError(400, "invalid_key", overridden("DELETE", "/keys/-", ""));
+    assertError(400, "invalid_query", overridden("DELETE", "/keys/b", "key=a"));
+    assertError(400, "invalid_query", overridden("DELETE", "/keys?prefix=b", "prefix=a"));
+    assertError(400, "invalid_query", overridden("DELETE", "/keys/-", "key=a&typo=1"));
+    assertError(
+        400, "invalid_query", overridden("DELETE", "/keys/-", "key=a" + "&_".repeat(1_000)));
+    assertError(405, "method_not_allowed", overridden("GET", "/stats", ""));
+    assertEquals("v", get("/keys/a", "X-HTTP-Method-Override: DELETE").text());
+    assertError(413, "request_too_large", overridden("GET", "/keys", "_".repeat(100_000)));
   }
 }

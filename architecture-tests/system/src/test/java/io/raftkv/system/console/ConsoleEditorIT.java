@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,7 +32,11 @@ final class ConsoleEditorIT {
   @BeforeAll
   static void start() throws IOException {
     browser = Browser.start();
-    server = InProcessServer.start(folder, ConsoleUser.FLAGS);
+    server =
+        InProcessServer.start(
+            folder,
+            Stream.concat(Stream.of(ConsoleUser.FLAGS), Stream.of("--etcd.addr=127.0.0.1:0"))
+                .toArray(String[]::new));
     client = new ServerClient(server.awaitReady());
     user = new ConsoleUser(browser, server.awaitReady(), client);
   }
@@ -170,6 +175,10 @@ final class ConsoleEditorIT {
     browser.fill("Since", "2025-10-26 2:30");
     browser.press("Compare");
     browser.awaitText("Give 2025-10-26T02:30+02:00 or 2025-10-26T02:30+01:00.");
+    browser.setTimeZone("America/Havana");
+    browser.fill("Since", "2025-11-02");
+    browser.press("Compare");
+    browser.awaitText("Give 2025-11-02T00:00-04:00 or 2025-11-02T00:00-05:00.");
     browser.setTimeZone("");
   }
 
@@ -396,5 +405,23 @@ final class ConsoleEditorIT {
     assertEquals(onDisk, user.value("moved"));
     assertEquals("first", user.value("original"));
     assertEquals(404, user.call("GET", "/keys/twin", "").status());
+  }
+
+  @Test
+  void aKeyThatFitsIntoNoUrlIsOpenedAndDeleted() throws IOException {
+    String key = "long/" + "k".repeat(70_000);
+    String put = "{\"op\":\"put\",\"key\":\"" + key + "\",\"value\":\"%s\"}";
+    assertEquals(204, user.call("POST", "/import", put.formatted("first")).status());
+    user.openKey(key);
+    browser.awaitText("first");
+    user.call("POST", "/import", put.formatted("by the watch"));
+    browser.awaitText("by the watch");
+    browser.press("Show its history");
+    browser.press("Version 1");
+    browser.awaitText("What has changed since:");
+    browser.press("Delete…");
+    browser.press("Delete");
+    browser.awaitText("New key");
+    assertTrue(user.call("GET", "/keys?prefix=long/", "").text().contains("\"keys\":[]"));
   }
 }

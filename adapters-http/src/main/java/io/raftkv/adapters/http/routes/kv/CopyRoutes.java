@@ -51,7 +51,10 @@ public final class CopyRoutes {
 
   private static void post(HttpCall call, boolean renames) {
     Preconditions.refuse(call.requestHeaders());
-    call.body(bytes -> call.onWorker(() -> read(call, bytes, renames)));
+    int keyBytes = call.options().storedKeyBytesMax() + call.options().maxKeyBytes();
+    call.body(
+        call.options().maxRequestBytes() + UndoRoutes.ESCAPED_BYTES * keyBytes,
+        bytes -> call.onWorker(() -> read(call, bytes, renames)));
   }
 
   private static void read(HttpCall call, byte[] bytes, boolean renames) {

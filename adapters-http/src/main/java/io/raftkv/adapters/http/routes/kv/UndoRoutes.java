@@ -53,7 +53,7 @@ public final class UndoRoutes {
   private static final int FRAME_BYTES = 640;
 
   /** The most bytes of JSON for one byte of a key: an escape, and its share of base64. */
-  private static final int ESCAPED_BYTES = 8;
+  static final int ESCAPED_BYTES = 8;
 
   private static final Set<String> CHANGE_FIELDS =
       Set.of("key", "key_base64", "kind", "mod_revision", "size", "old", "obstacle");
@@ -257,7 +257,8 @@ public final class UndoRoutes {
     // The body is a full page of a diff, or one change of the greatest size.
     long page = (long) ESCAPED_BYTES * Diff.BYTES_MAX + (long) FRAME_BYTES * Diff.KEYS_MAX;
     long value = Math.max(call.options().maxRequestBytes(), ImportRoutes.etcdBytes(call));
-    long single = value / 3 * 4 + (long) ESCAPED_BYTES * call.options().maxKeyBytes() + FRAME_BYTES;
+    long single =
+        value / 3 * 4 + (long) ESCAPED_BYTES * call.options().storedKeyBytesMax() + FRAME_BYTES;
     call.body(
         Math.toIntExact(Math.max(page, single)),
         bytes -> call.onWorker(() -> apply(call, changes(Json.parseObject(bytes)))));
