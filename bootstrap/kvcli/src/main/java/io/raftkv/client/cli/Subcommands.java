@@ -14,6 +14,7 @@ import io.raftkv.client.cli.command.data.ExportCommand;
 import io.raftkv.client.cli.command.data.ImportCommand;
 import io.raftkv.client.cli.command.data.RestoreCommand;
 import io.raftkv.client.cli.command.kv.CasAndTtlCommands;
+import io.raftkv.client.cli.command.kv.CopyCommand;
 import io.raftkv.client.cli.command.kv.DiffCommand;
 import io.raftkv.client.cli.command.kv.GetCommand;
 import io.raftkv.client.cli.command.kv.HistoryCommand;
@@ -50,6 +51,8 @@ final class Subcommands {
           command("put", cli -> new KeyCommands.Put(cli).spec()),
           command("delete", cli -> new KeyCommands.Delete(cli).spec()),
           command("list", cli -> new ListCommand(cli).spec()),
+          command("copy", CopyCommand::copy),
+          command("rename", CopyCommand::rename),
           command("cas", CasAndTtlCommands.Cas::new),
           command("ttl", CasAndTtlCommands.Ttl::new),
           command("history", HistoryCommand::new),

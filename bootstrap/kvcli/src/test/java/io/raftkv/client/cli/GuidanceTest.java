@@ -39,7 +39,7 @@ final class GuidanceTest {
     "lsit, ; did you mean list?",
     "delte, ; did you mean delete?",
     "incr, ''",
-    "copy, ''",
+    "sync, ''",
     "get --revison=1 k, ; did you mean --revision?",
     "get --colour k, ''"
   })

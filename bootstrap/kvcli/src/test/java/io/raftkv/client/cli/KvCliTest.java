@@ -13,6 +13,7 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.transport.CannedServer;
 import io.raftkv.client.cli.transport.GrpcErrors;
 import io.raftkv.client.cli.transport.GrpcKeys;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.testing.FakeRaftKv;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -174,7 +175,9 @@ final class KvCliTest {
     try (FakeRaftKv fake = FakeRaftKv.start();
         GrpcKeys keys =
             new GrpcKeys(
-                fake.clientBuilder().retry(RetryPolicy.NONE).build(), new GrpcErrors("here"))) {
+                fake.clientBuilder().retry(RetryPolicy.NONE).build(),
+                new GrpcErrors("here"),
+                KeyEncoding.TEXT)) {
       byte[] value = {1};
       fake.loseNextAnswers(1); // the status is UNAVAILABLE, without the server's ErrorInfo
       CliException lost = assertThrows(CliException.class, () -> keys.put("k", value, null, null));

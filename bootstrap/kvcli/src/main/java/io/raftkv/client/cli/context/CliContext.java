@@ -6,6 +6,7 @@ import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.transport.ChangeFeed;
 import io.raftkv.client.cli.transport.HttpTransport;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.cli.transport.KvTransport;
 import io.raftkv.terminal.ShellTerminals;
 import io.raftkv.terminal.TaskProgress;
@@ -159,8 +160,8 @@ public final class CliContext {
   }
 
   /** Returns access to keys, with the servers and the protocol that the options name. */
-  public KvTransport keys() {
-    return connection.keys();
+  public KvTransport keys(KeyEncoding encoding) {
+    return connection.keys(encoding);
   }
 
   /** Returns a feed of changes, with the servers and the protocol that the options name. */

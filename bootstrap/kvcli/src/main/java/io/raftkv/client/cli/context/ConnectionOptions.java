@@ -12,6 +12,7 @@ import io.raftkv.client.cli.transport.GrpcKeys;
 import io.raftkv.client.cli.transport.HttpChanges;
 import io.raftkv.client.cli.transport.HttpKeys;
 import io.raftkv.client.cli.transport.HttpTransport;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.cli.transport.KvTransport;
 import io.raftkv.client.cli.transport.ReloadingHttpClient;
 import io.raftkv.client.cli.transport.ServerAddress;
@@ -226,15 +227,15 @@ public final class ConnectionOptions {
   }
 
   /** Returns access to the keys of these servers, over the protocol that the options name. */
-  KvTransport keys() {
-    return keys(TIMEOUT_MAX);
+  KvTransport keys(KeyEncoding encoding) {
+    return keys(encoding, TIMEOUT_MAX);
   }
 
   /** Returns access to the keys, whose calls take this long at most. */
-  public KvTransport keys(Duration atMost) {
+  public KvTransport keys(KeyEncoding encoding, Duration atMost) {
     return isGrpc()
-        ? new GrpcKeys(grpcClient(atMost), new GrpcErrors(servers()))
-        : new HttpKeys(open(atMost));
+        ? new GrpcKeys(grpcClient(atMost), new GrpcErrors(servers()), encoding)
+        : new HttpKeys(open(atMost), encoding);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.raftkv.client.cli.shell;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.TerminalText;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.cli.transport.KvTransport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,7 +102,7 @@ final class ShellCompleter implements Completer {
   /** Adds the keys that begin with the text. Keys with a slash after it count as a folder. */
   private void addKeys(String typed, List<Candidate> candidates) {
     List<String> keys;
-    try (KvTransport server = cli.connection().keys(WAIT_MAX)) {
+    try (KvTransport server = cli.connection().keys(KeyEncoding.TEXT, WAIT_MAX)) {
       keys = server.list(typed, KEYS_MAX, true, false).keys();
     } catch (CliException unavailable) {
       return; // the user can type the key

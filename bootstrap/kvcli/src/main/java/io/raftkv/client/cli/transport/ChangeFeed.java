@@ -11,11 +11,17 @@ public interface ChangeFeed extends AutoCloseable {
   /**
    * The changes that a reader wants.
    *
+   * @param encoding the encoding of the prefix
    * @param operations a comma-separated list of put, delete, expire and ttl; empty for all
    * @param startRevision the first revision to read; 0 for new changes only
    * @param initial whether the current keys come first
    */
-  record Wanted(String prefix, String operations, long startRevision, boolean initial) {}
+  record Wanted(
+      KeyEncoding encoding,
+      String prefix,
+      String operations,
+      long startRevision,
+      boolean initial) {}
 
   /**
    * Reads until the reader wants no more. After a lost connection, the feed continues without a gap

@@ -1,7 +1,9 @@
 package io.raftkv.client.cli.transport;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.client.ByteSequence;
 import io.raftkv.client.Entry;
+import io.raftkv.client.KeyRange;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvException;
 import io.raftkv.client.WatchCursor;
@@ -64,7 +66,9 @@ public final class GrpcChanges implements ChangeFeed {
   }
 
   private static WatchQuery query(Wanted wanted) {
-    WatchQuery query = WatchQuery.prefix(wanted.prefix()).types(types(wanted.operations()));
+    WatchQuery query =
+        WatchQuery.of(KeyRange.prefix(wanted.encoding().parse(wanted.prefix())))
+            .types(types(wanted.operations()));
     if (wanted.startRevision() > 0) {
       query = query.from(wanted.startRevision());
     }
@@ -136,9 +140,17 @@ public final class GrpcChanges implements ChangeFeed {
     return reader.take(EVENT, JsonText.MAPPER.valueToTree(fields));
   }
 
-  private static Map<String, Object> entryFields(WatchEvent.Type type, Entry entry) {
+  private static Map<String, Object> keyFields(ByteSequence key) {
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("key", entry.key().utf8());
+    fields.put("key", key.utf8());
+    if (TerminalText.utf8(key.toByteArray()) == null) {
+      fields.put("key_base64", KeyEncoding.BASE64.format(key));
+    }
+    return fields;
+  }
+
+  private static Map<String, Object> entryFields(WatchEvent.Type type, Entry entry) {
+    Map<String, Object> fields = keyFields(entry.key());
     byte[] value = entry.value().toByteArray();
     String text = TerminalText.utf8(value);
     if (text == null) {
@@ -160,8 +172,7 @@ public final class GrpcChanges implements ChangeFeed {
   }
 
   private static Map<String, Object> removalFields(WatchEvent event) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("key", event.key().utf8());
+    Map<String, Object> fields = keyFields(event.key());
     fields.put("operation", word(event.type()));
     fields.put("version", 0);
     fields.put("revision", event.revision());

@@ -30,12 +30,14 @@ public final class GrpcKeys implements KvTransport {
 
   private final RaftKvClient client;
   private final GrpcErrors errors;
+  private final KeyEncoding encoding;
   private @Nullable Instant at;
 
   /** Creates access through a client, which {@link #close} closes as well. */
-  public GrpcKeys(RaftKvClient client, GrpcErrors errors) {
+  public GrpcKeys(RaftKvClient client, GrpcErrors errors, KeyEncoding encoding) {
     this.client = client;
     this.errors = errors;
+    this.encoding = encoding;
   }
 
   private <T> T call(Supplier<T> call) {
@@ -47,7 +49,7 @@ public final class GrpcKeys implements KvTransport {
   }
 
   private Entry entry(String key) {
-    return call(() -> client.get(key)).orElseThrow(GrpcKeys::notFound);
+    return call(() -> client.get(encoding.parse(key))).orElseThrow(GrpcKeys::notFound);
   }
 
   private static CliException notFound() {
@@ -63,9 +65,7 @@ public final class GrpcKeys implements KvTransport {
   public @Nullable Found get(String key, boolean stale, long revision) {
     ReadOptions current = reading(stale);
     ReadOptions options = revision > 0 ? current.atRevision(revision) : current;
-    return call(() -> client.get(ByteSequence.utf8(key), options))
-        .map(GrpcKeys::found)
-        .orElse(null);
+    return call(() -> client.get(encoding.parse(key), options)).map(GrpcKeys::found).orElse(null);
   }
 
   private static Found found(Entry entry) {
@@ -85,7 +85,7 @@ public final class GrpcKeys implements KvTransport {
           CliException.USAGE,
           "over gRPC, --lease is the id from kvcli lease grant, and does not go with --ttl");
     }
-    ByteSequence name = ByteSequence.utf8(key);
+    ByteSequence name = encoding.parse(key);
     ByteSequence bytes = ByteSequence.of(value);
     if (lease != null) {
       var _ = call(() -> client.put(name, bytes, Long.parseLong(lease, 16)));
@@ -102,23 +102,28 @@ public final class GrpcKeys implements KvTransport {
 
   @Override
   public void delete(String key) {
-    var _ = call(() -> client.delete(key));
+    var _ = call(() -> client.delete(encoding.parse(key)));
   }
 
   @Override
   public boolean deleteExisting(String key) {
-    return call(() -> client.deleteIf(key, Precondition.exists())) instanceof Conditional.Applied;
+    return call(() -> client.deleteIf(encoding.parse(key), Precondition.exists()))
+        instanceof Conditional.Applied;
   }
 
   @Override
   public DeletedRange deletePrefix(String prefix) {
-    return call(() -> prefix.isEmpty() ? client.deleteAll() : client.deletePrefix(prefix));
+    return call(
+        () -> prefix.isEmpty() ? client.deleteAll() : client.deletePrefix(encoding.parse(prefix)));
   }
 
   @Override
   public Listing list(String prefix, int limit, boolean stale, boolean values) {
     int page = limit <= 0 ? PAGE : Math.min(limit, PAGE);
-    RangeQuery all = RangeQuery.of(KeyRange.prefix(prefix)).pageSize(page).reading(reading(stale));
+    RangeQuery all =
+        RangeQuery.of(KeyRange.prefix(encoding.parse(prefix)))
+            .pageSize(page)
+            .reading(reading(stale));
     RangeQuery query = values ? all : all.keysOnly();
     return call(
         () -> {
@@ -127,7 +132,7 @@ public final class GrpcKeys implements KvTransport {
           Iterator<Entry> entries = client.iterate(query);
           while ((limit <= 0 || keys.size() < limit) && entries.hasNext()) {
             Entry entry = entries.next();
-            keys.add(entry.key().utf8());
+            keys.add(encoding.format(entry.key()));
             if (values) {
               found.add(found(entry));
             }
@@ -142,7 +147,8 @@ public final class GrpcKeys implements KvTransport {
       throw new CliException(CliException.USAGE, "VERSION is 0 or more, not " + expected);
     }
     Precondition condition = expected == 0 ? Precondition.absent() : Precondition.version(expected);
-    return switch (call(() -> client.putIf(key, value, condition))) {
+    return switch (call(
+        () -> client.putIf(encoding.parse(key), ByteSequence.utf8(value), condition))) {
       case Conditional.Applied<Written>(Written written) -> written.version();
       case Conditional.NotMet<Written>(long current, long _) -> throw KvTransport.mismatch(current);
     };
@@ -161,7 +167,9 @@ public final class GrpcKeys implements KvTransport {
     Duration wanted = duration(ttl);
     boolean found =
         call(() ->
-                wanted.isZero() ? client.removeTimeToLive(key) : client.setTimeToLive(key, wanted))
+                wanted.isZero()
+                    ? client.removeTimeToLive(encoding.parse(key))
+                    : client.setTimeToLive(encoding.parse(key), wanted))
             .isPresent();
     if (!found) {
       throw notFound();

@@ -20,8 +20,7 @@ public final class HttpChanges implements ChangeFeed {
   @Override
   public void read(Wanted wanted, SseWatch.Reader reader) throws InterruptedException {
     String target =
-        "/watch?prefix="
-            + HttpTransport.escaped(wanted.prefix())
+        wanted.encoding().target("/watch?prefix=", wanted.prefix(), "")
             + "&operations="
             + HttpTransport.escaped(wanted.operations())
             + (wanted.startRevision() > 0 ? "&start_revision=" + wanted.startRevision() : "")

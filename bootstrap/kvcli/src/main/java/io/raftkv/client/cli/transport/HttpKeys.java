@@ -23,14 +23,20 @@ public final class HttpKeys implements KvTransport {
   private static final String STALE = "consistency=stale";
 
   private final HttpTransport server;
+  private final KeyEncoding encoding;
   private @Nullable Instant at;
 
-  public HttpKeys(HttpTransport server) {
+  public HttpKeys(HttpTransport server, KeyEncoding encoding) {
     this.server = server;
+    this.encoding = encoding;
   }
 
   public static String path(String key) {
     return "/keys/" + HttpTransport.escaped(key);
+  }
+
+  private String target(String key, String after) {
+    return encoding.target("/keys/", key, after);
   }
 
   @Override
@@ -51,7 +57,7 @@ public final class HttpKeys implements KvTransport {
       parameters.add("revision=" + revision);
     }
     String query = parameters.isEmpty() ? "" : "?" + String.join("&", parameters);
-    HttpReply reply = read(path(key) + query);
+    HttpReply reply = read(target(key, query));
     if (reply.status() == 404 && reply.json().path("code").asText().equals("key_not_found")) {
       return null;
     }
@@ -83,17 +89,17 @@ public final class HttpKeys implements KvTransport {
       parameters.add("lease=" + HttpTransport.escaped(lease));
     }
     String query = parameters.isEmpty() ? "" : "?" + String.join("&", parameters);
-    var _ = server.call("PUT", path(key) + query, value).orFail();
+    var _ = server.call("PUT", target(key, query), value).orFail();
   }
 
   @Override
   public void delete(String key) {
-    var _ = server.call("DELETE", path(key), NOTHING).orFail();
+    var _ = server.call("DELETE", target(key, ""), NOTHING).orFail();
   }
 
   @Override
   public boolean deleteExisting(String key) {
-    HttpReply reply = server.call("DELETE", path(key), NOTHING, Map.of("If-Match", "*"));
+    HttpReply reply = server.call("DELETE", target(key, ""), NOTHING, Map.of("If-Match", "*"));
     if (reply.status() == PRECONDITION_FAILED) {
       return false;
     }
@@ -103,8 +109,7 @@ public final class HttpKeys implements KvTransport {
 
   @Override
   public DeletedRange deletePrefix(String prefix) {
-    String target =
-        "/keys?prefix=" + HttpTransport.escaped(prefix) + (prefix.isEmpty() ? "&all=true" : "");
+    String target = encoding.target("/keys?prefix=", prefix, prefix.isEmpty() ? "&all=true" : "");
     HttpReply reply = server.call("DELETE", target, NOTHING);
     if (reply.status() == METHOD_NOT_ALLOWED) {
       throw new CliException(
@@ -130,10 +135,7 @@ public final class HttpKeys implements KvTransport {
     do {
       int wanted = limit <= 0 ? 0 : limit - keys.size() - folders.size();
       String target =
-          "/keys?limit="
-              + wanted
-              + "&prefix="
-              + HttpTransport.escaped(prefix)
+          encoding.target("/keys?limit=" + wanted + "&prefix=", prefix, "")
               + "&cursor="
               + cursor
               + (delimiter.isEmpty() ? "" : "&delimiter=" + HttpTransport.escaped(delimiter))
@@ -141,12 +143,20 @@ public final class HttpKeys implements KvTransport {
               + (at == null ? "" : "&at=" + at)
               + (values ? "&values=true" : "");
       JsonNode page = read(target).orFail().json();
-      page.path("keys").forEach(key -> keys.add(key.asText()));
-      page.path("folders").forEach(folder -> folders.add(folder.asText()));
+      addNames(page, "keys", keys);
+      addNames(page, "folders", folders);
       page.path("entries").forEach(entry -> found.add(found(entry)));
       cursor = page.path("next_cursor").asText();
     } while (!cursor.isEmpty() && (limit <= 0 || keys.size() + folders.size() < limit));
     return new Listing(keys, found, folders, !cursor.isEmpty());
+  }
+
+  private void addNames(JsonNode page, String field, List<String> names) {
+    JsonNode texts = page.path(field);
+    JsonNode binary = page.path(field + "_base64");
+    for (int i = 0; i < texts.size(); i++) {
+      names.add(encoding.format(texts.path(i), binary.path(Integer.toString(i))));
+    }
   }
 
   private static Found found(JsonNode entry) {
@@ -160,7 +170,7 @@ public final class HttpKeys implements KvTransport {
   @Override
   public long compareAndSwap(String key, long expected, String value) {
     byte[] body = PlainJson.of(PlainJson.fields("expected_version", expected, "new_value", value));
-    HttpReply reply = server.call("POST", path(key) + "/cas", body);
+    HttpReply reply = server.call("POST", target(key, "/cas"), body);
     if (reply.status() == CONFLICT) {
       throw KvTransport.mismatch(reply.json().path("current_version").asLong());
     }
@@ -169,17 +179,17 @@ public final class HttpKeys implements KvTransport {
 
   @Override
   public TimeLeft timeToLive(String key) {
-    return left(server.call("GET", path(key) + "/ttl", NOTHING));
+    return left(server.call("GET", target(key, "/ttl"), NOTHING));
   }
 
   @Override
   public TimeLeft setTimeToLive(String key, String ttl) {
-    String target = path(key) + "/ttl?ttl=" + HttpTransport.escaped(ttl);
+    String target = target(key, "/ttl?ttl=" + HttpTransport.escaped(ttl));
     return left(server.call("PUT", target, NOTHING));
   }
 
-  private static TimeLeft left(HttpReply reply) {
-    JsonNode json = reply.orFail().json();
+  private TimeLeft left(HttpReply reply) {
+    JsonNode json = encoding.recoded(reply.orFail().json());
     Map<String, ?> fields =
         JsonText.MAPPER.convertValue(
             json,

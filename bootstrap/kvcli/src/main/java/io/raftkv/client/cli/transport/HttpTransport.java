@@ -179,6 +179,19 @@ public final class HttpTransport implements AutoCloseable {
     } catch (CliException replaced) {
       // Somebody is replacing the TLS files. The old ones serve until the next attempt.
     }
+    LongTarget post = LongTarget.of("GET", target);
+    if (post != null) {
+      var response = stream(server, post.replace(server, request));
+      if (response.statusCode() != LongTarget.UNSUPPORTED) {
+        return response;
+      }
+      response.body().subscribe(HttpResponse.BodySubscribers.discarding());
+    }
+    return stream(server, request);
+  }
+
+  private HttpResponse<Flow.Publisher<List<ByteBuffer>>> stream(
+      URI server, HttpRequest.Builder request) throws IOException, InterruptedException {
     // The request has no timeout of its own, which would also limit the body in newer versions of
     // Java.
     var response = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofPublisher());
@@ -310,7 +323,13 @@ public final class HttpTransport implements AutoCloseable {
             .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
     headers.forEach(request::header);
     try {
-      HttpReply reply = HttpReply.of(stale.check(exchange.send(server, request)));
+      LongTarget post = LongTarget.of(method, target);
+      HttpResponse<byte[]> response =
+          post == null ? null : exchange.send(server, post.replace(server, request));
+      if (response == null || response.statusCode() == LongTarget.UNSUPPORTED) {
+        response = exchange.send(server, request);
+      }
+      HttpReply reply = HttpReply.of(stale.check(response));
       if (reply.isProxyFailure()) {
         String what = CallErrors.proxyFailure(server, reply.status());
         if (!repeatable) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Access to the keys of a store, over HTTP or gRPC. Each call blocks. A failed call throws a {@link
- * CliException} with the reason.
+ * CliException} with the reason. Keys and prefixes are in the transport's {@link KeyEncoding}.
  */
 public interface KvTransport extends AutoCloseable {
   /**

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Tests of watches over gRPC that lose their connection or their history. */
 final class GrpcChangesTest {
   private static final ChangeFeed.Wanted FROM_FIRST_REVISION =
-      new ChangeFeed.Wanted("", "", 1, false);
+      new ChangeFeed.Wanted(KeyEncoding.TEXT, "", "", 1, false);
 
   private final FakeRaftKv server = FakeRaftKv.start();
 

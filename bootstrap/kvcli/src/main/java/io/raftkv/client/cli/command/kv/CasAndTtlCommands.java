@@ -3,6 +3,7 @@ package io.raftkv.client.cli.command.kv;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.TimeToLive;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.cli.transport.KvTransport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,13 +30,16 @@ public final class CasAndTtlCommands {
     @Parameters(index = "2", paramLabel = "VALUE", description = "value to write")
     private String value = "";
 
+    @Option(names = KeyEncoding.OPTION, description = KeyEncoding.HELP)
+    private boolean base64;
+
     public Cas(CliContext cli) {
       this.cli = cli;
     }
 
     @Override
     public void run() {
-      try (KvTransport server = cli.keys()) {
+      try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
         long version = server.compareAndSwap(key, expected, value);
         if (cli.json()) {
           cli.print(PlainJson.fields("key", key, "version", version, "status", "success"));
@@ -59,6 +63,9 @@ public final class CasAndTtlCommands {
         description = "new time to live, such as 30s; 0s removes it")
     private @Nullable String set;
 
+    @Option(names = KeyEncoding.OPTION, description = KeyEncoding.HELP)
+    private boolean base64;
+
     public Ttl(CliContext cli) {
       this.cli = cli;
     }
@@ -66,7 +73,7 @@ public final class CasAndTtlCommands {
     @Override
     public void run() {
       TimeToLive.check("--set", set, true);
-      try (KvTransport server = cli.keys()) {
+      try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
         KvTransport.TimeLeft left =
             set == null ? server.timeToLive(key) : server.setTimeToLive(key, set);
         if (cli.json()) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.io.Revisions;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -31,6 +32,9 @@ public final class DiffCommand implements Runnable {
       description = "also show the old values that are short and printable; --json shows all")
   private boolean values;
 
+  @Option(names = KeyEncoding.OPTION, description = KeyEncoding.HELP)
+  private boolean base64;
+
   private long count;
 
   public DiffCommand(CliContext cli) {
@@ -44,7 +48,7 @@ public final class DiffCommand implements Runnable {
       cli.hint(Revisions.bothCounts("--since", since));
     }
     count = 0;
-    try (UndoCalls server = new UndoCalls(cli)) {
+    try (UndoCalls server = new UndoCalls(cli, KeyEncoding.of(base64))) {
       server.diff(prefix, moment, values, false, page -> page.forEach(this::print));
     }
     if (!cli.json()) {
@@ -52,7 +56,8 @@ public final class DiffCommand implements Runnable {
     }
   }
 
-  private void print(JsonNode change) {
+  private void print(JsonNode received) {
+    JsonNode change = KeyEncoding.of(base64).recoded(received);
     count++;
     if (cli.json()) {
       cli.out().println(change);

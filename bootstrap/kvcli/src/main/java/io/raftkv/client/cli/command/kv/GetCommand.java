@@ -7,6 +7,7 @@ import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.Revisions;
 import io.raftkv.client.cli.io.TerminalText;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.cli.transport.KvTransport;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -27,6 +28,7 @@ public final class GetCommand implements Runnable {
   private boolean stale;
   private @Nullable String at;
   private String revisionText = "0";
+  private boolean base64;
 
   public GetCommand(CliContext cli) {
     this.cli = cli;
@@ -59,6 +61,7 @@ public final class GetCommand implements Runnable {
             given -> revisionText = given,
             "read the value as of this revision, " + Revisions.OF_ETCD + "; default: the newest")
         .option("--at", "TIME", String.class, at, given -> at = given, "read as of " + Moment.TIMES)
+        .flag(KeyEncoding.OPTION, base64, given -> base64 = given, KeyEncoding.HELP)
         .spec();
   }
 
@@ -75,7 +78,7 @@ public final class GetCommand implements Runnable {
       throw new CliException(CliException.USAGE, "give one of --raw and --details");
     }
     List<String> missing = new ArrayList<>();
-    try (KvTransport server = cli.keys()) {
+    try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
       if (at != null) {
         server.readAt(Moment.parseTime("--at", at));
       }

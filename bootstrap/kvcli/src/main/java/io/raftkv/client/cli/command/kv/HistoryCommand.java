@@ -8,6 +8,7 @@ import io.raftkv.client.cli.io.Revisions;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.io.TextTable;
 import io.raftkv.client.cli.transport.HttpTransport;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import java.time.Instant;
 import java.util.Base64;
 import picocli.CommandLine.Command;
@@ -34,6 +35,9 @@ public final class HistoryCommand implements Runnable {
   @Option(names = "--stale", description = GetCommand.STALE)
   private boolean stale;
 
+  @Option(names = KeyEncoding.OPTION, description = KeyEncoding.HELP)
+  private boolean base64;
+
   public HistoryCommand(CliContext cli) {
     this.cli = cli;
   }
@@ -48,10 +52,7 @@ public final class HistoryCommand implements Runnable {
     try (HttpTransport server = cli.connect()) {
       while (left > 0) {
         String target =
-            "/history/"
-                + HttpTransport.escaped(key)
-                + "?limit="
-                + left
+            KeyEncoding.of(base64).target("/history/", key, "?limit=" + left)
                 + before
                 + (stale ? "&consistency=stale" : "");
         JsonNode page = server.call("GET", target, new byte[0]).orFail().json();

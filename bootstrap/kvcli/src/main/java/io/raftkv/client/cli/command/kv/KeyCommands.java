@@ -8,6 +8,7 @@ import io.raftkv.client.cli.io.FileErrors;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.io.TimeToLive;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.cli.transport.KvTransport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +31,7 @@ public final class KeyCommands {
     private @Nullable Path file;
     private @Nullable String ttl;
     private @Nullable String lease;
+    private boolean base64;
 
     public Put(CliContext cli) {
       this.cli = cli;
@@ -64,6 +66,7 @@ public final class KeyCommands {
               lease,
               given -> lease = given,
               "lease whose end deletes the key, from kvcli lease grant")
+          .flag(KeyEncoding.OPTION, base64, given -> base64 = given, KeyEncoding.HELP)
           .spec();
     }
 
@@ -71,7 +74,7 @@ public final class KeyCommands {
     public void run() {
       TimeToLive.check("--ttl", ttl, false);
       byte[] bytes = bytes();
-      try (KvTransport server = cli.keys()) {
+      try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
         server.put(key, bytes, ttl, lease);
       }
       if (cli.json()) {
@@ -108,6 +111,7 @@ public final class KeyCommands {
     private @Nullable String prefix;
     private boolean all;
     private boolean mustExist;
+    private boolean base64;
 
     public Delete(CliContext cli) {
       this.cli = cli;
@@ -131,6 +135,7 @@ public final class KeyCommands {
               mustExist,
               given -> mustExist = given,
               "exit with 1 if a KEY is missing, or if no key has the PREFIX")
+          .flag(KeyEncoding.OPTION, base64, given -> base64 = given, KeyEncoding.HELP)
           .spec();
     }
 
@@ -154,7 +159,7 @@ public final class KeyCommands {
             CliException.USAGE, "an empty --prefix deletes every key; add --all if you want that");
       }
       DeletedRange deleted;
-      try (KvTransport server = cli.keys()) {
+      try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
         deleted = server.deletePrefix(begin);
       }
       if (mustExist && deleted.keys() == 0) {
@@ -175,7 +180,7 @@ public final class KeyCommands {
         throw new CliException(CliException.USAGE, "--all needs --prefix");
       }
       List<String> missing = new ArrayList<>();
-      try (KvTransport server = cli.keys()) {
+      try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
         for (String key : keys) {
           if (!mustExist) {
             server.delete(key);

@@ -7,6 +7,7 @@ import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.io.TextTable;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.cli.transport.KvTransport;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ public final class ListCommand implements Runnable {
   private boolean keysOnly;
   private boolean nul;
   private @Nullable String at;
+  private boolean base64;
 
   public ListCommand(CliContext cli) {
     this.cli = cli;
@@ -79,6 +81,7 @@ public final class ListCommand implements Runnable {
             "as --keys-only, but end each key with NUL, for xargs -0")
         .flag("--stale", stale, given -> stale = given, GetCommand.STALE)
         .option("--at", "TIME", String.class, at, given -> at = given, "read as of " + Moment.TIMES)
+        .flag(KeyEncoding.OPTION, base64, given -> base64 = given, KeyEncoding.HELP)
         .spec();
   }
 
@@ -95,7 +98,7 @@ public final class ListCommand implements Runnable {
     }
     int limit = given != null ? given : bare ? 0 : LIMIT;
     KvTransport.Listing found;
-    try (KvTransport server = cli.keys()) {
+    try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
       if (at != null) {
         server.readAt(Moment.parseTime("--at", at));
       }

@@ -9,6 +9,8 @@ import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.Revisions;
 import io.raftkv.client.cli.io.StateFolder;
+import io.raftkv.client.cli.transport.KeyEncoding;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -76,6 +78,9 @@ public final class RevertCommand implements Runnable {
   @Option(names = "--abandon", description = "give up an unfinished revert, and delete its plan")
   private boolean abandon;
 
+  @Option(names = KeyEncoding.OPTION, description = KeyEncoding.HELP)
+  private boolean base64;
+
   /** The numbers of keys in one run. */
   private static final class Counts {
     long restore;
@@ -112,7 +117,7 @@ public final class RevertCommand implements Runnable {
       throw new CliException(CliException.USAGE, "in the shell, give --dry-run or --yes");
     }
     Counts counts = new Counts();
-    try (UndoCalls server = new UndoCalls(cli)) {
+    try (UndoCalls server = new UndoCalls(cli, KeyEncoding.of(base64))) {
       Path path = planPath(server.keySpace());
       if (moment == null) {
         abandon(path);
@@ -142,8 +147,10 @@ public final class RevertCommand implements Runnable {
   /** Returns the file for the prefix's plan. Names all other plans, so that none is forgotten. */
   private Path planPath(String keySpace) throws IOException {
     Path folder = StateFolder.create(cli.environment(), "reverts");
-    byte[] name = (keySpace + "\n" + prefix).getBytes(StandardCharsets.UTF_8);
-    Path path = folder.resolve(UUID.nameUUIDFromBytes(name).toString());
+    ByteArrayOutputStream name = new ByteArrayOutputStream();
+    name.writeBytes((keySpace + "\n").getBytes(StandardCharsets.UTF_8));
+    name.writeBytes(KeyEncoding.of(base64).parse(prefix).toByteArray());
+    Path path = folder.resolve(UUID.nameUUIDFromBytes(name.toByteArray()).toString());
     try (Stream<Path> plans = Files.list(folder)) {
       plans
           .filter(plan -> !plan.toString().startsWith(path.toString()))
@@ -239,7 +246,8 @@ public final class RevertCommand implements Runnable {
     }
   }
 
-  private void show(JsonNode change, Counts counts) {
+  private void show(JsonNode received, Counts counts) {
+    JsonNode change = KeyEncoding.of(base64).recoded(received);
     String action = count(change, counts);
     if (dryRun || (!cli.json() && counts.planned() <= SHOWN_MAX)) {
       cli.out().println(cli.json() ? change.toString() : action + UndoCalls.key(change));
@@ -264,7 +272,8 @@ public final class RevertCommand implements Runnable {
     };
   }
 
-  private void skip(JsonNode change, Counts counts) {
+  private void skip(JsonNode received, Counts counts) {
+    JsonNode change = KeyEncoding.of(base64).recoded(received);
     counts.skipped++;
     String obstacle = change.path("obstacle").asText();
     String why =

@@ -8,7 +8,7 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.transport.HttpReply;
-import io.raftkv.client.cli.transport.HttpTransport;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -17,13 +17,15 @@ import java.util.function.Consumer;
 final class UndoCalls implements AutoCloseable {
   private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
 
+  private final KeyEncoding encoding;
   private final RetriedCalls calls;
   private final PrintStream out;
   private final String servers;
   private boolean wasServed;
   private boolean isOlder;
 
-  UndoCalls(CliContext cli) {
+  UndoCalls(CliContext cli, KeyEncoding encoding) {
+    this.encoding = encoding;
     this.calls = new RetriedCalls(cli);
     this.out = cli.out();
     this.servers = cli.connection().servers();
@@ -44,8 +46,7 @@ final class UndoCalls implements AutoCloseable {
   void diff(
       String prefix, Moment since, boolean values, boolean keepCreated, Consumer<JsonNode> pages) {
     String target =
-        "/diff?prefix="
-            + HttpTransport.escaped(prefix)
+        encoding.target("/diff?prefix=", prefix, "")
             + (since.time() == null ? "&revision=" + since.revision() : "&since=" + since.time())
             + "&values="
             + values

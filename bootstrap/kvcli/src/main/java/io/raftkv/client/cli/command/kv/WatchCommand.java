@@ -12,6 +12,7 @@ import io.raftkv.client.cli.io.Revisions;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.transport.ChangeFeed;
 import io.raftkv.client.cli.transport.CompactedException;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -106,6 +107,9 @@ public final class WatchCommand implements Runnable {
       description = "remove the file while the key does not exist; default: keep the last value")
   private boolean removesFile;
 
+  @Option(names = KeyEncoding.OPTION, description = KeyEncoding.HELP)
+  private boolean base64;
+
   public WatchCommand(CliContext cli) {
     this.cli = cli;
   }
@@ -128,6 +132,10 @@ public final class WatchCommand implements Runnable {
     if (stopOnError && exec == null) {
       throw new CliException(CliException.USAGE, "--stop-on-error needs --exec after it");
     }
+    KeyEncoding encoding = KeyEncoding.of(base64);
+    if (key != null) {
+      key = encoding.format(encoding.parse(key)); // as the changes spell it
+    }
     MirroredFile file = file();
     command = exec == null ? null : new WatchExec(exec, cli.json(), cli.environment());
     taken = 0;
@@ -135,9 +143,11 @@ public final class WatchCommand implements Runnable {
         Interruption _ = Interruption.ofThisThread()) {
       String begin = key == null ? prefix : key;
       if (file == null) {
-        changes.read(new ChangeFeed.Wanted(begin, operations, startRevision, initial), this::take);
+        changes.read(
+            new ChangeFeed.Wanted(encoding, begin, operations, startRevision, initial),
+            (type, data) -> take(type, encoding.recoded(data)));
       } else {
-        mirror(changes, new ChangeFeed.Wanted(begin, "", 0, true), file);
+        mirror(changes, new ChangeFeed.Wanted(encoding, begin, "", 0, true), file);
       }
     } catch (InterruptedException ended) {
       cli.out().flush(); // Ctrl-C is the usual end of a watch
@@ -165,7 +175,7 @@ public final class WatchCommand implements Runnable {
     while (true) {
       hasCurrentKeys = false;
       try {
-        changes.read(wanted, (type, data) -> mirror(file, type, data));
+        changes.read(wanted, (type, data) -> mirror(file, type, wanted.encoding().recoded(data)));
         return;
       } catch (CompactedException behind) { // the file needs only the current value
         cli.hint("The server no longer has all changes; reading the key again");

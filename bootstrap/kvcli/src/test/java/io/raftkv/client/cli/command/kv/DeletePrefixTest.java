@@ -11,6 +11,7 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.transport.CannedServer;
 import io.raftkv.client.cli.transport.GrpcErrors;
 import io.raftkv.client.cli.transport.GrpcKeys;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.testing.FakeRaftKv;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -47,7 +48,7 @@ final class DeletePrefixTest {
   @Test
   void deletesOverGrpc() {
     try (FakeRaftKv fake = FakeRaftKv.start();
-        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcErrors("here"))) {
+        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcErrors("here"), KeyEncoding.TEXT)) {
       for (String key : List.of("a/1", "a/2", "b")) {
         keys.put(key, new byte[] {1}, null, null);
       }

@@ -14,6 +14,7 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.transport.CannedServer;
 import io.raftkv.client.cli.transport.GrpcErrors;
 import io.raftkv.client.cli.transport.GrpcKeys;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.cli.transport.KvTransport;
 import io.raftkv.client.testing.FakeRaftKv;
 import java.io.ByteArrayInputStream;
@@ -127,7 +128,7 @@ final class ReadCommandsTest {
           Ended.of(environment, "delete", "a", "b"));
     }
     try (FakeRaftKv fake = FakeRaftKv.start();
-        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcErrors("here"))) {
+        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcErrors("here"), KeyEncoding.TEXT)) {
       keys.put("k", new byte[] {1}, null, null);
       keys.put("k", new byte[] {2}, null, null);
       KvTransport.Found found = Objects.requireNonNull(keys.get("k", true, 0));
@@ -183,7 +184,7 @@ final class ReadCommandsTest {
           json);
     }
     try (FakeRaftKv fake = FakeRaftKv.start();
-        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcErrors("here"))) {
+        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcErrors("here"), KeyEncoding.TEXT)) {
       keys.put("k", new byte[] {1}, null, null);
       keys.put("l", new byte[] {2}, null, null);
       KvTransport.Listing found = keys.list("", 1, false, true);

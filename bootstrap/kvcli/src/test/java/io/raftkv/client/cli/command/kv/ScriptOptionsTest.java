@@ -9,6 +9,7 @@ import io.raftkv.client.cli.transport.CannedServer;
 import io.raftkv.client.cli.transport.CannedServer.Reply;
 import io.raftkv.client.cli.transport.GrpcErrors;
 import io.raftkv.client.cli.transport.GrpcKeys;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.testing.FakeRaftKv;
 import java.io.IOException;
 import java.util.Map;
@@ -70,7 +71,7 @@ final class ScriptOptionsTest {
   @Test
   void grpcTellsWhetherTheKeyExisted() {
     try (FakeRaftKv fake = FakeRaftKv.start();
-        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcErrors("here"))) {
+        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcErrors("here"), KeyEncoding.TEXT)) {
       keys.put("a", new byte[0], null, null);
       assertTrue(keys.deleteExisting("a"));
       assertFalse(keys.deleteExisting("a"));

@@ -1,0 +1,67 @@
+package io.raftkv.client.cli.command.kv;
+
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.context.CommandModel;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.transport.HttpReply;
+import io.raftkv.client.cli.transport.HttpTransport;
+import io.raftkv.client.cli.transport.KeyEncoding;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** The commands {@code copy} and {@code rename}. */
+public final class CopyCommand implements Runnable {
+  private final CliContext cli;
+  private final String name;
+  private final String done;
+
+  private String key = "";
+  private String to = "";
+  private boolean base64;
+
+  private CopyCommand(CliContext cli, String name, String done) {
+    this.cli = cli;
+    this.name = name;
+    this.done = done;
+  }
+
+  public static CommandSpec copy(CliContext cli) {
+    return new CopyCommand(cli, "copy", "Copied").spec("Copies a key.");
+  }
+
+  public static CommandSpec rename(CliContext cli) {
+    return new CopyCommand(cli, "rename", "Renamed").spec("Renames a key atomically.");
+  }
+
+  private CommandSpec spec(String summary) {
+    return new CommandModel(
+            this, name, summary, "The new key gets the value, the deadline and the lease.")
+        .parameter("KEY", true, given -> key = given, "key to " + name)
+        .parameter("NEW", true, given -> to = given, "new key, which must not exist")
+        .flag(KeyEncoding.OPTION, base64, given -> base64 = given, KeyEncoding.HELP)
+        .spec();
+  }
+
+  @Override
+  public void run() {
+    byte[] body =
+        PlainJson.of(PlainJson.fields("key_base64", inBase64(key), "to_base64", inBase64(to)));
+    try (HttpTransport server = cli.connect()) {
+      HttpReply reply = server.call("POST", "/" + name, body);
+      if (reply.json().path("code").asText().equals("not_found")) {
+        throw new CliException(
+            CliException.REFUSED, "the server's version has no copy and rename; upgrade it");
+      }
+      var _ = reply.orFail();
+    }
+    if (cli.json()) {
+      cli.print(PlainJson.fields("key", key, "to", to, "status", "success"));
+    } else {
+      cli.out().println(done + " key '" + cli.shown(key) + "' to '" + cli.shown(to) + "'");
+    }
+  }
+
+  private String inBase64(String argument) {
+    return KeyEncoding.BASE64.format(KeyEncoding.of(base64).parse(argument));
+  }
+}
