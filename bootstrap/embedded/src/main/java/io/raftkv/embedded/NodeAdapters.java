@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The adapters that a builder was given, in the order of the calls. Not thread-safe. */
 final class NodeAdapters {
-  private record Given(@Nullable String node, Class<?> port, UnaryOperator<Object> change) {}
+  private record Given(@Nullable String node, Class<?> port, UnaryOperator<Object> change) {
+    boolean isFor(String name) {
+      return node == null || node.equals(name);
+    }
+  }
 
   private final List<Given> all = new ArrayList<>();
 
@@ -33,16 +37,16 @@ final class NodeAdapters {
     return all.stream().flatMap(given -> Stream.ofNullable(given.node()));
   }
 
-  /** Returns whether any node has an adapter for the port. */
-  boolean has(Class<?> port) {
-    return all.stream().anyMatch(given -> given.port().equals(port));
+  /** Returns whether the node has an adapter for the port. */
+  boolean has(String node, Class<?> port) {
+    return all.stream().anyMatch(given -> given.isFor(node) && given.port().equals(port));
   }
 
   /** Returns one function for each port that the node changes. Later changes wrap earlier ones. */
   Map<Class<?>, UnaryOperator<Object>> of(String node, boolean needsOwnLog) {
     Map<Class<?>, UnaryOperator<Object>> byPort = new HashMap<>();
     for (Given given : all) {
-      if (given.node() == null || node.equals(given.node())) {
+      if (given.isFor(node)) {
         byPort.merge(given.port(), given.change(), (inner, outer) -> inner.andThen(outer)::apply);
       }
     }

@@ -29,15 +29,16 @@ final class NodeSettings {
       throws IOException {
     List<Map<String, String>> nodes = new ArrayList<>();
     for (Map<String, String> own : given) {
-      Map<String, String> settings = defaults("n" + (nodes.size() + 1), given.size(), folder);
+      String name = "n" + (nodes.size() + 1);
+      Map<String, String> settings = defaults(name, given.size(), folder);
       if (!own.containsKey("raft.heartbeat_timeout")) { // each timeout follows the other
         settings.put("raft.election_timeout", "1s");
       }
-      if (adapters.has(BackupStore.class)) {
+      if (adapters.has(name, BackupStore.class)) {
         settings.put(
             "backup.to", Files.createDirectories(folder.path().resolve("backups")).toString());
       }
-      if (adapters.has(SnapshotStore.class)) {
+      if (adapters.has(name, SnapshotStore.class)) {
         if (!own.getOrDefault(RAFT, "true").equals("true")) {
           throw new IllegalArgumentException(
               "snapshots(...) needs raft.enabled; without it, the log takes the snapshots");
