@@ -2,6 +2,7 @@ package io.raftkv.client.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,13 +13,21 @@ import io.raftkv.client.testing.FakeRaftKv;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.DefaultBootstrapContext;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.logging.DeferredLog;
 import org.springframework.context.ConfigurableApplicationContext;
 
 final class StarterTest {
@@ -131,5 +140,35 @@ final class StarterTest {
       context.getBean(RaftKvClient.class).close();
       assertEquals(Status.DOWN, indicator.health().getStatus());
     }
+  }
+
+  @Test
+  void anOptionalImportWarnsIfNoServerAnswers() {
+    List<String> warnings = new ArrayList<>();
+    DeferredLog log =
+        new DeferredLog() {
+          @Override
+          public void warn(Object message) {
+            warnings.add(message.toString());
+          }
+        };
+    RaftKvProperties away =
+        new Binder(
+                new MapConfigurationPropertySource(
+                    Map.of(
+                        "raftkv.endpoints",
+                        "in-process:none",
+                        "raftkv.deadline",
+                        "100ms",
+                        "raftkv.api-key",
+                        "secret")))
+            .bindOrCreate(RaftKvProperties.PREFIX, RaftKvProperties.class);
+    PrefixImport.Prefix prefix = new PrefixImport.Prefix("app/", true, away);
+    assertThrows(
+        ConfigDataResourceNotFoundException.class,
+        () -> new PrefixImport(target -> log).load(DefaultBootstrapContext::new, prefix));
+    assertLinesMatch(
+        List.of("starting without the prefix app/ of RaftKV at .*in-process:none.*: .+"), warnings);
+    assertFalse(warnings.toString().contains("secret"));
   }
 }
