@@ -1,6 +1,6 @@
 /** The server: its wiring and its lifecycle. */
 @org.jspecify.annotations.NullMarked
-@SuppressWarnings("module") // io.raftkv.embedded is compiled after this module
+@SuppressWarnings("module") // io.raftkv.benchmarks is compiled after this module
 module io.raftkv.bootstrap {
   requires static transitive org.jspecify;
   requires io.raftkv.adapters.backup;
@@ -26,8 +26,6 @@ module io.raftkv.bootstrap {
   requires org.apache.logging.log4j.core;
   requires org.apache.logging.log4j.layout.template.json; // named as a string alone
 
-  exports io.raftkv.bootstrap.inprocess to
-      io.raftkv.embedded;
   exports io.raftkv.bootstrap.time to
       io.raftkv.benchmarks;
 }
