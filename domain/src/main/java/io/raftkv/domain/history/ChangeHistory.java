@@ -275,6 +275,13 @@ public final class ChangeHistory {
     return packed.bytes();
   }
 
+  /**
+   * Returns the time of the last revision in the oldest block, or else that of the newest revision.
+   */
+  public synchronized long oldestBlockMillis() {
+    return (packed.blocks().isEmpty() ? end : packed.blocks().getFirst().to()).millis();
+  }
+
   /** Returns the most memory that the changes may take now, in bytes. */
   public long limitBytes() {
     return limits.get().bytes();
