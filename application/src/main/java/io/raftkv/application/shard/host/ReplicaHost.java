@@ -7,15 +7,19 @@ import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.ShardClient;
 import io.raftkv.application.shard.routing.ShardedStatistics;
 import io.raftkv.application.shard.rpc.ShardTransport;
+import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -306,7 +310,8 @@ public final class ReplicaHost implements LocalReplicas {
                 quotas.put(
                     noSplit.range(),
                     Math.max(0, noSplit.quotaBytes() - tenants.bytesOutside(noSplit.range()))));
-    Map<Group, Long> all = new HashMap<>(Map.of(first, Long.MAX_VALUE)); // with their own quotas
+    Map<Group, Long> all =
+        new LinkedHashMap<>(Map.of(first, Long.MAX_VALUE)); // with their own quotas
     for (Shard shard : shardMap.all()) {
       Group group = of(shard.id());
       if (group != null) {
@@ -316,30 +321,51 @@ public final class ReplicaHost implements LocalReplicas {
     long used = 0;
     long heap = 0;
     long history = 0;
-    long blocks = 0;
     for (Group group : all.keySet()) {
       used += used(group);
       heap += usedHeap(group);
-      blocks += group.stateMachine().history().blockBytes();
       history += group.stateMachine().keySpace().historyBytes();
     }
     Retention total = options.retention();
+    Map<Group, Long> blocks = shareBlocks(all.keySet(), total.bytes());
     for (Map.Entry<Group, Long> quota : all.entrySet()) {
       Group group = quota.getKey();
       double share = 0.5 / all.size() + (used == 0 ? 0 : 0.5 * used(group) / used);
       long ofOthers = history - group.stateMachine().keySpace().historyBytes();
-      long othersBlocks = blocks - group.stateMachine().history().blockBytes();
       group.limit(
           new Retention(
               total.revisions(),
               (long) (total.bytes() * share),
               Math.max((long) (total.imageBytes() * share), total.imageBytes() - ofOthers),
-              Math.max((long) (total.bytes() * share), total.bytes() - othersBlocks)),
+              blocks.getOrDefault(group, 0L)),
           Math.clamp(options.quotaBytes() - (used - used(group)), 0, quota.getValue()));
       group
           .store()
           .limitHeap(Math.max(0, options.heapQuotaBytes() - Math.max(0, heap - usedHeap(group))));
     }
+  }
+
+  /**
+   * Returns the limits for the groups' blocks, so that the node's oldest blocks go first. Each
+   * group may keep an equal part of one half, however much the others write.
+   */
+  private static Map<Group, Long> shareBlocks(Set<Group> groups, long total) {
+    record Blocks(Group group, long bytes, long millis) {}
+    long least = total / 2 / groups.size();
+    long left = total;
+    List<Blocks> all = new ArrayList<>();
+    for (Group group : groups) {
+      ChangeHistory history = group.stateMachine().history();
+      all.add(new Blocks(group, history.blockBytes(), history.oldestBlockMillis()));
+      left -= Math.min(least, all.getLast().bytes());
+    }
+    all.sort(Comparator.comparingLong(Blocks::millis).reversed());
+    Map<Group, Long> limits = new HashMap<>();
+    for (Blocks blocks : all) {
+      limits.put(blocks.group(), Math.max(least, Math.min(least, blocks.bytes()) + left));
+      left -= Math.max(0, blocks.bytes() - least);
+    }
+    return limits;
   }
 
   private static long usedHeap(Group group) {

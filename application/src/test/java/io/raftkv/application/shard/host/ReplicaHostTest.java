@@ -32,6 +32,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when a node opens and removes replicas, in one thread and without files. */
 final class ReplicaHostTest {
@@ -180,8 +182,21 @@ final class ReplicaHostTest {
     when(first.stateMachine().bytes()).thenReturn(100L);
     when(shard.stateMachine().bytes()).thenReturn(300L);
     host(1).reconcile();
-    verify(first).limit(new Retention(10, 300, 1_600), 700);
-    verify(shard).limit(new Retention(10, 500, 1_600), 900);
+    verify(first).limit(new Retention(10, 300, 1_600, 800), 700);
+    verify(shard).limit(new Retention(10, 500, 1_600, 800), 900);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"500, 500, 300, 600", "100, 900, 200, 700", "900, 0, 800, 600"})
+  void theGroupWithTheOldestBlockGivesWay(long older, long newer, long olderMax, long newerMax) {
+    when(first.stateMachine().history().blockBytes()).thenReturn(older);
+    when(shard.stateMachine().history().blockBytes()).thenReturn(newer);
+    when(shard.stateMachine().history().oldestBlockMillis()).thenReturn(1L);
+
+    host(1).reconcile();
+
+    verify(first).limit(new Retention(10, 200, 1_600, olderMax), 1_000);
+    verify(shard).limit(new Retention(10, 200, 1_600, newerMax), 1_000);
   }
 
   @Test
