@@ -1,5 +1,6 @@
 package io.raftkv.application.standby;
 
+import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.api.admin.Standby;
@@ -11,6 +12,7 @@ import io.raftkv.application.store.WriteHold;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
 import java.io.IOException;
@@ -147,12 +149,25 @@ public final class StandbyService implements Standby {
       if (group.stateMachine().view().keys() > 0 && lastWrites().refusesWrites(base)) {
         return "the other site is a standby or demoted, so this cluster may have the newer keys; run this at the other site";
       }
+      if (discard || group.stateMachine().view().keys() == 0) {
+        removeEndedShards();
+      }
       return site.submit(
               0,
               new StandbyCommand.Follow(
                   base.storeId(), group.environment().secureRandom().nextLong(), discard))
           ? null
           : "this cluster has keys, which those of the other site would replace; allow that with --discard";
+    }
+  }
+
+  /** A standby's log refuses changes of the shard map, so these shards would stay for good. */
+  private void removeEndedShards() throws IOException {
+    for (Shard shard : groups.map().all()) {
+      if (!(group.commit().submit(new Command.ShardOp(new ShardCommand.Remove(shard.id()))).join()
+          instanceof WriteReply.Applied)) {
+        throw new IOException("this cluster cannot write to its log");
+      }
     }
   }
 
