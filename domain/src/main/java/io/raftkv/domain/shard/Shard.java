@@ -42,7 +42,7 @@ public record Shard(
     RETURNING(2),
     /**
      * The partner has the keys. The shard's group remains for a while: clients may repeat requests
-     * that it has answered, and slow watches still read its history.
+     * that it has answered, and its history is still read.
      */
     ENDED(3);
 

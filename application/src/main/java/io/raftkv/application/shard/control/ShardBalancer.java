@@ -6,6 +6,7 @@ import io.raftkv.application.shard.placement.AdminPlanner;
 import io.raftkv.application.shard.placement.BalancerAction;
 import io.raftkv.application.shard.placement.BalancerOptions;
 import io.raftkv.application.shard.placement.ClusterView;
+import io.raftkv.application.shard.placement.EndedShardPolicy;
 import io.raftkv.application.shard.placement.RebalancePolicy;
 import io.raftkv.application.shard.placement.SplitMergePolicy;
 import io.raftkv.application.shard.routing.LocalReplicas;
@@ -34,6 +35,7 @@ public final class ShardBalancer {
   private final BiConsumer<BalancerAction.Kind, String> observer;
   private final RebalancePolicy replicas;
   private final SplitMergePolicy ranges;
+  private final EndedShardPolicy ended = new EndedShardPolicy();
   private final Queue<Long> unsplit = new ConcurrentLinkedQueue<>();
   private CompletableFuture<?> pending = CompletableFuture.allOf();
 
@@ -60,14 +62,15 @@ public final class ShardBalancer {
     if (!groups.first().readGate().hasCaughtUp() || !pending.isDone()) {
       return;
     }
-    CompletableFuture<?> ended = pending;
+    CompletableFuture<?> done = pending;
     pending = CompletableFuture.allOf();
-    var _ = ended.join(); // an error reaches the caller's log
+    var _ = done.join(); // an error reaches the caller's log
     long now = groups.nanoTime();
     if (!groups.first().replication().cluster().leadership().isLeader()
         || (groups.map().all().isEmpty() && !options.splits())) {
       replicas.standBy(groups.map(), now);
       ranges.standBy();
+      ended.standBy();
       return;
     }
     while (!unsplit.isEmpty()) {
@@ -79,6 +82,7 @@ public final class ShardBalancer {
     if (ofRanges != null) {
       actions.add(ofRanges);
     }
+    ended.next(view, groups.clusterMillis(), now).ifPresent(actions::add);
     pending =
         CompletableFuture.allOf(
             actions.stream().map(this::begin).toArray(CompletableFuture<?>[]::new));

@@ -12,6 +12,8 @@ public sealed interface BalancerAction {
     SPLIT_FAILED,
     /** Two small neighbours merge. */
     MERGE,
+    /** The group of a shard that has ended is removed. */
+    REMOVE,
     /** A replica is replaced, added or dropped. */
     REPAIR,
     /** A replica moves to even out nodes or zones. */

@@ -15,7 +15,11 @@ import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.application.shard.rpc.StatsRequest;
 import io.raftkv.application.shard.rpc.StatsResponse;
 import io.raftkv.application.shard.rpc.StatsResponse.ShardStats;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.ownership.TransferJournal;
+import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -363,6 +367,17 @@ public final class ShardStatsCollector {
                 .toList()
             : List.of(),
         rate == null ? 0 : Math.round(rate.reads),
-        rate == null ? 0 : Math.round(rate.writes));
+        rate == null ? 0 : Math.round(rate.writes),
+        merges(group.stateMachine()));
+  }
+
+  private static List<Long> merges(StateMachine state) {
+    return !state.history().hasBlocks()
+        ? List.of()
+        : state.ownership().journal().after(state.history().readFloor(), KeyRange.ALL).stream()
+            .map(TransferJournal.Entry::transfer)
+            .filter(RangeTransfer::back)
+            .map(RangeTransfer::shard)
+            .toList();
   }
 }

@@ -36,6 +36,7 @@ public sealed interface StatsResponse extends ShardResponse {
    * @param members the nodes that vote, in ascending order
    * @param reads the keys read in a second
    * @param writes the keys written in a second
+   * @param merges the shards whose merge, from this group or into it, is in the history on disk
    */
   record ShardStats(
       long id,
@@ -46,9 +47,25 @@ public sealed interface StatsResponse extends ShardResponse {
       @Nullable String leaderId,
       List<String> members,
       long reads,
-      long writes) {
+      long writes,
+      List<Long> merges) {
     public ShardStats {
       members = List.copyOf(members);
+      merges = List.copyOf(merges);
+    }
+
+    /** Describes a group whose history has no merge. */
+    public ShardStats(
+        long id,
+        long keys,
+        long bytes,
+        long revision,
+        long term,
+        @Nullable String leaderId,
+        List<String> members,
+        long reads,
+        long writes) {
+      this(id, keys, bytes, revision, term, leaderId, members, reads, writes, List.of());
     }
 
     /** Returns a group of which nothing is known. It is empty, and has no leader. */
@@ -63,7 +80,8 @@ public sealed interface StatsResponse extends ShardResponse {
 
     /** Returns the same group with another leader and load. */
     public ShardStats with(@Nullable String leader, long allReads, long allWrites) {
-      return new ShardStats(id, keys, bytes, revision, term, leader, members, allReads, allWrites);
+      return new ShardStats(
+          id, keys, bytes, revision, term, leader, members, allReads, allWrites, merges);
     }
   }
 }

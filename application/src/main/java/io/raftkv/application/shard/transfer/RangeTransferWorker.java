@@ -10,7 +10,6 @@ import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.ShardHandle;
 import io.raftkv.application.shard.routing.ShardLocator;
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Shard;
@@ -85,9 +84,6 @@ public final class RangeTransferWorker {
     pausedNanos.values().removeIf(at -> groups.nanoTime() - at >= settling.toNanos());
     for (Shard shard : shards()) {
       long id = shard.id();
-      if (!shard.isLive() && led(0) != null && age(shard) > RequestLimits.STANDARD.idleMillis()) {
-        remove(shard); // nobody repeats a request to it any more
-      }
       LocalShard source = groups.map().mayTransferNow(shard) ? led(shard.source()) : null;
       if (source == null && shard.isMoving() && shard.epoch() > 0) {
         // A new leader pauses, so that a cancellation which has waited for a quorum comes first.

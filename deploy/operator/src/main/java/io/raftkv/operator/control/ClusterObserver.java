@@ -163,9 +163,10 @@ final class ClusterObserver {
             .body()
             .path("shards")
             .valueStream()
-            .filter(
-                shard ->
-                    shard.path("id").asLong() != 0 && !shard.path("stage").asText().equals("ended"))
+            .filter(shard -> shard.path("id").asLong() != 0)
+            // An ended shard keeps history, so it is drained like any other unless it has no
+            // quorum.
+            .filter(shard -> !shard.path("stage").asText().equals("ended") || shard(shard).serves())
             .map(ClusterObserver::shard)
             .toList(),
         false,
@@ -178,7 +179,7 @@ final class ClusterObserver {
         Reply.texts(shard.path("nodes")),
         Reply.texts(shard.path("members")),
         shard.path("missing_replicas").asInt(),
-        shard.path("stage").asText().equals("serving")
+        List.of("serving", "ended").contains(shard.path("stage").asText())
             && !shard.path("leader_id").asText().isEmpty());
   }
 
