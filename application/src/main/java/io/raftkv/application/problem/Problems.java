@@ -143,9 +143,9 @@ public final class Problems {
   /** Returns the problem of a read that returned nothing. */
   public static Problem of(ReadFailure failure) {
     return switch (failure) {
-      case ReadFailure.Compacted(long oldestRevision) -> compacted(oldestRevision);
+      case ReadFailure.Compacted(long oldestRevision, _) -> compacted(oldestRevision);
       case ReadFailure.NotYet(long storeRevision) -> futureRevision(storeRevision);
-      case ReadFailure.TimeCompacted(long oldestMillis, long oldestRevision) ->
+      case ReadFailure.TimeCompacted(long oldestMillis, long oldestRevision, _) ->
           new Problem(
               Kind.COMPACTED,
               "compacted",

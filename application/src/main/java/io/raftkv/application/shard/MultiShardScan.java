@@ -1,14 +1,11 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.shard.routing.LocalReplicas;
-import io.raftkv.application.shard.routing.ReadRouter;
 import io.raftkv.application.shard.routing.ShardSpan;
-import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.KeyEntry;
 import java.util.ArrayList;
@@ -16,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /**
  * A range read that fills one page from several shards, in the order of the keys. The keys of each
@@ -23,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class MultiShardScan {
   private final LocalReplicas groups;
-  private final RequestContext context;
+  private final BiFunction<ShardSpan, PageQuery, CompletableFuture<PageReply>> reader;
   private final PageQuery query;
 
   private final List<KeyEntry> entries = new ArrayList<>();
@@ -34,9 +32,12 @@ final class MultiShardScan {
   private long readAt;
   private long current;
 
-  MultiShardScan(LocalReplicas groups, RequestContext context, PageQuery query) {
+  MultiShardScan(
+      LocalReplicas groups,
+      PageQuery query,
+      BiFunction<ShardSpan, PageQuery, CompletableFuture<PageReply>> reader) {
     this.groups = groups;
-    this.context = context;
+    this.reader = reader;
     this.query = query;
   }
 
@@ -94,10 +95,7 @@ final class MultiShardScan {
             Math.max(0, query.valueBytes() - bytes),
             query.consistency(),
             query.counts());
-    return new ReadRouter(groups, context)
-        .read(
-            span.shard(),
-            new KvRequest.Scan(here.at(query.atMillis()).withRetained(query.retained())));
+    return reader.apply(span, here.at(query.atMillis()).withRetained(query.retained()));
   }
 
   /** Returns the revision of the shard in which the next page begins. */

@@ -2,6 +2,7 @@ package io.raftkv.application.shard;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.backup.PinnedImages;
 import io.raftkv.application.shard.routing.ClusterTime;
@@ -83,7 +84,14 @@ public final class ShardServer {
       case KvRequest.Read<R> read ->
           shard
               .read(context, read)
-              .thenApply(result -> ShardResponse.of(read, result.reply(), result.authRevision()));
+              .thenApply(
+                  result ->
+                      ShardResponse.of(
+                          read,
+                          result.reply() instanceof ReadFailure.Damaged && !context.knowsBlocks()
+                              ? read.refused(Refusal.RECOVERING)
+                              : result.reply(),
+                          result.authRevision()));
       case KvRequest.Write<R> write ->
           shard
               .write(context, ClusterTime.toLocal(groups, write), nextEpoch)

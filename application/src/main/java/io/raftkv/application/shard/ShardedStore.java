@@ -18,7 +18,9 @@ import io.raftkv.application.store.WriteHold;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.standby.StandbyState;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /**
  * The store over several groups, for one caller. A request about keys of one shard is done as in a
@@ -54,8 +56,9 @@ final class ShardedStore implements KeyValueStore {
       return CompletableFuture.completedFuture(request.refused(Refusal.NOT_PRIMARY));
     }
     return switch (request) {
-      case KvRequest.Get get -> request.futureOf(get, readKey(get.key(), get));
-      case KvRequest.History history -> request.futureOf(history, readKey(history.key(), history));
+      case KvRequest.Get get -> request.futureOf(get, readKey(get.key(), get, PastRouter::get));
+      case KvRequest.History history ->
+          request.futureOf(history, readKey(history.key(), history, PastRouter::history));
       case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan));
       case KvRequest.DeleteRange delete when delete.deletion().atOnceKeys() == 0 ->
           request.futureOf(delete, new MultiShardDelete(router, delete).run());
@@ -69,21 +72,34 @@ final class ShardedStore implements KeyValueStore {
     };
   }
 
-  private <R> CompletableFuture<R> readKey(Key key, KvRequest.Read<R> read) {
+  private <R, Q extends KvRequest.Read<R>> CompletableFuture<R> readKey(
+      Key key, Q read, BiFunction<PastRouter, Q, CompletableFuture<R>> how) {
     return new RetryBudget(groups)
         .repeatWhileMoved(
-            read, () -> new ReadRouter(groups, context).read(groups.map().shardOf(key), read));
+            read, () -> how.apply(PastRouter.of(groups, context, groups.map().shardOf(key)), read));
   }
 
   /** Reads the page, and begins anew if the shards change meanwhile. */
   private CompletableFuture<PageReply> readPage(KvRequest.Scan scan) {
     PageQuery query = scan.query();
     return new RetryBudget(groups)
-        .repeatWhileMoved(
-            scan,
-            () ->
-                new MultiShardScan(groups, context, query)
-                    .run(ShardSpan.of(query.ranges(), groups.map())));
+        .repeatWhileMoved(scan, () -> readSpans(query, ShardSpan.of(query.ranges(), groups.map())));
+  }
+
+  private CompletableFuture<PageReply> readSpans(PageQuery query, List<ShardSpan> spans) {
+    // A revision counts in one shard only. The other shards would add their present keys.
+    boolean followsMoves =
+        query.atMillis() != 0
+            || (query.revision() != 0
+                && spans.stream().allMatch(span -> span.group() == spans.getFirst().group()));
+    return new MultiShardScan(
+            groups,
+            query,
+            (span, part) ->
+                followsMoves
+                    ? PastRouter.of(groups, context, span.shard()).scan(part)
+                    : new ReadRouter(groups, context).read(span.shard(), new KvRequest.Scan(part)))
+        .run(spans);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.raftkv.application.store;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.domain.history.PastKeys;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.StoredValue;
@@ -10,7 +11,6 @@ import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.VersionedValue;
-import io.raftkv.domain.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -21,14 +21,13 @@ final class HistoryScan {
   private HistoryScan() {}
 
   static HistoryReply run(PastReads reads, KvRequest.History request) {
-    StateMachine state = reads.state();
-    // Checked before and after, since the versions of a key that is arriving are incomplete.
-    boolean wasOwned = state.ownership().owns(request.key());
-    long published = state.view().revision();
     List<KeyRange> key = List.of(KeyRange.of(request.key()));
-    PastKeys past = state.past();
+    // Checked before and after, since the versions of a key that is arriving are incomplete.
+    boolean wasOwned = reads.serves(key);
+    long published = reads.published();
+    PastKeys past = reads.state().past();
     long floor = reads.floor(past, key);
-    long upTo = Math.min(published, request.before() - 1);
+    long upTo = Math.min(Math.min(published, reads.last()), request.before() - 1);
     List<HistoryReply.Event> events = new ArrayList<>();
     past.reader()
         .visitBack(
@@ -47,16 +46,23 @@ final class HistoryScan {
         && oldest.modRevision() <= (events.isEmpty() ? upTo : events.getLast().revision() - 1)) {
       events.add(event(oldest, KeyChange.Kind.PUT, 0, null));
     }
-    if (!wasOwned || !state.ownership().owns(request.key())) {
+    if (!wasOwned || !reads.serves(key)) {
       return request.refused(Refusal.MOVED);
     }
     floor = reads.floor(past, key);
+    if (floor == PastReads.NOTHING) {
+      return new ReadFailure.Compacted(floor);
+    }
     if (floor > published) {
       return request.refused(Refusal.TIMED_OUT); // compaction has passed this view
     }
     boolean hasMore = events.size() > request.limit();
     return new HistoryReply.Events(
-        hasMore ? events.subList(0, request.limit()) : events, hasMore, floor, published);
+        hasMore ? events.subList(0, request.limit()) : events,
+        hasMore,
+        floor,
+        published,
+        reads.arrivalAt(floor, past, key));
   }
 
   private static HistoryReply.Event event(

@@ -5,6 +5,7 @@ import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.kv.Arrival;
 import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
@@ -521,6 +522,24 @@ public final class ReplicatedStore implements KeyValueStore {
     return versioned == null || versioned.isTombstone()
         ? new ReadReply.NotFound(published)
         : new ReadReply.Found(versioned, published);
+  }
+
+  /**
+   * Reads the past of keys that this group has released. Their present group has checked the
+   * caller.
+   */
+  public <R> CompletableFuture<R> readBefore(Arrival arrival, KvRequest.Read<R> request) {
+    Supplier<@Nullable PastReads> released =
+        () -> PastReads.before(arrival, stateMachine, environment.scheduler().disk());
+    return after(
+        whenReadable(released.get() == null ? ReadConsistency.LINEARIZABLE : request.consistency()),
+        request,
+        () -> {
+          PastReads reads = released.get();
+          return reads == null
+              ? CompletableFuture.completedFuture(request.failed(MOVED))
+              : reads.readReleased(request);
+        });
   }
 
   private PastReads pastReads(boolean wantsRetained) {

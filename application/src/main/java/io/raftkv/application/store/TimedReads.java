@@ -44,16 +44,7 @@ record TimedReads(
                     : reads
                         .fromHistory(() -> read.apply(revisionAt(request.atMillis())), failed)
                         .thenCompose(reply -> reply))
-        .thenCompose(
-            reply ->
-                reply instanceof ReadFailure.Compacted(long oldest)
-                    ? reads.fromHistory(
-                        () ->
-                            request.failed(
-                                new ReadFailure.TimeCompacted(
-                                    state.past().reachedMillis(oldest), oldest)),
-                        request::failed)
-                    : CompletableFuture.completedFuture(reply));
+        .thenCompose(reply -> reads.withOldestTime(request, reply));
   }
 
   /** Returns a revision below every floor if the time is no longer kept. */

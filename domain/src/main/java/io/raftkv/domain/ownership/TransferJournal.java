@@ -6,11 +6,13 @@ import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.RangeTransfer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers when ranges of keys came to a group and left it, so that watches can follow their keys
- * from group to group. It is no part of the replicated state: a watch whose node has forgotten the
- * entries that it needs begins anew. The apply thread writes, any thread reads.
+ * Remembers when ranges of keys came to a group and left it, so that watches and reads of the past
+ * can follow their keys from group to group. It is no part of the replicated state: a watch whose
+ * node has forgotten the entries that it needs begins anew. The apply thread writes, any thread
+ * reads.
  */
 public final class TransferJournal {
   /** The number of entries to remember. No watch can be resumed before the oldest. */
@@ -115,6 +117,14 @@ public final class TransferJournal {
     return latest.stream()
         .filter(entry -> entry.revision() > revision && entry.touches(range))
         .toList();
+  }
+
+  /** Returns this group's entry about a transfer; null if it has none. */
+  public @Nullable Entry find(RangeTransfer transfer, boolean incoming) {
+    return entries.latest().stream()
+        .filter(entry -> entry.incoming() == incoming && entry.transfer().equals(transfer))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Returns the revision of the last entry that was forgotten; 0 if there is none. */

@@ -18,10 +18,20 @@ public sealed interface HistoryReply extends KvReply permits HistoryReply.Events
    * @param hasMore whether the limit has cut off older changes
    * @param oldestRevision the oldest revision that can be read
    */
-  record Events(List<Event> events, boolean hasMore, long oldestRevision, long storeRevision)
+  record Events(
+      List<Event> events,
+      boolean hasMore,
+      long oldestRevision,
+      long storeRevision,
+      @Nullable Arrival arrival)
       implements HistoryReply {
     public Events {
       events = List.copyOf(events);
+    }
+
+    /** Creates a history that goes on in no other group. */
+    public Events(List<Event> events, boolean hasMore, long oldestRevision, long storeRevision) {
+      this(events, hasMore, oldestRevision, storeRevision, null);
     }
 
     /** Returns the events with the names of their authors in place of the ids. */

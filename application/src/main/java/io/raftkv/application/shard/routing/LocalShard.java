@@ -2,6 +2,7 @@ package io.raftkv.application.shard.routing;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.Arrival;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadConsistency;
@@ -10,6 +11,7 @@ import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -45,10 +47,9 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
   @Override
   public <R> CompletableFuture<ReadResult<R>> read(
       RequestContext context, KvRequest.Read<R> request) {
-    return group
-        .store()
-        .forSender(context)
-        .execute(request)
+    ReplicatedStore store = group.store().forSender(context);
+    Arrival before = context.before();
+    return (before == null ? store.execute(request) : store.readBefore(before, request))
         .thenApply(reply -> result(request, reply));
   }
 

@@ -1,6 +1,7 @@
 package io.raftkv.application.shard.rpc;
 
 import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.kv.Arrival;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.access.AuthContext;
 import org.jspecify.annotations.Nullable;
@@ -10,9 +11,26 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authContext what the caller's writes carry; null if the server requires no credentials
  * @param authRevision the revision of the auth state by which the caller was authorized
+ * @param before the transfer before which the group is to read keys that it has released; null if
+ *     the group is to serve the keys now. An older node does not see it, and refuses such keys
+ * @param knowsBlocks false if the sender is too old to decode a reply about damaged history
  */
 public record RequestContext(
-    @Nullable AuthContext authContext, long authRevision, RequestTrace trace) {
+    @Nullable AuthContext authContext,
+    long authRevision,
+    RequestTrace trace,
+    @Nullable Arrival before,
+    boolean knowsBlocks) {
+  /** Creates the context for the group that serves the keys now. */
+  public RequestContext(@Nullable AuthContext authContext, long authRevision, RequestTrace trace) {
+    this(authContext, authRevision, trace, null, true);
+  }
+
+  /** Returns the context for the group that had the keys before. */
+  public RequestContext withBefore(Arrival arrival) {
+    return new RequestContext(authContext, authRevision, trace, arrival, knowsBlocks);
+  }
+
   /** Returns what the groups know of the caller. */
   public static RequestContext of(Caller caller) {
     return new RequestContext(

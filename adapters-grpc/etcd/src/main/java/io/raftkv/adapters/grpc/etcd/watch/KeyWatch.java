@@ -184,7 +184,7 @@ final class KeyWatch implements Watcher {
         .thenCompose(_ -> store.getAt(any, query.startRevision() - 1, ReadConsistency.STALE))
         .thenApply(
             before -> {
-              if (before instanceof ReadFailure.Compacted(long oldest)) { // as in etcd
+              if (before instanceof ReadFailure.Compacted(long oldest, _)) { // as in etcd
                 if (request.getStartRevision() == RangeReads.EMPTY) {
                   next(new WatchSignal.Compacted(0, oldest));
                   return false;
