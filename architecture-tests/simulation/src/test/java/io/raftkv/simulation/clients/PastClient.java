@@ -11,6 +11,8 @@ import io.raftkv.domain.access.Action;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.ownership.ShardOwnership;
+import io.raftkv.domain.state.StateMachine;
 import io.raftkv.simulation.model.SimulatedUser;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +32,7 @@ record PastClient(Workload workload) implements Client {
     Key key = user.key(workload.random.nextInt(workload.settings.keys()));
     long millis =
         workload.simulator.millis()
-            - workload.random.between(0, workload.random.chance(0.5) ? 20 : 5_000);
+            - workload.random.between(0, workload.random.oneOf(20, 20, 5_000, 30_000));
     switch (workload.random.nextInt(3)) {
       case 0 -> get(user, key, millis);
       case 1 -> list(user == SimulatedUser.GUEST ? SimulatedUser.ADMIN : user, millis);
@@ -82,14 +84,26 @@ record PastClient(Workload workload) implements Client {
     }
   }
 
+  /**
+   * Returns the first group's compacted revision if that group had the key then, and otherwise 0.
+   */
+  private long compacted(Key key) {
+    StateMachine first = workload.cluster.first();
+    ShardOwnership ownership = first.ownership();
+    return ownership.journal().ownedAt(first.compacted(), ownership.ownedRanges()).contains(key)
+        ? first.compacted()
+        : 0;
+  }
+
   private void history(SimulatedUser user, Key key) {
     long sentNanos = workload.simulator.nanos();
+    long compacted = compacted(user.toStore(key));
     if (send(
             user,
             new KvRequest.History(
                 key, Long.MAX_VALUE, Integer.MAX_VALUE, ReadConsistency.LINEARIZABLE))
         instanceof HistoryReply.Events found) {
-      workload.judge.past().history(user, key, sentNanos, found);
+      workload.judge.past().history(user, key, sentNanos, compacted, found);
     }
   }
 }

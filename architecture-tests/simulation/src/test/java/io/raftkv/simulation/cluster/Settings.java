@@ -158,7 +158,11 @@ public record Settings(
   GroupOptions group(long group, int shards, ValueLog values, SharedLimit writes) {
     long parts = 1L + shards;
     return new GroupOptions(
-        new Retention(history.revisions(), history.bytes() / parts, history.imageBytes() / parts),
+        new Retention(
+            history.revisions(),
+            history.bytes() / parts,
+            history.imageBytes() / parts,
+            history.bytes()),
         new CommitOptions(
             true,
             batchCommands,

@@ -36,6 +36,9 @@ public final class SimulatedCluster {
   private @Nullable Function<Server, ContinuousBackup.OfServer> backups;
   private @Nullable Function<SimulatedProcess, ChangeSource> otherSite;
 
+  /** Whether all nodes that start from now on keep values and history on disk. */
+  boolean hasOnlyDisks;
+
   /** Creates nodes with empty disks, which are down. */
   public SimulatedCluster(Simulator simulator, Settings settings, CommitObserver observer) {
     this(simulator, settings, observer, "n");

@@ -66,7 +66,7 @@ final class SimulatedValues implements ValueLog, BlockStore {
 
     @Override
     public byte[] read() {
-      simulator.count(RareEvent.VALUE_READ_FROM_DISK);
+      simulator.count(isBlock ? RareEvent.BLOCK_READ_FROM_DISK : RareEvent.VALUE_READ_FROM_DISK);
       return bytes;
     }
 
@@ -192,8 +192,8 @@ final class SimulatedValues implements ValueLog, BlockStore {
    *
    * @param reference the group's state with all history that is not compacted
    */
-  BooleanSupplier keepsCompactedValues(StateMachine reference) {
-    Set<Value> needed = new HashSet<>();
+  BooleanSupplier keepsCompactedValues(StateMachine reference, List<Value> copies) {
+    Set<Value> needed = new HashSet<>(copies);
     BiConsumer<Key, VersionedValue> need =
         (_, version) -> {
           if (!version.isTombstone()) {

@@ -42,7 +42,8 @@ final class ValueDisk implements ErasureState.Storage {
     this.disk = disk;
     this.simulator = cluster.simulator();
     // Nodes and their runs differ.
-    this.thresholdBytes = simulator.random().oneOf(Integer.MAX_VALUE, 100, 1024);
+    this.thresholdBytes =
+        cluster.hasOnlyDisks ? 100 : simulator.random().oneOf(Integer.MAX_VALUE, 100, 1024);
   }
 
   boolean hasFiles() {
@@ -140,7 +141,12 @@ final class ValueDisk implements ErasureState.Storage {
       toErase.add(new Leftover(id, group, "entries or snapshots", disk.keepsPresentLog(log)));
       SimulatedValues own = values.get(id);
       if (group != null && own != null) {
-        toErase.add(new Leftover(id, group, "values", own.keepsCompactedValues(log.reference())));
+        toErase.add(
+            new Leftover(
+                id,
+                group,
+                "values",
+                own.keepsCompactedValues(log.reference(), log.uncompactedCopies())));
       }
     }
   }

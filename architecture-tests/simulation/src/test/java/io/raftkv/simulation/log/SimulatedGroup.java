@@ -5,8 +5,10 @@ import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
-import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.simulation.engine.Network;
 import io.raftkv.simulation.engine.RareEvent;
@@ -15,7 +17,9 @@ import io.raftkv.simulation.engine.Simulator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -37,7 +41,14 @@ public final class SimulatedGroup {
   final Network network;
   private final CommitObserver observer;
   private final StateMachine reference =
-      new StateMachine(new Retention(Integer.MAX_VALUE, 1L << 40), ChangeListener.NONE);
+      new StateMachine(new Retention(Integer.MAX_VALUE, 1L << 40), this::noteChange);
+  private final Map<Key, VersionedValue> newest = new HashMap<>();
+
+  /**
+   * The values that transfers have replaced, with the revision. Only a history on disk has them.
+   */
+  private final Map<Value, Long> replacedCopies = new HashMap<>();
+
   private final NavigableMap<Long, Members> membersByIndex = new TreeMap<>();
   private final List<Entry> log = new ArrayList<>();
   private final List<Proposal> uncommitted = new ArrayList<>();
@@ -376,5 +387,20 @@ public final class SimulatedGroup {
       asking.sleep(simulator.random().millis(1, 1_000));
       return isRemoved && removedAt[0] == before;
     };
+  }
+
+  private void noteChange(Key key, VersionedValue next) {
+    VersionedValue before = newest.put(key, next);
+    if (before != null && !before.isTombstone() && !reference.ownership().owns(key)) {
+      replacedCopies.put(before.value(), reference.history().end().revision());
+    }
+  }
+
+  /** Returns the values that transfers have replaced after the compacted revision. */
+  public List<Value> uncompactedCopies() {
+    return replacedCopies.entrySet().stream()
+        .filter(copy -> copy.getValue() > reference.compacted())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

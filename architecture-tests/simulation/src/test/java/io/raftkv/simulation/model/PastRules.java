@@ -4,6 +4,7 @@ import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.engine.Simulator;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,13 @@ public final class PastRules {
                 seen.deadlineMillis(),
                 seen.lease());
     KeyHistory history = timeline.of(user.toStore(key));
+    simulator.countIf(
+        IntStream.range(0, history.changes.size())
+            .anyMatch(
+                i ->
+                    millisOf(history, i) > millis
+                        && history.changes.get(i).group() != history.changes.getLast().group()),
+        RareEvent.READ_ACROSS_MOVE);
     reads.add(
         new Read(history.key, millis, i -> history.isLeftBy(i, copy), () -> Descriptions.of(copy)));
   }
@@ -91,7 +99,8 @@ public final class PastRules {
   }
 
   /** Checks that a whole history has just the key's changes, and shows nothing forbidden. */
-  public void history(SimulatedUser user, Key key, long sentNanos, HistoryReply.Events found) {
+  public void history(
+      SimulatedUser user, Key key, long sentNanos, long compacted, HistoryReply.Events found) {
     simulator.check(
         !rights.lacks(user, false, sentNanos, simulator.nanos()),
         () -> user + " has read a history without the right");
@@ -111,6 +120,18 @@ public final class PastRules {
     simulator.check(
         expected.equals(shown),
         () -> "the history of " + key.utf8() + " is " + shown + ", not " + expected);
+    simulator.countIf(
+        history.changes.stream()
+                .filter(change -> shown.contains(change.revision()))
+                .map(KeyHistory.Change::group)
+                .distinct()
+                .count()
+            > 1,
+        RareEvent.HISTORY_ACROSS_MOVE);
+    simulator.countIf(found.oldestRevision() < compacted, RareEvent.READ_BEHIND_COMPACTION);
+    simulator.check(
+        user == SimulatedUser.ADMIN || found.oldestRevision() >= compacted,
+        () -> user + " reads behind the compaction at " + compacted + ": " + found);
     for (HistoryReply.Event event : found.events()) {
       Changes changes = history.revisions.get(event.revision());
       simulator.check(
