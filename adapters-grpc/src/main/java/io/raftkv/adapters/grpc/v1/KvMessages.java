@@ -48,6 +48,14 @@ record KvMessages(int maxKeyBytes, Deadlines deadlines) {
     };
   }
 
+  /**
+   * Works as {@link #range}. The next page of a list may begin after any key that etcd's API has
+   * written.
+   */
+  KeyRange page(io.raftkv.protocol.v1.KeyRange range) {
+    return (range.hasInterval() ? new KvMessages(Key.MAX_BYTES, deadlines) : this).range(range);
+  }
+
   static ReadConsistency consistency(Consistency consistency) {
     return switch (consistency) {
       case CONSISTENCY_UNSPECIFIED, CONSISTENCY_LINEARIZABLE -> ReadConsistency.LINEARIZABLE;

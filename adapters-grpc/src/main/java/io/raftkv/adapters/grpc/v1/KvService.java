@@ -127,7 +127,7 @@ public final class KvService extends KVGrpc.KVImplBase {
           KeyValueStore store = store();
           PageQuery query =
               new PageQuery(
-                  List.of(messages.range(request.getRange())),
+                  List.of(messages.page(request.getRange())),
                   KvMessages.revision(request.getRevision()),
                   request.getReverse(),
                   KvMessages.limit(request.getLimit()),

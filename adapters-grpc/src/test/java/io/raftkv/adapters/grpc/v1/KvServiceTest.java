@@ -349,4 +349,18 @@ final class KvServiceTest {
     }
     assertEquals(500_000, client.get(large).getKv().getValue().size());
   }
+
+  @Test
+  void aListGoesOnAfterAKeyBeyondTheLimit() {
+    put("b", "v");
+    var after = KeyRange.Interval.newBuilder().setStart(bytes("a".repeat(10_000) + "\0"));
+
+    assertEquals(
+        List.of("b"),
+        keys(
+            client.range(
+                RangeRequest.newBuilder()
+                    .setRange(KeyRange.newBuilder().setInterval(after))
+                    .build())));
+  }
 }

@@ -374,7 +374,7 @@ public final class HttpCall {
     }
   }
 
-  private void closeConnection() {
+  void closeConnection() {
     exchange.setPersistent(false);
     IoUtils.safeClose(exchange.getConnection());
     Connectors.terminateRequest(exchange);

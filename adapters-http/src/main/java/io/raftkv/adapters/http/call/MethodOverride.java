@@ -8,6 +8,7 @@ import io.undertow.util.Methods;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A POST that stands for another method, and has its query as its body. It names keys and cursors
@@ -73,7 +74,23 @@ final class MethodOverride {
           }
           query.refuseUnknown(known, call.name());
           call.queryFromBody(query);
+          if (call.route().isLongLived()) {
+            closeInTime(call);
+          }
           entry.action().handle(call);
         });
+  }
+
+  /**
+   * A body counts in its budget until the response ends. So a watch must resume, like a slow
+   * upload.
+   */
+  private static void closeInTime(HttpCall call) {
+    long nanos = call.options().readTimeout().toNanos();
+    call.whenEnded(
+        call.exchange()
+                .getIoThread()
+                .executeAfter(call::closeConnection, nanos, TimeUnit.NANOSECONDS)
+            ::remove);
   }
 }

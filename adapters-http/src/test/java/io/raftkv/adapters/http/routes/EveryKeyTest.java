@@ -10,6 +10,7 @@ import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -190,5 +191,20 @@ final class EveryKeyTest extends HttpTestCase {
     assertError(405, "method_not_allowed", overridden("GET", "/stats", ""));
     assertEquals("v", get("/keys/a", "X-HTTP-Method-Override: DELETE").text());
     assertError(413, "request_too_large", overridden("GET", "/keys", "_".repeat(100_000)));
+  }
+
+  @Test
+  void aWatchDoesNotKeepItsBodyInTheBudget() throws IOException {
+    stopServer();
+    server = new ServedStore(Duration.ofMillis(300));
+    http = server.connect();
+    http.send(
+        "POST /watch HTTP/1.1\r\nHost: localhost\r\nX-HTTP-Method-Override: GET\r\nContent-Length: 8\r\n\r\nprefix=a");
+    assertEquals("HTTP/1.1 200 OK", http.line());
+
+    int bytes = 0;
+    while (!http.closedByServer()) {
+      assertTrue(++bytes < 2_000, "the watch goes on");
+    }
   }
 }
