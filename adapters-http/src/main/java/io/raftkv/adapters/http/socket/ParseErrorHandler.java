@@ -71,7 +71,10 @@ public final class ParseErrorHandler {
         connection,
         "431 Request Header Fields Too Large",
         "head_too_large",
-        "the request line and the headers have at most " + max + " bytes together; send less");
+        "the request line and the headers have at most "
+            + max
+            + " bytes together; send less, or put long keys into the body"
+            + " with X-HTTP-Method-Override");
   }
 
   /** Returns the whole response to a request in plain HTTP at a port that requires TLS. */

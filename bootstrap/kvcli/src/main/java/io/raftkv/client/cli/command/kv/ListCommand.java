@@ -133,7 +133,7 @@ public final class ListCommand implements Runnable {
     names.addAll(found.keys());
     for (String name : names) {
       if (name.indexOf('\0') >= 0 || name.indexOf('\ufffd') >= 0) {
-        throw unfit(name, "is not text; use kvcli export");
+        throw unfit(name, "is not text; use --base64-keys");
       }
       if (name.indexOf(end) >= 0) {
         throw unfit(name, "has a line break; use --null");

@@ -41,7 +41,7 @@ final class ScriptOptionsTest {
           new Ended(1, "", "Error: the key 'b?c' has a line break; use --null\n"),
           run(lines, "list --keys-only"));
       assertEquals(
-          new Ended(1, "", "Error: the key 'b?c' is not text; use kvcli export\n"),
+          new Ended(1, "", "Error: the key 'b?c' is not text; use --base64-keys\n"),
           run(binary, "list --null"));
     }
   }
