@@ -83,7 +83,8 @@ public final class FolderScan {
     scans++;
     return store.scan(
         new PageQuery(ranges, revision, query.reverse(), keys, SCAN_BYTES, consistency, counts)
-            .at(query.atMillis()));
+            .at(query.atMillis())
+            .withRetained(query.retained()));
   }
 
   private CompletableFuture<PageReply> add(PageReply.Page page, PageReply.Page first) {

@@ -10,6 +10,7 @@ import io.raftkv.adapters.http.routes.common.RequestParser;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.NodeStatusProvider;
+import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
@@ -142,7 +143,7 @@ public final class KeyRoutes {
     long revision = RequestParser.revision(call.query());
     return revision == 0
         ? call.store().get(key, consistency)
-        : call.store().getAt(key, revision, consistency);
+        : call.store().execute(new KvRequest.Get(key, revision, consistency, 0, true));
   }
 
   /** Returns the time of a read, or 0. A header confirms it, since old versions ignore it. */

@@ -85,7 +85,8 @@ public final class ListRoute {
             values || byFolder ? PAGE_BYTES_MAX : Long.MAX_VALUE,
             RequestParser.consistency(query),
             query.flag("count"),
-            KeyRoutes.time(call));
+            KeyRoutes.time(call),
+            true);
     if (byFolder && query.get("revision") != null && !call.watches().isInOneShard(range)) {
       throw new RequestException(
           409,
