@@ -2,6 +2,7 @@ package io.raftkv.application.admission;
 
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.HistoryReach;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatusProvider;
@@ -111,6 +112,11 @@ public final class StatusFilter {
     return shards.list().stream()
         .filter(shard -> shard.range() != null && own.covers(shard.range()))
         .toList();
+  }
+
+  /** Returns the reach of the history; unknown for a tenant. */
+  public HistoryReach historyReach(NodeStatusProvider node) {
+    return callerShards.isTenant() ? HistoryReach.UNKNOWN : node.historyReach();
   }
 
   /** Returns the load of the nodes; none for a tenant. */

@@ -2,6 +2,7 @@ package io.raftkv.application.group;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.admin.HistoryReach;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.api.kv.ReadConsistency;
@@ -28,6 +29,8 @@ import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.history.DamagedHistoryException;
+import io.raftkv.domain.history.PastKeys;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.GroupChangeLog;
@@ -65,6 +68,7 @@ public final class Group {
   private final WatchHub watches;
   private final ValueEraser eraser;
   private volatile ReplicatedState state;
+  private volatile HistoryReach historyReach = HistoryReach.UNKNOWN;
 
   /**
    * Creates a group. Nothing is read from disk before {@link #start}.
@@ -190,6 +194,29 @@ public final class Group {
       before = stateMachine.view().appliedIndex();
       ttlSweeper.sweep().join();
     } while (stateMachine.view().appliedIndex() != before);
+  }
+
+  /** Returns the result of the last {@link #measureHistory}. */
+  public HistoryReach historyReach() {
+    return historyReach;
+  }
+
+  /** Finds out how far back the history reaches. May wait for the disk. */
+  public void measureHistory() {
+    PastKeys past = stateMachine.past();
+    // Without blocks, the past of keys ends at their last transfer.
+    long floor =
+        past.floor(
+            stateMachine.history().hasBlocks()
+                ? List.of()
+                : stateMachine.ownership().ownedRanges().parts());
+    if (floor != historyReach.floor() || !historyReach.isKnown()) {
+      try {
+        historyReach = new HistoryReach(past.reachedMillis(Math.max(1, floor)), floor);
+      } catch (DamagedHistoryException _) {
+        historyReach = HistoryReach.UNKNOWN; // until the block is repaired or dropped
+      }
+    }
   }
 
   /** Sets how much memory the group may use from now on. */

@@ -66,11 +66,12 @@ public final class GroupMaintenance {
 
   private void compact(Group group) {
     group.trimHistory();
+    group.measureHistory();
     HistoryCompactor compactor = group.historyCompactor();
     HistoryCompactor.Eviction eviction = compactor.pollEviction();
     if (eviction != null) {
       evictions.accept(eviction);
-      warnIfEarly(eviction.age(), eviction.byCount());
+      warnIfEarly(eviction.age(), cure(group, eviction));
     }
     if (retention.isPositive()) {
       PeriodicTask.logFailure(
@@ -81,7 +82,19 @@ public final class GroupMaintenance {
     }
   }
 
-  private void warnIfEarly(Duration age, boolean byCount) {
+  private static String cure(Group group, HistoryCompactor.Eviction eviction) {
+    if (eviction.byCount()) {
+      return "raise storage.history_revisions";
+    }
+    String heap = "storage.history_bytes, with a heap of eight times as much";
+    return group.stateMachine().history().hasBlocks()
+        ? "raise storage.disk_quota_bytes, since the history gets half as much disk; if that"
+            + " does not help, raise "
+            + heap
+        : "raise " + heap + ", or put the history on disk with storage.disk_quota_bytes";
+  }
+
+  private void warnIfEarly(Duration age, String cure) {
     long now = host.nanoTime();
     if (age.compareTo(retention) < 0 && now - warnedNanos >= BETWEEN_WARNINGS.toNanos()) {
       warnedNanos = now;
@@ -91,11 +104,8 @@ public final class GroupMaintenance {
               + age.toSeconds()
               + " s instead of the "
               + retention.toSeconds()
-              + " s of storage.history_retention;"
-              + (byCount
-                  ? " raise storage.history_revisions"
-                  : " raise storage.history_bytes, with a heap of eight times as much, and for"
-                      + " values on disk also storage.disk_quota_bytes"));
+              + " s of storage.history_retention; "
+              + cure);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.node;
 
 import io.raftkv.adapters.grpc.etcd.EtcdEndpoint;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.HistoryReach;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;
@@ -164,5 +165,10 @@ public final class NodeState implements NodeStatusProvider {
   @Override
   public StoreStatistics statistics() {
     return ShardedStatistics.of(shards);
+  }
+
+  @Override
+  public HistoryReach historyReach() {
+    return ShardedStatistics.historyReach(shards);
   }
 }

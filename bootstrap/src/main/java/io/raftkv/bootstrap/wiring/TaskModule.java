@@ -59,7 +59,8 @@ interface TaskModule {
     return new NodeTasks(
         host,
         readiness,
-        new GroupMaintenance(host, reads, retention, new HistoryMeters(registry)::record, log),
+        new GroupMaintenance(
+            host, reads, retention, new HistoryMeters(registry, host)::record, log),
         new AuthMaintenance(
             firstAdmin, keyUsage, standby, configuration.value(Settings.JWT_SECRET), log),
         follower,

@@ -5,6 +5,7 @@ import { busy, tell } from './dialogs.js';
 import { button, el, refill } from './dom.js';
 import { bytes, count, many } from './format.js';
 import { gauges } from './gauges.js';
+import { zonedTime } from './moment.js';
 import { Nodes } from './nodes.js';
 import { every } from './poll.js';
 import { save } from './save.js';
@@ -72,7 +73,7 @@ class Facts {
 
   constructor() {
     const names = {
-      keys: 'Keys', memory: 'Size of the store', revision: 'Revision',
+      keys: 'Keys', memory: 'Size of the store', revision: 'Revision', history: 'History since',
       leader: 'Leader', term: 'Term', changes: 'Changes of leader',
     };
     for (const [name, words] of Object.entries(names)) {
@@ -93,6 +94,8 @@ class Facts {
       refill(this.#numbers.memory, `${bytes(own.size_bytes)} of ${bytes(own.limit_bytes ?? own.quota_bytes)}`);
     }
     refill(this.#numbers.revision, stats.revision === null ? 'unknown' : count(stats.revision));
+    this.#numbers.history.parentElement.hidden = !stats.history_since;
+    refill(this.#numbers.history, stats.history_since && zonedTime(stats.history_since));
     refill(this.#numbers.leader, leadership.leader_id || 'none');
     refill(this.#numbers.term, count(leadership.term));
     refill(this.#numbers.changes, count(leadership.leadership_changes));

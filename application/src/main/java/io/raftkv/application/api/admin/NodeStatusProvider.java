@@ -49,4 +49,9 @@ public interface NodeStatusProvider {
 
   /** Returns the node's counters and sizes. */
   StoreStatistics statistics();
+
+  /** Returns how far back the groups on this node reach. */
+  default HistoryReach historyReach() {
+    return HistoryReach.UNKNOWN;
+  }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.application.shard.routing;
 
+import io.raftkv.application.api.admin.HistoryReach;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.rpc.StatsResponse;
@@ -7,6 +8,8 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.state.StateMachine;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -48,6 +51,18 @@ public final class ShardedStatistics {
       }
     }
     return sum;
+  }
+
+  /** Returns how far back the groups on this node reach. The figure is about a second old. */
+  public static HistoryReach historyReach(LocalReplicas groups) {
+    List<HistoryReach> all = new ArrayList<>(List.of(groups.first().historyReach()));
+    for (Shard shard : groups.map().all()) {
+      Group group = groups.of(shard.id());
+      if (group != null) {
+        all.add(group.historyReach());
+      }
+    }
+    return HistoryReach.ofAll(all);
   }
 
   /** Returns the memory that a shard uses. The figure of another node is a second or two old. */

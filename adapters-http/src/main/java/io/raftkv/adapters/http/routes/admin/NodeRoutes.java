@@ -8,6 +8,7 @@ import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.HistoryReach;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;
@@ -21,6 +22,7 @@ import io.undertow.util.Headers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -172,7 +174,15 @@ public final class NodeRoutes {
           if (call.reachesAllKeys()) { // it would help to guess hidden values
             json.writeStringField("state_hash", statistics.stateHash());
           }
+          writeHistory(json, call.admission().statusFilter().historyReach(node));
         });
+  }
+
+  private static void writeHistory(JsonGenerator json, HistoryReach reach) throws IOException {
+    if (reach.isKnown()) {
+      json.writeStringField("history_since", Instant.ofEpochMilli(reach.millis()).toString());
+      json.writeNumberField("history_floor", reach.floor());
+    }
   }
 
   /** Writes a revision that may be unknown. */
