@@ -4,6 +4,7 @@ import io.raftkv.application.admission.CallerShards;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
@@ -14,7 +15,6 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.RangeDeletionReply;
-import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.Transaction;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.domain.access.AccessPolicy;
@@ -71,7 +71,7 @@ final class AuthorizingStore implements KeyValueStore {
     return switch (request) {
       case KvRequest.Get get -> denial(caller, Action.READ_KEYS, get.key());
       case KvRequest.History history -> denial(caller, Action.READ_KEYS, history.key());
-      case KvRequest.Scan _ -> roleDenial(Action.READ_KEYS);
+      case KvRequest.Scan _, KvRequest.ListChanges _ -> roleDenial(Action.READ_KEYS);
       case KvRequest.Put put -> changeDenial(put.put().key(), put.put().precondition());
       case KvRequest.Delete delete -> changeDenial(delete.key(), delete.precondition());
       case KvRequest.Batch batch -> batchDenial(batch.changes());
@@ -97,6 +97,7 @@ final class AuthorizingStore implements KeyValueStore {
                   .execute(history)
                   .thenApply(reply -> rechecked(history, history.key(), named(reply))));
       case KvRequest.Scan scan -> request.futureOf(scan, scanReadable(scan.query()));
+      case KvRequest.ListChanges list -> request.futureOf(list, listReadable(list));
       case KvRequest.Put put -> request.futureOf(put, forwardPut(put));
       case KvRequest.Delete delete ->
           request.futureOf(delete, audited(delete, delete.key(), store.execute(delete)));
@@ -241,7 +242,18 @@ final class AuthorizingStore implements KeyValueStore {
   private CompletableFuture<PageReply> scanReadable(PageQuery query) {
     return store
         .scan(query.withRanges(parts(caller.rights().readable(), query.ranges())))
-        .thenCompose(reply -> rechecked(query, reply));
+        .thenCompose(reply -> rechecked(new KvRequest.Scan(query), reply));
+  }
+
+  private CompletableFuture<ChangesReply> listReadable(KvRequest.ListChanges list) {
+    return store
+        .execute(list.withRanges(parts(caller.rights().readable(), list.ranges())))
+        .thenApply(
+            reply ->
+                reply instanceof ChangesReply.Rows rows
+                    ? rows.map(row -> row.named(id -> access.visibleName(caller, id)))
+                    : reply)
+        .thenCompose(reply -> rechecked(list, reply));
   }
 
   private static List<KeyRange> parts(KeyRanges allowed, List<KeyRange> ranges) {
@@ -270,14 +282,14 @@ final class AuthorizingStore implements KeyValueStore {
   }
 
   /** Scans again if the auth state has changed, because the first result may show too much. */
-  private CompletableFuture<PageReply> rechecked(PageQuery query, PageReply reply) {
+  private <R> CompletableFuture<R> rechecked(KvRequest.Read<R> read, R reply) {
     return access.callers().isCurrent(caller)
         ? CompletableFuture.completedFuture(reply)
         : switch (access.callers().refreshed(caller)) {
           case CallerRevalidator.Refreshed.Rejected(Denial gone) ->
-              CompletableFuture.completedFuture(
-                  new ReadFailure.Denied(denied(Action.READ_KEYS, null, gone)));
-          case CallerRevalidator.Refreshed.Valid(Caller now) -> access.authorizing(now).scan(query);
+              CompletableFuture.completedFuture(read.denied(denied(Action.READ_KEYS, null, gone)));
+          case CallerRevalidator.Refreshed.Valid(Caller now) ->
+              access.authorizing(now).execute(read);
         };
   }
 

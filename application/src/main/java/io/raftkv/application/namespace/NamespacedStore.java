@@ -3,6 +3,7 @@ package io.raftkv.application.namespace;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
@@ -83,6 +84,7 @@ final class NamespacedStore implements KeyValueStore {
           KvRequest.OrderedTxn _ ->
           CompletableFuture.completedFuture(request.refused(Refusal.TOO_LARGE));
       case KvRequest.Scan scan -> request.futureOf(scan, forward(scan));
+      case KvRequest.ListChanges list -> request.futureOf(list, forward(list));
       case KvRequest.DeleteRange delete -> request.futureOf(delete, forward(delete));
       case KvRequest.Maintenance _ -> store.execute(request);
     };
@@ -124,6 +126,16 @@ final class NamespacedStore implements KeyValueStore {
                           page.currentRevision());
                   case ReadFailure failure -> failure;
                 });
+  }
+
+  private CompletableFuture<ChangesReply> forward(KvRequest.ListChanges list) {
+    return store
+        .execute(list.withRanges(namespace.toStore(list.ranges())))
+        .thenApply(
+            reply ->
+                reply instanceof ChangesReply.Rows rows
+                    ? rows.map(row -> row.withKey(namespace.toCaller(row.key())))
+                    : reply);
   }
 
   private CompletableFuture<RangeDeletionReply> forward(KvRequest.DeleteRange delete) {

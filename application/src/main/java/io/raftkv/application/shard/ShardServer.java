@@ -54,8 +54,8 @@ public final class ShardServer {
     }
     LocalShard replica = new LocalShard(groups, request.shard(), group);
     return switch (request.body()) {
-      case ShardRequest.Execute(RequestContext context, KvRequest<?> kvRequest, long nextEpoch) ->
-          execute(replica, context, limited(kvRequest), nextEpoch);
+      case ShardRequest.Execute body ->
+          execute(replica, body.context(), limited(body.wanted()), body.nextEpoch());
       case ShardRequest.LookupOutcome body -> replica.lookupOutcome(body).thenApply(reply -> reply);
       case ShardRequest.PrepareAndRead body ->
           replica.prepare(body).thenApply(ShardServer::response);

@@ -62,6 +62,8 @@ final class ShardedStore implements KeyValueStore {
       case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan));
       case KvRequest.DeleteRange delete when delete.deletion().atOnceKeys() == 0 ->
           request.futureOf(delete, new MultiShardDelete(router, delete).run());
+      case KvRequest.ListChanges list ->
+          request.futureOf(list, new MultiShardChanges(groups, context, list).run());
       case KvRequest.Compact compact ->
           request.futureOf(compact, new ShardedCompaction(groups, caller).run(compact));
       case KvRequest.CompactAll all ->

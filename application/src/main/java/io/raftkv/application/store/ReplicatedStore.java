@@ -6,6 +6,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.api.kv.Arrival;
+import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
@@ -357,6 +358,7 @@ public final class ReplicatedStore implements KeyValueStore {
       case KvRequest.Get get -> request.futureOf(get, readKey(get));
       case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan.query()));
       case KvRequest.History history -> request.futureOf(history, readHistory(history));
+      case KvRequest.ListChanges list -> request.futureOf(list, listChanges(list));
       case KvRequest.Put put -> {
         counts.puts.increment();
         yield request.futureOf(put, submit(put.put(), put.id()));
@@ -584,6 +586,16 @@ public final class ReplicatedStore implements KeyValueStore {
                 reached.refusal() == null
                     ? PageScan.newest(stateMachine, query)
                     : scan.refused(reached.refusal()));
+  }
+
+  private CompletableFuture<ChangesReply> listChanges(KvRequest.ListChanges request) {
+    return after(
+        whenIntentsResolved(request.consistency(), request.ranges()),
+        request,
+        () -> {
+          PastReads reads = pastReads(true);
+          return reads.fromHistory(() -> new ChangesScan(request).run(reads), request::failed);
+        });
   }
 
   /** Returns the number of writes since the start that were refused because the store was full. */

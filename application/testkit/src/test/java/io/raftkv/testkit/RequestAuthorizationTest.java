@@ -2,6 +2,7 @@ package io.raftkv.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
@@ -38,6 +39,15 @@ final class RequestAuthorizationTest {
       new Command.Put(KEY, Value.of("v"), Command.NO_DEADLINE, Precondition.NONE);
   private static final KvRequest.Scan SCAN =
       new KvRequest.Scan(new PageQuery(KeyRange.ALL, false, 9, 99, ReadConsistency.LINEARIZABLE));
+
+  private static final KvRequest.ListChanges CHANGES =
+      new KvRequest.ListChanges(
+          List.of(KeyRange.ALL),
+          ChangesReply.Position.after(Long.MAX_VALUE),
+          0,
+          1,
+          9,
+          ReadConsistency.STALE);
 
   private static final KvRequest.History HISTORY =
       new KvRequest.History(KEY, Long.MAX_VALUE, 9, ReadConsistency.LINEARIZABLE);
@@ -118,6 +128,34 @@ final class RequestAuthorizationTest {
     assertEquals(List.of(), authors(tenant, KEY));
   }
 
+  @Test
+  void recentChangesCountOnlyReadableKeysAndNameOnlyUsersOfTheRoot() {
+    KeyValueStore admin = callers.store("boss", Role.ADMIN, Scope.ALL);
+    KeyValueStore tenant = callers.store("tenant", Role.WRITE, Scope.rootedAt(Key.of("other/")));
+    Command.Put own =
+        new Command.Put(Key.of("own/k"), Value.of("v"), Command.NO_DEADLINE, Precondition.NONE);
+    var _ = admin.batch(List.of(PUT, own), null).join();
+    var _ = tenant.delete(Key.of("k"), Precondition.NONE, null).join();
+
+    assertEquals(List.of("own/k +1 -0 boss"), changes(reader));
+    assertEquals(List.of("k +0 -1 tenant", "k +1 -0 null"), changes(tenant));
+  }
+
+  private static List<String> changes(KeyValueStore store) {
+    return ((ChangesReply.Rows) store.execute(CHANGES).join())
+        .rows().stream()
+            .map(
+                row ->
+                    row.key().utf8()
+                        + " +"
+                        + row.written()
+                        + " -"
+                        + row.deleted()
+                        + " "
+                        + row.author())
+            .toList();
+  }
+
   private static List<String> authors(KeyValueStore store, Key key) {
     HistoryReply reply = store.history(key, Long.MAX_VALUE, 9, ReadConsistency.STALE).join();
     return ((HistoryReply.Events) reply)
@@ -144,7 +182,7 @@ final class RequestAuthorizationTest {
   }
 
   static Stream<KvRequest<?>> requests() {
-    return Stream.concat(DENIED.keySet().stream(), Stream.of(SCAN, HISTORY));
+    return Stream.concat(DENIED.keySet().stream(), Stream.of(SCAN, HISTORY, CHANGES));
   }
 
   private static Stream<Class<?>> records(Class<?> type) {

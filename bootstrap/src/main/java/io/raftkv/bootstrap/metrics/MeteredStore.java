@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvReply;
@@ -189,6 +190,7 @@ public final class MeteredStore implements KeyValueStore {
       case ReadReply.Found _,
           PageReply.Page _,
           HistoryReply.Events _,
+          ChangesReply.Rows _,
           TxnReply.Done _,
           OrderedTxnReply.Done _,
           RangeDeletionReply.Done _ ->
@@ -212,7 +214,7 @@ public final class MeteredStore implements KeyValueStore {
   private static Operation operation(KvRequest<?> request) {
     return switch (request) {
       case KvRequest.Get _, KvRequest.History _ -> Operation.GET;
-      case KvRequest.Scan _ -> Operation.SCAN;
+      case KvRequest.Scan _, KvRequest.ListChanges _ -> Operation.SCAN;
       case KvRequest.Put _ -> Operation.PUT;
       case KvRequest.Delete _ -> Operation.DELETE;
       case KvRequest.Batch _ -> Operation.BATCH;

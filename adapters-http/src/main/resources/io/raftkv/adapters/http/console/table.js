@@ -4,7 +4,8 @@ import { isLeft } from './api.js';
 import { button, el, named, refill } from './dom.js';
 import { every } from './poll.js';
 
-function frame(columns, hasActions, rows, ...below) {
+/** Returns a table around its body. */
+export function frame(columns, hasActions, rows, ...below) {
   return el('div', { class: 'card wide' },
     el('table', {},
       el('thead', {}, el('tr', {}, columns.map((words) => el('th', { scope: 'col' }, words)),

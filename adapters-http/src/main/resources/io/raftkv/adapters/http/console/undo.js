@@ -8,6 +8,7 @@ import { trail } from './keys.js';
 import { pastOf, pastText } from './moment.js';
 import { fromField, toField } from './names.js';
 import { deletePlan, planOwner, savedPlans, savePlan, sendPages } from './plans.js';
+import { recentSection } from './recent.js';
 import { may } from './session.js';
 
 const ROWS_MAX = 200;
@@ -29,12 +30,15 @@ const REMOVABLE = ['forbidden', 'too_large'];
 /** Fills the page and returns its title. */
 export function undoPage(main, parameters, signal) {
   const prefix = parameters.get('prefix') ?? '';
-  const result = el('section', { 'aria-label': 'Result', 'aria-live': 'polite' });
+  const result = el('section', { 'aria-label': 'Result', 'aria-live': 'polite', tabindex: -1 });
   const unfinished = el('div', {});
-  const view = { result, unfinished };
+  const recent = recentSection(compareWith, signal);
+  const showRecent = () => recent.show(fromField(valuesOf(form).prefix));
+  const view = { result, unfinished, showRecent };
   const go = el('button', { class: 'button main' }, 'Compare');
   const form = el('form', { submit },
-    field({ name: 'prefix', label: 'Folder', value: toField(prefix), hint: 'It may have been deleted. Empty means all keys.' }),
+    field({ name: 'prefix', label: 'Folder', value: toField(prefix), change: showRecent,
+      hint: 'It may have been deleted. Empty means all keys.' }),
     field({ name: 'since', label: 'Since', value: '10m', required: true,
       hint: 'A duration such as 10m, a time such as 14:05 or 2026-03-01 14:05, or a revision. '
         + "Revisions of etcd's API are higher by one than the console's; write them as etcd:4712." }),
@@ -43,21 +47,37 @@ export function undoPage(main, parameters, signal) {
       hint: 'These include keys that were deleted and then created anew.' }),
     el('div', { class: 'actions' }, go));
 
+  let comparing = new AbortController();
+
+  function compareWith(folder, before) {
+    form.elements.prefix.value = toField(folder);
+    form.elements.since.value = before;
+    form.requestSubmit();
+    result.focus();
+  }
+
   async function submit(event) {
     event.preventDefault();
+    comparing.abort();
+    comparing = new AbortController();
+    const wanted = AbortSignal.any([signal, comparing.signal]);
     const given = valuesOf(form);
     go.disabled = true;
     refill(result, el('p', {}, 'Comparing…'));
     try {
       const query = { prefix: fromField(given.prefix), keep_created: given.keep, ...pastOf(given.since.trim()) };
-      showPlan(view, await compare(query, signal));
+      showPlan(view, await compare(query, wanted));
     } catch (fault) {
+      if (wanted.aborted) {
+        return;
+      }
       refill(result, el('p', { class: 'fault' }, fault.message));
     }
     go.disabled = false;
   }
 
-  refill(main, trail(prefix), el('div', { class: 'head' }, el('h1', {}, 'Changes')), unfinished, form, result);
+  refill(main, trail(prefix), el('div', { class: 'head' }, el('h1', {}, 'Changes')), unfinished, form, result, recent.node);
+  showRecent();
   if (may('write')) {
     showUnfinished(view);
   }
@@ -156,6 +176,7 @@ async function revert(view, plan) {
     skipped.push(...done.skipped);
     return !done.skipped.some(({ obstacle }) => REMOVABLE.includes(obstacle));
   }).finally(() => showUnfinished(view));
+  view.showRecent();
   refill(view.result,
     el('div', { class: 'head' }, el('h2', {}, `Reverted ${many(reverted, 'key')}, skipped ${count(skipped.length)}`)),
     rows(skipped.slice(0, ROWS_MAX), skipped.length));

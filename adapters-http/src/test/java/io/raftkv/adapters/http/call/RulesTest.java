@@ -46,6 +46,7 @@ final class RulesTest extends LockedTestCase {
       WRITE  POST /txn
       WRITE  GET /import
       WRITE  POST /import
+      READ   GET /changes
       READ   GET /history/{key}
       READ   GET /diff
       READ   GET /revert

@@ -190,6 +190,7 @@ final class OpenApiTest extends LockedTestCase {
           "/keys",
           "/keys/{key}/ttl",
           "/keys/{key}/version",
+          "/changes",
           "/locks",
           "/leases",
           "/leases/{id}",

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.wire;
 import static java.util.Map.entry;
 
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTransaction;
@@ -219,6 +220,9 @@ final class WireNames {
           entry(KvRequest.DeleteRange.class, "DeleteRange"),
           entry(KvRequest.Get.class, "Get"),
           entry(KvRequest.History.class, "History"),
+          entry(KvRequest.ListChanges.class, "ListChanges"),
+          entry(ChangesReply.Rows.class, "Rows"),
+          entry(ShardResponse.ChangesListed.class, "ChangesListed"),
           entry(KvRequest.BumpRevision.class, "LeapAhead"),
           entry(KvRequest.Put.class, "Put"),
           entry(KvRequest.Txn.class, "Run"),

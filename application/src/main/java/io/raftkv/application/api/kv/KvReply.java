@@ -2,4 +2,10 @@ package io.raftkv.application.api.kv;
 
 /** The reply to any {@link KvRequest} but a {@link KvRequest.PlainWrite}. */
 public sealed interface KvReply
-    permits ReadReply, PageReply, HistoryReply, TxnReply, OrderedTxnReply, RangeDeletionReply {}
+    permits ReadReply,
+        PageReply,
+        HistoryReply,
+        ChangesReply,
+        TxnReply,
+        OrderedTxnReply,
+        RangeDeletionReply {}

@@ -7,6 +7,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -200,6 +201,44 @@ public sealed interface KvRequest<R> {
 
     @Override
     public HistoryReply failed(ReadFailure why) {
+      return why;
+    }
+  }
+
+  /**
+   * Lists the revisions that have changed keys of the ranges, the newest first.
+   *
+   * @param sinceMillis the time of the oldest revision to list
+   * @param keysMin the fewest keys of a row, unless it is a bulk deletion
+   */
+  record ListChanges(
+      List<KeyRange> ranges,
+      ChangesReply.Position before,
+      long sinceMillis,
+      int keysMin,
+      int limit,
+      ReadConsistency consistency)
+      implements Read<ChangesReply> {
+    public ListChanges {
+      ranges = List.copyOf(ranges);
+    }
+
+    public ListChanges withRanges(List<KeyRange> others) {
+      return new ListChanges(others, before, sinceMillis, keysMin, limit, consistency);
+    }
+
+    public ListChanges withBefore(ChangesReply.Position other) {
+      return new ListChanges(ranges, other, sinceMillis, keysMin, limit, consistency);
+    }
+
+    @Override
+    public ListChanges linearizable() {
+      return new ListChanges(
+          ranges, before, sinceMillis, keysMin, limit, ReadConsistency.LINEARIZABLE);
+    }
+
+    @Override
+    public ChangesReply failed(ReadFailure why) {
       return why;
     }
   }

@@ -58,7 +58,7 @@ record RemoteShard(LocalReplicas groups, Shard shard) implements ShardHandle {
   private <R> CompletableFuture<ReadResult<R>> send(
       RequestContext context, KvRequest.Read<R> request) {
     return client()
-        .send(shard, new ShardRequest.Execute(context, request), true)
+        .send(shard, ShardRequest.Execute.reading(context, request), true)
         .thenApply(
             response ->
                 switch (response) {
@@ -66,6 +66,8 @@ record RemoteShard(LocalReplicas groups, Shard shard) implements ShardHandle {
                       ShardResponse.Listed(ReadFailure.NotYet _, _)
                       when request.atMillis() != 0 ->
                       // Only a node that does not see the time looks at the revision.
+                      new ReadResult<>(request.refused(Refusal.UPGRADING), 0);
+                  case ShardResponse.Listed _ when request instanceof KvRequest.ListChanges ->
                       new ReadResult<>(request.refused(Refusal.UPGRADING), 0);
                   case ShardResponse.OfRead read ->
                       new ReadResult<>(response.replyTo(request), read.authRevision());

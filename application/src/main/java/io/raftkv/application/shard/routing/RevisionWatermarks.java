@@ -2,6 +2,7 @@ package io.raftkv.application.shard.routing;
 
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KvReply;
 import io.raftkv.application.api.kv.KvRequest;
@@ -204,7 +205,8 @@ public final class RevisionWatermarks {
       case TxnReply.Done done -> done.revision();
       case OrderedTxnReply.Done done -> done.revision();
       case RangeDeletionReply.Done done -> done.revision();
-      case ReadFailure _, TxnReply _, OrderedTxnReply _, RangeDeletionReply _ -> NONE;
+      case ReadFailure _, ChangesReply _, TxnReply _, OrderedTxnReply _, RangeDeletionReply _ ->
+          NONE;
     };
   }
 }

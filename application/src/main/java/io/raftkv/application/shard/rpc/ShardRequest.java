@@ -1,6 +1,8 @@
 package io.raftkv.application.shard.rpc;
 
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.TwoPhaseCommand;
@@ -8,6 +10,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.TransferredKey;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request between nodes about the group of a shard, sent to a node that has a replica of it.
@@ -35,12 +38,36 @@ public record ShardRequest(long shard, Body body) {
    *
    * @param nextEpoch the first transfer epoch that the sender's shard map does not know. A group
    *     that has taken part in it refuses a write with an id. 0 if the sender sends none
+   * @param changes takes the place of the request, on a node that knows this component
    */
-  public record Execute(RequestContext context, KvRequest<?> request, long nextEpoch)
+  public record Execute(
+      RequestContext context,
+      KvRequest<?> request,
+      long nextEpoch,
+      KvRequest.@Nullable ListChanges changes)
       implements Body {
+    private static final KvRequest.Scan NO_KEYS =
+        new KvRequest.Scan(new PageQuery(List.of(), 0, false, 1, 0, ReadConsistency.STALE));
+
+    public Execute(RequestContext context, KvRequest<?> request, long nextEpoch) {
+      this(context, request, nextEpoch, null);
+    }
+
     /** Creates a request that does not depend on the sender's shard map. */
     public Execute(RequestContext context, KvRequest<?> request) {
       this(context, request, 0);
+    }
+
+    /** Wraps a read. To an older node, a list of changes looks like a scan of no keys. */
+    public static Execute reading(RequestContext context, KvRequest.Read<?> read) {
+      return read instanceof KvRequest.ListChanges list
+          ? new Execute(context, NO_KEYS, 0, list)
+          : new Execute(context, read);
+    }
+
+    /** Returns the request to execute. */
+    public KvRequest<?> wanted() {
+      return changes == null ? request : changes;
     }
   }
 

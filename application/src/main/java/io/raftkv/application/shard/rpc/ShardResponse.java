@@ -2,6 +2,7 @@ package io.raftkv.application.shard.rpc;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KvReply;
 import io.raftkv.application.api.kv.KvRequest;
@@ -51,6 +52,7 @@ public sealed interface ShardResponse
     return switch (request) {
       case KvRequest.Get _ -> new Found((ReadReply) reply, authRevision);
       case KvRequest.History _ -> new History((HistoryReply) reply, authRevision);
+      case KvRequest.ListChanges _ -> new ChangesListed((ChangesReply) reply, authRevision);
       case KvRequest.Scan _ -> new Listed((PageReply) reply, authRevision);
     };
   }
@@ -60,6 +62,7 @@ public sealed interface ShardResponse
     return switch (request) {
       case KvRequest.Get get -> request.replyOf(get, ((Found) this).reply());
       case KvRequest.History history -> request.replyOf(history, ((History) this).reply());
+      case KvRequest.ListChanges list -> request.replyOf(list, ((ChangesListed) this).reply());
       case KvRequest.Scan scan -> request.replyOf(scan, ((Listed) this).reply());
       case KvRequest.PlainWrite write -> request.replyOf(write, ((Written) this).reply());
       case KvRequest.Txn txn -> request.replyOf(txn, ((Ran) this).reply());
@@ -117,6 +120,9 @@ public sealed interface ShardResponse
 
   /** Answers the read of a key's history. */
   record History(HistoryReply reply, long authRevision) implements OfRead {}
+
+  /** Answers the list of recent changes. */
+  record ChangesListed(ChangesReply reply, long authRevision) implements OfRead {}
 
   /** Says whether the group serves the keys; or why it cannot say it now. */
   record Ownership(boolean all, @Nullable Refusal refusal) implements ShardResponse {}

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class OlderNodeReadsTest extends ShardsTestCase {
   /** Returns the request as the older node decodes it. */
   private static ShardRequest withoutTime(ShardRequest request) {
-    if (!(request.body() instanceof ShardRequest.Execute(var context, var sent, _))) {
+    if (!(request.body() instanceof ShardRequest.Execute(var context, var sent, _, _))) {
       return request;
     }
     KvRequest<?> known =
@@ -50,6 +50,7 @@ final class OlderNodeReadsTest extends ShardsTestCase {
       assertEquals(
           refused, store.scan(new PageQuery(range("m/", "m/9"), false, 9, 99, fresh).at(5)).join());
       assertEquals(refused, store.history(Key.of("m/1"), Long.MAX_VALUE, 9, fresh).join());
+      assertEquals(refused, store.execute(RecentChangesTest.list(9, 1)).join());
     }
   }
 }

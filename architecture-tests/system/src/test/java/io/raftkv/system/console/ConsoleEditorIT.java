@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -166,6 +168,36 @@ final class ConsoleEditorIT {
     browser.awaitNoText("is unfinished");
     assertEquals("old", user.value("undo/a"));
     assertEquals("later", user.value("undo/b"));
+  }
+
+  @Test
+  void aDeletionInStepsIsFoundAndReverted() throws IOException {
+    for (int batch = 0; batch < 6; batch++) {
+      String puts =
+          IntStream.range(100 * batch, 100 * batch + 100)
+              .mapToObj(i -> "{\"op\":\"put\",\"key\":\"lost/<i>" + i + "\",\"value\":\"old\"}")
+              .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
+      assertEquals(200, user.call("POST", "/batch", puts).status());
+    }
+    assertEquals(200, user.call("DELETE", "/keys?prefix=lost/", "").status());
+    user.put("lost/later", "new");
+    user.openPage("overview");
+    browser.awaitText("History since");
+
+    user.openPage("undo?prefix=lost/");
+    browser.awaitText("The history reaches back to");
+    browser.awaitText("lost/later");
+    browser.choose("Size of a change", "At least 100 keys");
+    browser.awaitNoText("lost/later");
+    browser.awaitText("600 deleted in 2 steps");
+    browser.awaitText("lost/<i>0");
+    browser.assertAccessible();
+    browser.press("Compare with before");
+    browser.awaitText("600 deleted, 0 changed, 1 created");
+    browser.press("Revert…");
+    browser.press("Write the old values");
+    browser.awaitText("Reverted 601 keys, skipped 0");
+    assertEquals("old", user.value("lost/%3Ci%3E0"));
   }
 
   @Test

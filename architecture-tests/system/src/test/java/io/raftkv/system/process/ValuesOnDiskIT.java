@@ -15,9 +15,11 @@ import io.raftkv.system.harness.ServerClient;
 import io.raftkv.system.harness.ServerClient.Reply;
 import io.raftkv.system.harness.ServerProcess;
 import io.raftkv.system.monitoring.Exposition;
+import io.raftkv.testkit.LoopbackPort;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -40,6 +42,7 @@ final class ValuesOnDiskIT {
   @TempDir Path folder;
   private ServerProcess server;
   private ServerClient client;
+  private final String etcdAddress = "127.0.0.1:" + LoopbackPort.next();
 
   @BeforeEach
   void start() throws IOException {
@@ -48,6 +51,7 @@ final class ValuesOnDiskIT {
         List.of(
             "--server.http-addr=127.0.0.1:0",
             "--server.grpc-addr=127.0.0.1:0",
+            "--etcd.addr=" + etcdAddress,
             "--storage.data-dir=" + folder,
             "--storage.scrub-bytes-per-second=" + 2 * VALUE_BYTES,
             "--storage.disk-quota-bytes=" + (KEYS * (VALUE_BYTES + 200L))));
@@ -134,5 +138,26 @@ final class ValuesOnDiskIT {
                 (_, _, _, _) -> {})
             .summary()
             .keys());
+  }
+
+  @Test
+  void httpReadsBehindACompactionOfEtcdsApi() throws IOException {
+    for (String value : List.of("old", "newer", "newest")) {
+      assertEquals(201, client.put("a/k", value).status());
+    }
+    try (ServerClient etcd = new ServerClient(URI.create("http://" + etcdAddress))) {
+      assertEquals(200, etcd.call("POST", "/v3/kv/compaction", "{\"revision\":4}").status());
+    }
+
+    assertEquals("old", client.get("/keys/a/k?revision=1").text());
+    for (String target : List.of("/keys/a%2Fk/version?", "/keys?", "/keys?delimiter=/&")) {
+      assertEquals(200, client.get(target + "revision=1").status(), target);
+    }
+    assertTrue(client.get("/changes").text().contains("\"revision\":1,"));
+    Await.until(
+        Duration.ofMinutes(1),
+        "the reach is measured",
+        () -> metric("raftkv_history_reach_seconds") > 0);
+    assertTrue(client.get("/stats").text().contains("\"history_floor\":0"));
   }
 }

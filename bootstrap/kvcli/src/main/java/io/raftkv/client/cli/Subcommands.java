@@ -14,6 +14,7 @@ import io.raftkv.client.cli.command.data.ExportCommand;
 import io.raftkv.client.cli.command.data.ImportCommand;
 import io.raftkv.client.cli.command.data.RestoreCommand;
 import io.raftkv.client.cli.command.kv.CasAndTtlCommands;
+import io.raftkv.client.cli.command.kv.ChangesCommand;
 import io.raftkv.client.cli.command.kv.CopyCommand;
 import io.raftkv.client.cli.command.kv.DiffCommand;
 import io.raftkv.client.cli.command.kv.GetCommand;
@@ -56,6 +57,7 @@ final class Subcommands {
           command("cas", CasAndTtlCommands.Cas::new),
           command("ttl", CasAndTtlCommands.Ttl::new),
           command("history", HistoryCommand::new),
+          command("changes", ChangesCommand::new),
           command("diff", DiffCommand::new),
           command("revert", RevertCommand::new),
           command("stats", NodeCommands.Stats::new),

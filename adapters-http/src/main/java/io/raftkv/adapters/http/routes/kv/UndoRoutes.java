@@ -65,6 +65,7 @@ public final class UndoRoutes {
   /** Adds the routes. {@code storeId} may block, and returns 0 if it cannot create an identity. */
   public static void addTo(Routes routes, LongSupplier storeId) {
     routes
+        .add(ChangesRoute.route())
         .add(
             Route.at("/history/{key}")
                 .withSlashes()

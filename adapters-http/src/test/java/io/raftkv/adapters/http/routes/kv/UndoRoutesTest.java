@@ -213,4 +213,28 @@ final class UndoRoutesTest extends HttpTestCase {
           post("/revert", "{\"changes\":[{\"key\":\"a\"," + fields + "}]}"));
     }
   }
+
+  @Test
+  void listsRecentChangesInPagesAndBetweenTimes() throws IOException {
+    put("/keys/a/1", "1");
+    String first = tick();
+    put("/keys/a/2", "1");
+    put("/keys/b", "1");
+    String second = tick();
+    delete("/keys?prefix=a/");
+
+    JsonNode page = json(get("/changes?prefix=a/&limit=2"));
+    assertEquals(List.of("2", "0"), texts(page, "deleted"));
+    assertEquals(List.of("a/1", "a/2"), texts(page, "key"));
+    assertEquals(List.of("3", "1"), texts(page, "before"));
+    JsonNode last = json(get("/changes?prefix=a/&cursor=" + page.get("next_cursor").asText()));
+    assertEquals(List.of(first), texts(last, "time"));
+    assertEquals(List.of("b"), texts(diff(texts(last, "before").getFirst()).getFirst(), "key"));
+    assertEquals(
+        List.of("3", "2"),
+        texts(json(get("/changes?since=" + second + "&until=" + second)), "revision"));
+    assertEquals(List.of("true"), texts(json(get("/changes?min_keys=9")), "bulk_delete"));
+    assertError(400, "invalid_query", get("/changes?min_keys=-1"));
+    assertError(400, "invalid_cursor", get("/changes?cursor=1-0-" + "9".repeat(19)));
+  }
 }

@@ -13,7 +13,10 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** The requests of {@code diff} and {@code revert}. They outlast a change of leader. */
+/**
+ * The requests of {@code changes}, {@code diff} and {@code revert}. They outlast a change of
+ * leader.
+ */
 final class UndoCalls implements AutoCloseable {
   private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
 
@@ -65,6 +68,12 @@ final class UndoCalls implements AutoCloseable {
     } while (!cursor.isEmpty());
   }
 
+  /** Returns a page of recent changes. Each of the parameters begins with an ampersand. */
+  JsonNode changes(String prefix, String parameters) {
+    return call(
+        "GET", encoding.target("/changes?prefix=", prefix, parameters), new byte[0], "changes");
+  }
+
   JsonNode revert(byte[] body) {
     return call("POST", "/revert", body, "skipped");
   }
@@ -90,8 +99,9 @@ final class UndoCalls implements AutoCloseable {
   private JsonNode call(String method, String target, byte[] body, String array) {
     HttpReply reply = send(method, target, body);
     if (reply.status() == 404) {
+      String missing = target.startsWith("/changes") ? "list of changes" : "diff and revert";
       throw new CliException(
-          CliException.REFUSED, "the server's version has no diff and revert; upgrade it");
+          CliException.REFUSED, "the server's version has no " + missing + "; upgrade it");
     }
     JsonNode json = reply.orFail().json();
     if (!json.path(array).isArray()) {

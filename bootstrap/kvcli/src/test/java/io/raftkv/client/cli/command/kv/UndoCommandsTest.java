@@ -1,6 +1,7 @@
 package io.raftkv.client.cli.command.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.client.cli.Ended;
@@ -9,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +109,41 @@ final class UndoCommandsTest {
         assertEquals(2, run(server, "", line + " etcd:1").code());
       }
       assertTrue(run(server, "", "revert p --to 6").err().contains("give --to etcd:6"));
+    }
+  }
+
+  private static String change(int second, String author, int deleted) {
+    return ("{'time':'%s','author':'%s','deleted':%s,'bulk_delete':%s,'key':'k','before':'%s'}")
+        .formatted(Instant.ofEpochSecond(second), author, deleted, deleted > 1, second)
+        .replace('\'', '"');
+  }
+
+  @Test
+  void joinsTheStepsOfADeletionAcrossPagesAndOtherChanges() throws IOException {
+    String first =
+        "{\"next_cursor\":\"c\",\"changes\":["
+            + String.join(",", change(9, "ann", 200), change(9, "bob", 5), change(8, "ann", 500))
+            + "]}";
+    String second =
+        "{\"changes\":["
+            + String.join(",", change(8, "ann", 1), change(7, "ann", 500), change(2, "ann", 500))
+            + "]}";
+    try (CannedServer server =
+        CannedServer.responding(
+            request -> CannedServer.Reply.ok(request.contains("cursor=c") ? second : first))) {
+      assertEquals(5, run(server, "", "changes").out().lines().count());
+      for (String option : List.of("--limit 1", "--min-keys 1000")) {
+        assertLinesMatch(
+            List.of(
+                "TIME +AUTHOR +KEYS +BEFORE +FIRST KEY",
+                "\\S+ +ann +1200 deleted in 3 steps +7 +k"),
+            run(server, "", "changes " + option).out().lines().toList());
+      }
+      assertTrue(
+          run(server, "", "changes /w== --base64-keys --json --limit 1")
+              .out()
+              .contains("\"key\":\"aw==\",\"before\":\"7\",\"steps\":3"));
+      assertEquals(2, run(server, "", "changes --min-keys 0").code());
     }
   }
 }

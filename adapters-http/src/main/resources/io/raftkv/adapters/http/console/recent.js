@@ -1,0 +1,164 @@
+// The list of a folder's recent changes, in which a user finds the state to go back to.
+
+import { json } from './api.js';
+import { button, el, keyText, named, refill } from './dom.js';
+import { count } from './format.js';
+import { zonedTime } from './moment.js';
+import { frame } from './table.js';
+
+/**
+ * @typedef {{time: string, author: string | null, written: number, deleted: number, expired: number,
+ *     bulk_delete: boolean, key: string, before: string, steps: number}} Change
+ */
+
+const COLUMNS = ['Time', 'Author', 'Keys', 'First key'];
+const SIZES = [1, 10, 100, 1000];
+
+/** The rows to show, and the most pages to read, for one click. */
+const AT_ONCE = 20;
+
+/** The longest pause between two bulk deletions that count as steps of one. */
+const STEP_PAUSE_MILLIS = 1000;
+
+/** @type {(method: string, path: string, options: object) => Promise<any>} */
+const request = json;
+
+/** Reads changes, and joins the steps of each deletion. A deletion waits until its first step is known. */
+class Listing {
+  #query;
+  #cursor = '';
+  #reached = Infinity;
+  /** @type {Change[]} */
+  #waiting = [];
+  /** @type {Map<string | null, Change>} */
+  #deletionsByAuthor = new Map();
+
+  /** @param {{prefix: string, min_keys: number}} query */
+  constructor(query) {
+    this.#query = query;
+  }
+
+  get hasMore() {
+    return this.#reached > -Infinity || this.#waiting.length > 0;
+  }
+
+  /** @param {AbortSignal} signal */
+  async *next(signal) {
+    for (let rows = 0, pages = 0; rows < AT_ONCE && pages < AT_ONCE && this.hasMore;) {
+      const [change] = this.#waiting;
+      if (change === undefined || this.#isOpen(change)) {
+        await this.#read(signal);
+        pages += 1;
+      } else {
+        this.#waiting.shift();
+        if (change.written + change.deleted + change.expired >= this.#query.min_keys) {
+          rows += 1;
+          yield change;
+        }
+      }
+    }
+  }
+
+  /** @param {AbortSignal} signal */
+  async #read(signal) {
+    const page = await request('GET', 'changes', { query: { ...this.#query, limit: 0, cursor: this.#cursor }, signal });
+    for (const change of page.changes) {
+      this.#add({ ...change, steps: 1 });
+    }
+    this.#cursor = page.next_cursor;
+    this.#reached = page.has_more ? this.#reached : -Infinity;
+  }
+
+  /** @param {Change} change */
+  #add(change) {
+    this.#reached = Date.parse(change.time);
+    if (change.bulk_delete) {
+      const later = this.#deletionsByAuthor.get(change.author);
+      if (later && this.#isOpen(later)) {
+        Object.assign(later, change,
+          { deleted: later.deleted + change.deleted, expired: later.expired + change.expired, steps: later.steps + 1 });
+        return;
+      }
+      this.#deletionsByAuthor.set(change.author, change);
+    }
+    this.#waiting.push(change);
+  }
+
+  /** @param {Change} change */
+  #isOpen(change) {
+    return change.bulk_delete && Date.parse(change.time) - STEP_PAUSE_MILLIS <= this.#reached;
+  }
+}
+
+/**
+ * Returns the section, and a function that fills it with the changes of a folder.
+ * @param {(prefix: string, before: string) => void} compare shows the diff against an earlier state
+ * @param {AbortSignal} signal
+ */
+export function recentSection(compare, signal) {
+  let folder = '';
+  let shown = new AbortController();
+  const size = el('select', { id: 'recent-size', change: () => show(folder) },
+    SIZES.map((keys) => el('option', { value: keys }, keys === 1 ? 'Any size' : `At least ${count(keys)} keys`)));
+  const reach = el('p', {});
+  const table = el('div', {});
+
+  /** @param {string} prefix */
+  function show(prefix) {
+    folder = prefix;
+    shown.abort();
+    shown = new AbortController();
+    const wanted = AbortSignal.any([signal, shown.signal]);
+    const listing = new Listing({ prefix, min_keys: Number(size.value) });
+    refill(table, tableOf(listing, (before) => compare(prefix, before), wanted));
+    request('GET', 'stats', { signal: wanted }).then(
+      ({ history_since: since }) => refill(reach, since && `The history reaches back to ${zonedTime(since)}.`),
+      () => refill(reach)); // the table reports a server that fails
+  }
+
+  const node = el('section', { 'aria-labelledby': 'recent' },
+    el('div', { class: 'head' }, el('h2', { id: 'recent' }, 'Recent changes'), button('Refresh', () => show(folder))),
+    reach, el('div', { class: 'field' }, el('label', { for: size.id }, 'Size of a change'), size), table);
+  return { node, show };
+}
+
+/**
+ * @param {Listing} listing
+ * @param {(before: string) => void} compare
+ * @param {AbortSignal} signal
+ */
+function tableOf(listing, compare, signal) {
+  const rows = el('tbody', {});
+  const end = el('div', { class: 'end', role: 'status' });
+
+  async function more() {
+    refill(end, 'Reading…');
+    try {
+      for await (const change of listing.next(signal)) {
+        rows.append(rowOf(change, compare));
+      }
+      refill(end, listing.hasMore ? button('Show earlier ones', more, { look: 'small' })
+        : `The history has no ${rows.hasChildNodes() ? 'earlier' : 'such'} changes.`);
+    } catch (fault) {
+      refill(end, el('span', { class: 'fault' }, /** @type {Error} */ (fault).message));
+    }
+  }
+
+  more();
+  return frame(COLUMNS, true, rows, end);
+}
+
+/**
+ * @param {Change} change
+ * @param {(before: string) => void} compare
+ */
+function rowOf({ time, author, written, deleted, expired, steps, key, before }, compare) {
+  const counts = Object.entries({ written, deleted, expired })
+    .filter(([, keys]) => keys > 0).map(([kind, keys]) => `${count(keys)} ${kind}`);
+  return named(el('tr', {},
+    el('td', {}, zonedTime(time)),
+    el('td', {}, author ?? '–'),
+    el('td', {}, counts.join(', '), steps > 1 && ` in ${count(steps)} steps`),
+    el('td', {}, keyText(key)),
+    el('td', {}, button('Compare with before', () => compare(before), { look: 'small' }))), COLUMNS);
+}

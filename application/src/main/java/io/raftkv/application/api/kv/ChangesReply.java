@@ -1,0 +1,90 @@
+package io.raftkv.application.api.kv;
+
+import io.raftkv.domain.key.Key;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The reply to a list of recent changes. */
+public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, ReadFailure {
+  /** The size of the sample keys at which a page ends, in bytes. */
+  int KEY_BYTES_MAX = 256 << 10;
+
+  /**
+   * A page, the newest row first. It may be empty although more pages follow.
+   *
+   * @param next the last position that was examined; null if no older rows exist
+   */
+  record Rows(List<Row> rows, @Nullable Position next) implements ChangesReply {
+    public Rows {
+      rows = List.copyOf(rows);
+    }
+
+    /** Returns the same page with each row converted. */
+    public Rows map(UnaryOperator<Row> convert) {
+      return new Rows(rows.stream().map(convert).toList(), next);
+    }
+  }
+
+  /** The place of a revision among those of all groups, which are ordered by time. */
+  record Position(long millis, long group, long revision) implements Comparable<Position> {
+    private static final Comparator<Position> ORDER =
+        Comparator.comparingLong(Position::millis)
+            .thenComparingLong(Position::group)
+            .thenComparingLong(Position::revision);
+
+    /** Returns the position after all revisions up to this time. */
+    public static Position after(long millis) {
+      return new Position(millis, Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    public Position inGroup(long id) {
+      return new Position(millis, id, revision);
+    }
+
+    @Override
+    public int compareTo(Position other) {
+      return ORDER.compare(this, other);
+    }
+  }
+
+  /**
+   * The changes of the requested keys at one revision.
+   *
+   * @param written the number of keys that got a value or another time to live
+   * @param key the first of the changed keys
+   * @param author as in {@link HistoryReply.Event}
+   */
+  record Row(
+      Position position,
+      int written,
+      int deleted,
+      int expired,
+      Key key,
+      @Nullable UUID authorId,
+      @Nullable String author) {
+    /**
+     * Returns whether this may be a step of a larger deletion. The history does not link the steps.
+     */
+    public boolean isBulkDelete() {
+      return written == 0 && deleted > 1;
+    }
+
+    public Row inGroup(long id) {
+      return new Row(position.inGroup(id), written, deleted, expired, key, authorId, author);
+    }
+
+    public Row withKey(Key other) {
+      return new Row(position, written, deleted, expired, other, authorId, author);
+    }
+
+    /** Returns the row with the name of its author in place of the id. */
+    public Row named(Function<UUID, @Nullable String> names) {
+      String name = authorId == null ? null : names.apply(authorId);
+      return new Row(position, written, deleted, expired, key, null, name);
+    }
+  }
+}
