@@ -57,7 +57,9 @@ public final class AccountProblems {
       case NO_SUCH_KEY ->
           new Problem(
               Kind.NOT_FOUND, "api_key_not_found", "there is no such API key; list the API keys");
-      case KEY_TAKEN -> conflict("api_key_taken", "this API key exists already; try again");
+      case KEY_TAKEN ->
+          conflict(
+              "api_key_taken", "this API key exists already; give another key, or leave it out");
       case LAST_ADMIN ->
           conflict(
               "last_admin", "nobody would be left who can manage users; make another admin first");
@@ -97,7 +99,9 @@ public final class AccountProblems {
       case TOO_MANY_ROLES_OF_USER ->
           conflict("too_many_roles", "a user has at most " + User.ROLES_MAX + " roles");
       case NO_ROOT_USER ->
-          conflict("root_missing", "there is no enabled user root, who could manage users; add it");
+          conflict(
+              "root_missing",
+              "there is no enabled user root, who could manage users; add or enable it");
       case ROOT_IS_NO_ADMIN ->
           conflict("root_missing", "the user root is no admin; give it the role root");
       case ROOT_IS_NEEDED ->
@@ -111,7 +115,7 @@ public final class AccountProblems {
   public static Problem disabled() {
     return conflict(
         "auth_disabled",
-        "access control is off at this server; start it with --auth to have users");
+        "access control is off at this server; start it with --auth and auth.jwt_secret to have users");
   }
 
   private static Problem conflict(String code, String message) {

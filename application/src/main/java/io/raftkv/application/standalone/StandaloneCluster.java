@@ -25,8 +25,8 @@ public final class StandaloneCluster implements Cluster {
   private static final ChangeReply ALONE =
       new ChangeReply.Refused(
           "standalone",
-          "this node runs alone; start it with raft.enabled to form a cluster (see"
-              + " docs/cluster.md)");
+          "this node runs alone; to form a cluster, stop it, run raftkv migrate DATA_DIR, and start"
+              + " it with raft.enabled and raft.bootstrap (see docs/cluster.md)");
 
   private final String nodeId;
   private final String version;

@@ -89,8 +89,8 @@ final class StandaloneClusterTest {
       ChangeReply.Refused refused = assertInstanceOf(ChangeReply.Refused.class, reply);
       assertEquals("standalone", refused.code());
       assertEquals(
-          "this node runs alone; start it with raft.enabled to form a cluster (see"
-              + " docs/cluster.md)",
+          "this node runs alone; to form a cluster, stop it, run raftkv migrate DATA_DIR, and start"
+              + " it with raft.enabled and raft.bootstrap (see docs/cluster.md)",
           refused.reason());
     }
   }

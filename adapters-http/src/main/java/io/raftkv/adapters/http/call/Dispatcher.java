@@ -188,8 +188,8 @@ public final class Dispatcher implements HttpHandler {
         ? new RequestException(
             404,
             "auth_disabled",
-            "access control is off at this node, so it has no accounts; auth.enabled = true turns"
-                + " it on")
+            "access control is off at this node, so it has no accounts; auth.enabled = true with"
+                + " an auth.jwt_secret turns it on")
         : new RequestException(
             404,
             "not_found",

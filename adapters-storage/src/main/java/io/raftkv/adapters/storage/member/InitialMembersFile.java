@@ -35,7 +35,7 @@ public final class InitialMembersFile {
         for (String line : Files.readAllLines(file)) {
           String[] parts = line.split("=", 2);
           if (parts.length != 2) {
-            throw new IOException(file + " is damaged; restore this node again");
+            throw new IOException(file + " is damaged; restore this node again, into a new folder");
           }
           members.put(parts[0], parts[1]);
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Changes nothing on disk. A table in docs/storage.md lists every decision.
  */
 public final class Recovery {
-  private static final String ADVICE = "; nothing was changed: restore the folder from a backup";
+  private static final String ADVICE = "; nothing was changed: restore a backup into a new folder";
 
   private final Folder log;
   private final SnapshotFolder snapshots;

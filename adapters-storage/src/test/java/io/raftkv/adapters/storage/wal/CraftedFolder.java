@@ -25,7 +25,7 @@ import java.util.TreeMap;
 final class CraftedFolder {
   static final int SEGMENT_BYTES = WalOptions.MIN_SEGMENT_BYTES;
 
-  private static final String ADVICE = "; nothing was changed: restore the folder from a backup";
+  private static final String ADVICE = "; nothing was changed: restore a backup into a new folder";
 
   private static final WalOptions OPTIONS =
       new WalOptions(SEGMENT_BYTES, true, 1_000_000, false, 0);

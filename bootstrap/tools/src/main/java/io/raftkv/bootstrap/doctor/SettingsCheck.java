@@ -68,12 +68,13 @@ final class SettingsCheck implements Check {
                 + String.join(" or ", open)
                 + " can read, change and delete every key",
             "set auth.enabled and auth.jwt_secret, or serve only this machine (127.0.0.1 in"
-                + " server.http_addr and server.grpc_addr)");
+                + " server.http_addr, server.grpc_addr, and any etcd.addr or etcd.listen_urls)");
       } else if (!tls) {
         warn(
             Settings.TLS_ENABLED.name(),
             "passwords, tokens and keys cross the network unencrypted",
-            "set tls.enabled, or put a proxy with TLS on this machine");
+            "set tls.enabled, with https in any etcd.listen_urls, or listen only on 127.0.0.1"
+                + " behind a proxy with TLS");
       }
     }
     if (settings.value(Settings.AUTH_ENABLED)
@@ -125,7 +126,8 @@ final class SettingsCheck implements Check {
           "whoever reaches "
               + address
               + " can vote and write like a node, without any access control",
-          "set tls.enabled on all nodes, or let only the nodes reach this port");
+          "set tls.enabled on all nodes, without tls.peer_enabled=false, or let only the nodes"
+              + " reach this port");
     }
     boolean others = members.values().stream().anyMatch(member -> !isLoopback(hostOf(member)));
     if (others && isLoopback(address.host())) {

@@ -2,10 +2,14 @@ package io.raftkv.bootstrap.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SettingsCheckTest {
   private static final String LOCAL = "--server.http-addr=127.0.0.1:8080";
@@ -77,5 +81,23 @@ final class SettingsCheckTest {
     assertEquals("FAIL raft.raft_addr", check(LOCAL, "--raft.enabled", three));
     assertEquals(
         "WARN tls.enabled", check(LOCAL, "--raft.enabled", three, "--raft.raft-addr=a:7000"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--etcd.addr=, :1, 127.0.0.1:1, any etcd.addr",
+    "--auth --etcd.addr=, :1, 127.0.0.1:1, listen only on 127.0.0.1",
+    "--auth --tls --etcd.listen-urls=, http://0.0.0.0:1, https://0.0.0.0:1, https in any",
+    "--raft.enabled --raft.raft-addr=a:1 --tls --tls.peer-enabled=, false, auto, tls.peer_enabled"
+  })
+  void theAdviceEndsTheWarning(String flags, String wrong, String right, String advice) {
+    String line = String.join(" ", LOCAL, LOCAL_GRPC, "--auth-jwt-secret=" + SECRET, flags);
+    Function<String, Finding> with =
+        value ->
+            new SettingsCheck(Checked.configuration((line + value).split(" ", -1)))
+                .check()
+                .getFirst();
+    assertTrue(with.apply(wrong).advice().contains(advice), with.apply(wrong).toString());
+    assertEquals("", with.apply(right).advice());
   }
 }

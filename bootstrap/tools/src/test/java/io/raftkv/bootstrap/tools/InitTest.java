@@ -12,6 +12,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.tls.NodeTls;
 import io.raftkv.trust.PemText;
+import io.raftkv.trust.issue.CertifiedKeyPair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -183,5 +184,24 @@ final class InitTest {
     assertRefused("--add db5", "jwt-secret must hold");
     Files.move(folder.resolve("secrets"), temporary.resolve("safe"));
     assertRefused(NODES, "holds other files");
+    assertRefused("--add db5", "needs the folder that raftkv init wrote");
+    folder = temporary.resolve("other");
+    succeed(NODES);
+    succeed("--add db5");
+  }
+
+  @Test
+  void anExpiredAuthorityIsReplaced() throws IOException {
+    succeed(NODES);
+    replaceAuthority(Instant.now().minusSeconds(60));
+    assertRefused("--add db4", "replace it and ca-key.pem");
+    replaceAuthority(Instant.now().plusSeconds(3_600));
+    succeed("--add db4");
+  }
+
+  private void replaceAuthority(Instant end) throws IOException {
+    CertifiedKeyPair ca = CertifiedKeyPair.newCa(end.minusSeconds(7_200), end);
+    Files.writeString(folder.resolve("secrets/ca.pem"), ca.certificateText());
+    Files.writeString(folder.resolve("secrets/ca-key.pem"), ca.keyText());
   }
 }

@@ -32,6 +32,8 @@ final class AccountRoutesTest extends LockedTestCase {
     assertEquals(200, get("/auth/me", "X-API-Key: " + text).status());
     assertError(409, "api_key_taken", send("POST", KEYS, body, AS_ADMIN));
     assertError(400, "invalid_api_key", send("POST", KEYS, body.replace("kkk", ""), AS_ADMIN));
+    assertTrue(send("POST", KEYS, body, AS_ADMIN).text().contains("or leave it out"));
+    assertEquals(201, send("POST", KEYS, "{\"role\":\"read\"}", AS_ADMIN).status());
   }
 
   @Test

@@ -64,7 +64,10 @@ final class ClusterSecrets {
     if (!ca.end().isAfter(now)) {
       throw new ToolException(
           ToolException.FAILED,
-          folder.resolve("ca.pem") + " expired at " + ca.end() + "; create a new authority");
+          folder.resolve("ca.pem")
+              + " expired at "
+              + ca.end()
+              + "; replace it and ca-key.pem with those of a new authority");
     }
     firstNodes =
         Files.readAllLines(folder.resolve("first-nodes.txt")).stream()
