@@ -112,6 +112,7 @@ final class NamedRolesTest {
         refuse(AccessRefusal.TOO_MANY_ROLES_OF_USER, grant);
       }
     }
+    apply(new AccessChange.GrantPermission("r0", WRITE_APP));
   }
 
   @Test

@@ -214,4 +214,19 @@ final class FailoverTest {
       assertEquals(Outcome.NOT_DONE, failure.outcome());
     }
   }
+
+  @Test
+  void aTooLargeAnswerNeedsAHigherLimit() throws IOException {
+    String address = RealServer.name(open());
+    try (RaftKvClient low =
+            RaftKvClient.builder().endpoints(address).maxMessageBytes(64 << 10).build();
+        RaftKvClient high =
+            RaftKvClient.builder().endpoints(address).maxMessageBytes(128 << 10).build()) {
+      high.put("a", "x".repeat(70_000));
+      assertEquals(
+          RaftKvException.RESPONSE_TOO_LARGE,
+          assertThrows(RaftKvException.class, () -> low.get("a")).code());
+      assertTrue(high.get("a").isPresent());
+    }
+  }
 }

@@ -251,6 +251,7 @@ final class RetryTest {
       assertEquals(RaftKvException.REQUEST_TOO_LARGE, large.code());
       assertEquals(Outcome.NOT_DONE, large.outcome());
       assertEquals(0, fake.calls());
+      assertEquals(1, client.put(key, ByteSequence.of(new byte[35_000])).version());
     }
   }
 }

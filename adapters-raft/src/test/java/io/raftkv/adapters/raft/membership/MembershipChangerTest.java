@@ -107,6 +107,9 @@ final class MembershipChangerTest {
     assertEquals("not_transferred", refusalOf(ChangeKind.TRANSFER, "n2"));
     assertEquals("no_successor", refusalOf(ChangeKind.STEP_DOWN, ""));
     var _ = verify(replica, never()).transfer(any(), any());
+    var back = TransferTargetTest.report("n3", 500, LeaderPreference.NEUTRAL, "");
+    when(gossip.poll(eq("n3"), any())).thenAnswer(_ -> CompletableFuture.completedFuture(back));
+    assertEquals(new ChangeReply.Done("n3"), changer.make(ChangeKind.STEP_DOWN, "", ""));
   }
 
   @Test

@@ -97,7 +97,7 @@ final class VaultKeysTest extends MasterKeysContract {
   }
 
   @Test
-  void sendsNothingWithoutAValidToken() {
+  void sendsNothingWithoutAValidToken() throws IOException {
     environment.put("VAULT_TOKEN", VaultStandIn.TOKEN + "\nmore");
     assertWrapFails(create(), "VAULT_TOKEN must be one token");
     environment.clear();
@@ -105,6 +105,8 @@ final class VaultKeysTest extends MasterKeysContract {
     environment.put("VAULT_TOKEN_FILE", VaultStandIn.TOKEN);
     assertWrapFails(create(), "VAULT_TOKEN_FILE must name a file");
     assertEquals(List.of(), vault.requests);
+    environment.put("VAULT_TOKEN", VaultStandIn.TOKEN);
+    create().wrap(dataKey(1));
   }
 
   @ParameterizedTest
@@ -134,6 +136,8 @@ final class VaultKeysTest extends MasterKeysContract {
     Wrapped wrapped = keys.wrap(dataKey(1));
     vault.minDecryptionVersion = vault.version.incrementAndGet();
     assertTrue(failure(() -> keys.unwrap(wrapped)).contains("the key's version is too old"));
+    vault.minDecryptionVersion = 1;
+    assertArrayEquals(dataKey(1), keys.unwrap(wrapped).orElseThrow());
   }
 
   @Test
@@ -157,6 +161,7 @@ final class VaultKeysTest extends MasterKeysContract {
       vault.fault = Optional.of(new StandIn.Answer(307, other.url() + PATH));
       assertWrapFails(create(), "Vault redirects the request");
       assertEquals(List.of(), other.requests);
+      open(other.url() + PATH).wrap(dataKey(1));
     }
   }
 

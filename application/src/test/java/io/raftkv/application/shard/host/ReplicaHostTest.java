@@ -173,6 +173,8 @@ final class ReplicaHostTest {
         List.of(
             "ERROR this node has 0 shards, and no memory for more; raise its -Xmx, or add nodes"),
         lines);
+    host(1).reconcile();
+    assertEquals("INFO opened shard 1", lines.getLast());
   }
 
   @Test

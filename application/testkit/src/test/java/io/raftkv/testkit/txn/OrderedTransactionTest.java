@@ -328,6 +328,8 @@ final class OrderedTransactionTest {
         new OrderedTxnReply.Failed(new WriteReply.Applied(new Outcome.TooManyKeys())),
         run(all(put("a", "1"), delete(KeyRange.prefix(new byte[] {'k'})))));
     assertEquals(1, live.machine().view().revision());
+    var _ = run(all(put("a", "1"), delete(KeyRange.prefix(new byte[] {'k', '1'}))));
+    assertEquals(2, live.machine().view().revision());
   }
 
   @Test

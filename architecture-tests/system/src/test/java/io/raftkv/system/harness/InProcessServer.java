@@ -51,11 +51,17 @@ public final class InProcessServer implements AutoCloseable {
     return InProcessNode.start(flags);
   }
 
-  /** Starts a server on free loopback ports. A node of a cluster may still lack a leader. */
+  /**
+   * Starts a server on free loopback ports, unless the flags name others. A node of a cluster may
+   * still lack a leader.
+   */
   public static InProcessServer start(Path folder, String... flags) {
     List<String> all = new ArrayList<>(List.of(flags));
-    all.add("--server.http-addr=127.0.0.1:0");
-    all.add("--server.grpc-addr=127.0.0.1:0");
+    for (String address : List.of("--server.http-addr=", "--server.grpc-addr=")) {
+      if (all.stream().noneMatch(flag -> flag.startsWith(address))) {
+        all.add(address + "127.0.0.1:0");
+      }
+    }
     all.add("--storage.data-dir=" + folder);
     return new InProcessServer(node(all));
   }

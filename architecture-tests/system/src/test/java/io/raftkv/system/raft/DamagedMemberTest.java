@@ -247,6 +247,18 @@ final class DamagedMemberTest {
     assertRepaired(name);
   }
 
+  @Test
+  void aMemberWithoutItsLogFolderJoinsAgain() throws IOException {
+    formCluster();
+    String name = stopFollower();
+    RaftFiles.remove(nodes.data(name).resolve("raft"));
+    assertRefused(name, nodes.together(), "remove this node from the cluster, move its folders");
+    assertInstanceOf(
+        Cluster.ChangeReply.Done.class,
+        nodes.get(nodes.leader()).node().cluster().remove(name).join());
+    nodes.joinAgain(name, nodes.leader());
+  }
+
   /** Leaves three stopped members, and a copy of the first one from before the others joined. */
   private Path growFromOneMember() throws IOException {
     nodes.named("n1", "n2", "n3");

@@ -178,9 +178,50 @@ final class LearnerTest {
     RaftFiles.remove(nodes.data("n2"));
     join("n2", true);
     put();
+    assertAdvises("promote it to give", at("n1").join(new JoinRequest("n2", nodes.address("n2"))));
     assertAdvises("promote it first", at("n1").transfer("n2"));
     assertDone(at("n1").promote("n2"));
     TestNodes.await("n2 leads", () -> at("n1").transfer("n2").join() instanceof ChangeReply.Done);
+  }
+
+  @Test
+  void aNameAndAnAddressAreFreeOnceTheirMemberIsRemoved() throws IOException {
+    join("n2", true);
+    Registration sameAddress = registration(8, "n2");
+    assertRefused("address_taken", at("n1").join(new JoinRequest("n3", nodes.address("n2"))));
+    nodes.stop("n2");
+    RaftFiles.remove(nodes.data("n2"));
+    nodes.named("n2");
+    start("n2");
+    JoinRequest sameName = new JoinRequest("n2", nodes.address("n2"), true);
+    assertRefused("node_id_taken", at("n1").join(sameName));
+    assertDone(at("n1").remove("n2"));
+    assertDone(at("n1").join(sameName));
+    assertDone(at("n1").register(sameAddress));
+  }
+
+  @Test
+  void aMemberIsRemovedOnceTheOthersAreBack() throws IOException {
+    join("n2", false);
+    join("n3", false);
+    put();
+    nodes.stop("n3");
+    assertAdvises("bring the others back", at("n1").remove("n2"));
+    start("n3");
+    put();
+    TestNodes.await(
+        "n2 is removed", () -> at("n1").remove("n2").join() instanceof ChangeReply.Done);
+  }
+
+  @Test
+  void aPendingMemberMakesRoomForAnother() {
+    for (int i = 1; i <= 16; i++) {
+      nodes.named("p" + i);
+      assertDone(at("n1").register(registration(i, "p" + i)));
+    }
+    assertRefused("too_many_pending", at("n1").register(registration(17, "n2")));
+    assertDone(at("n1").unregister(registration(1, "p1")));
+    assertDone(at("n1").register(registration(17, "n2")));
   }
 
   private static void assertAdvises(String advice, CompletableFuture<ChangeReply> reply) {

@@ -139,5 +139,9 @@ final class MixedVersionsTest {
             ChangeReply.Refused.class, nodes.get("n1").node().cluster().join(older).join());
     assertTrue(
         refused.reason().contains("it runs version " + PRESENT + ", which"), refused.reason());
+    nodes.stop("n4");
+    nodes.runs("n4", new FutureCodec());
+    nodes.start("n4", new StartMode.Join());
+    assertEquals(new ChangeReply.Done("n4"), nodes.get("n1").node().cluster().join(older).join());
   }
 }

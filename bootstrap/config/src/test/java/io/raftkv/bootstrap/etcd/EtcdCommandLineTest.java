@@ -198,4 +198,12 @@ final class EtcdCommandLineTest {
     aPromiseThatCannotBeKeptRefusesTheStart(TLS, "ETCD_TRUSTED_CAFILE");
     assertTrue(value(TLS + " --trusted-ca-file=ca", Settings.TLS_CLIENTS));
   }
+
+  @Test
+  void anAgeForLogFilesNeedsTheirNumber() {
+    String rotation =
+        "--log-outputs=a.log --enable-log-rotation --log-rotation-config-json={\"maxage\":1";
+    aPromiseThatCannotBeKeptRefusesTheStart(rotation + "}", "set maxbackups");
+    assertInstanceOf(ConfigOutcome.Run.class, read(rotation + ",\"maxbackups\":2}").outcome());
+  }
 }

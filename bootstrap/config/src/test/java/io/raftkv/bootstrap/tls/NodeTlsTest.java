@@ -165,6 +165,8 @@ final class NodeTlsTest {
     assertRefused("tls.ca_file", "no certificate");
     write(own, OTHER);
     assertRefused("tls.cert_file", "would refuse the certificate");
+    Files.writeString(file("ca.pem"), OTHER.text() + AUTHORITY.text());
+    assertNotNull(inCluster());
   }
 
   @Test
@@ -179,8 +181,13 @@ final class NodeTlsTest {
         AUTHORITY.issue(CertificateSpec.node("n1").valid(begins, begins.plus(Duration.ofDays(1)))),
         AUTHORITY);
     assertRefused("tls.cert_file", "not valid before");
+    now = begins.plusSeconds(1);
+    assertNotNull(standalone());
     now = begins.plus(Duration.ofDays(2));
     assertRefused("tls.cert_file", "expired");
+    write(
+        AUTHORITY.issue(CertificateSpec.node("n1").valid(begins, now.plusSeconds(60))), AUTHORITY);
+    assertNotNull(standalone());
   }
 
   @Test

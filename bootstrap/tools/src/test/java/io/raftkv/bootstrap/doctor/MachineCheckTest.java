@@ -28,6 +28,9 @@ final class MachineCheckTest {
     assertEquals(
         "WARN memory, OK open files",
         check(4 * GIB, GIB, 65_536, "--storage.quota-bytes=" + (GIB / 4 * 3)));
+    assertEquals(
+        "OK memory, OK open files",
+        check(4 * GIB, 3 * GIB, 65_536, "--storage.quota-bytes=" + (GIB / 4 * 3)));
   }
 
   @Test

@@ -34,5 +34,8 @@ final class ValuesCheckTest {
     assertEquals(Finding.Level.WARN, check(true, GIB).level());
     assertEquals(Finding.Level.WARN, check(true, 31 * GIB, quota).level());
     assertEquals(Finding.Level.OK, check(true, 32 * GIB, quota).level());
+    String advised = check(true, GIB).advice().replaceAll("\\D", "");
+    assertEquals(
+        Finding.Level.OK, check(true, GIB, "--storage.disk-quota-bytes=" + advised).level());
   }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class ContinuousToolsTest {
   private static final Path KEPT = Path.of("src/test/resources/continuous/1.0.0");
+  private static final String NEWER = "raftkv-40f71531-20261229T182609Z-r3-fc00.rkv.age";
   private static final String SECRET =
       "AGE-SECRET-KEY-1L60JCA6AT24A8Q4PUQCV49NTTPDJ9TE7YCUDKEK3AAMN9MV4HYSQJ68T09";
 
@@ -124,5 +125,15 @@ final class ContinuousToolsTest {
     assertEnds(1, "there is no branch 0", "export", "--to=latest", "--branch=0");
     String branch = run("export", "--to=latest").err().replaceAll("(?s).*--branch (\\w+).*", "$1");
     assertEnds(0, "s/b", "export", "--to=latest", "--branch=" + branch);
+    options = List.of("--from=" + place.resolve(NEWER), options.getLast());
+    assertEnds(0, "\"a\"", "export");
+  }
+
+  @Test
+  void anUnreadableBackupIsMovedAway() throws IOException {
+    Files.write(place.resolve(NEWER), new byte[(int) Files.size(place.resolve(NEWER))]);
+    assertEnds(1, "move it away", "export", "--to=latest");
+    Files.move(place.resolve(NEWER), folder.resolve("away"));
+    assertEquals("s/b=3", keys("--to=latest"));
   }
 }

@@ -302,4 +302,14 @@ final class ConvertTest {
     Files.move(folder.resolve("3.7/member"), folder.resolve("away"));
     assertNull(conversion("3.7").startRejectionReason());
   }
+
+  @Test
+  void aFolderIsConvertedOnceNothingElseUsesIt() throws IOException {
+    Path lock = Files.createDirectories(folder.resolve("new/wal")).resolve("LOCK");
+    try (FileChannel file = FileChannel.open(Files.createFile(lock), StandardOpenOption.WRITE);
+        FileLock _ = file.lock()) {
+      assertRefused("stop that first", run("3.7", "new"));
+    }
+    assertEquals(0, run("3.7", "new").code());
+  }
 }

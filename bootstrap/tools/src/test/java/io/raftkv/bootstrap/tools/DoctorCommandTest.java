@@ -39,6 +39,7 @@ final class DoctorCommandTest {
       assertTrue(ended.out().contains(address), ended.out());
       assertTrue(ended.out().contains("\n      -> "), ended.out());
       assertTrue(ended.out().endsWith(", 1 failure\n"), ended.out());
+      assertEquals(0, doctor(0).code());
     }
   }
 

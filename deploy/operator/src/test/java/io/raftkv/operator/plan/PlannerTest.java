@@ -149,6 +149,8 @@ final class PlannerTest {
     assertTrue(
         world.edit("replicas: 1").message().startsWith("shard 1 has no quorum without t1-1"));
     assertActions(world, "");
+    world.serving().shards.clear();
+    assertRests(world.run());
   }
 
   @Test
@@ -309,6 +311,7 @@ final class PlannerTest {
     world.server("t1-0").requestedAction = Node.RequestedAction.REPLACE;
     assertTrue(world.run().message().contains("the only copy"));
     assertActions(world, "");
+    assertRests(world.edit("replicas: 3"));
   }
 
   @Test

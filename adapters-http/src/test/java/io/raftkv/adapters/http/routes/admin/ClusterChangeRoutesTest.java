@@ -233,6 +233,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
       assertError(400, "invalid_request", post(path, "{\"node_id\":\"n2\"}"));
     }
     assertEquals(List.of(), requestedChanges());
+    assertEquals(200, post(STEP_DOWN, "{}").status());
   }
 
   @Test

@@ -138,5 +138,7 @@ final class PrefixDeletionRouteTest extends LockedTestCase {
     }
     server.log.appendReply = null;
     assertEquals("[\"k500\"]", keys());
+    assertEquals(200, delete("/keys?prefix=k", AS_ADMIN).status());
+    assertEquals("[]", keys());
   }
 }
