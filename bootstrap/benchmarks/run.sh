@@ -9,7 +9,10 @@
 #                         "machine cluster" for three nodes, "machine grpc watchers" for gRPC,
 #                         "machine etcd" for etcd's own benchmark program,
 #                         "machine shards-growth shards-costs" for shards,
-#                         "machine kubernetes control-plane one-key shards-goals" for the goals
+#                         "machine kubernetes control-plane one-key shards-goals" for the goals,
+#                         "machine history history-watch history-cpu" for the history
+#              KEYS, FIRST, SECOND  the history's keys, and its two numbers of updates
+#              BASELINE, ROUNDS     the distribution with which history-cpu compares, and its rounds
 #              LOAD       the program in control-plane, if it is built already
 #              DOCS       a document in which the report replaces the text between two marks
 # A section that fails is marked in the report. The others still run, and the exit status is 1.
@@ -31,9 +34,17 @@ fail() {
   exit 1
 }
 case $effort in full | quick) ;; *) fail "the effort is full or quick, not $effort" ;; esac
+case ${KEYS:-}${FIRST:-}${SECOND:-}${ROUNDS:-} in *[!0-9]*) fail "KEYS, FIRST, SECOND and ROUNDS take only digits" ;; esac
 [ -d "$dist/bin" ] || fail "there is no distribution in $dist: run make dist first"
 [ -d "$lib" ] || fail "the benchmarks are not built: run make dist first"
-programs="etcd wrk"
+programs=
+for name in $sections; do
+  case $name in
+    history-cpu) [ -x "${BASELINE:-}/bin/kvstore" ] || fail "history-cpu needs another distribution in BASELINE" ;;
+    machine | history | history-watch) ;;
+    *) programs="etcd wrk" ;;
+  esac
+done
 case " $sections " in *" one-"* | *" cluster "* | *" grpc "* | *" etcd "* | *" encryption "*) programs="$programs h2load" ;; esac
 for program in $programs; do
   command -v "$program" >/dev/null ||
@@ -48,7 +59,7 @@ case " $sections " in *" kubernetes "*)
     command -v "$program" >/dev/null || fail "$program is not in the PATH; see docs/benchmarks.md"
   done ;;
 esac
-case " $sections " in *" control-plane "* | *" watchers "*)
+case " $sections " in *" control-plane "* | *" watchers "* | *" history"*)
   [ -n "${LOAD:-}" ] || go build -C bootstrap/benchmarks/control-plane -o "$load" . ||
     fail "cannot build the load of a control plane; install the Go that its go.mod names" ;;
 esac
@@ -87,6 +98,10 @@ section() {
       netty=-Dio.grpc.netty.shaded.io.netty
       measure control-plane --sun-misc-unsafe-memory-access=allow "$netty.leakDetection.level=disabled" \
         "$netty.jfr.enabled=false" "$netty.eventLoopThreads=$(nproc)"
+      ;;
+    history*)
+      measure "$1" -XX:TieredStopAtLevel=1 -Draftkv.bench.keys="${KEYS:-}" -Draftkv.bench.first="${FIRST:-}" \
+        -Draftkv.bench.second="${SECOND:-}" -Draftkv.bench.baseline="${BASELINE:-}" -Draftkv.bench.rounds="${ROUNDS:-}"
       ;;
     *) measure "$1" ;;
   esac

@@ -10,6 +10,7 @@ import io.raftkv.benchmarks.cluster.ShardCosts;
 import io.raftkv.benchmarks.cluster.ShardGoals;
 import io.raftkv.benchmarks.cluster.ShardGrowth;
 import io.raftkv.benchmarks.controlplane.ControlPlaneComparison;
+import io.raftkv.benchmarks.controlplane.HistoryGoals;
 import io.raftkv.benchmarks.controlplane.KubernetesComparison;
 import io.raftkv.benchmarks.controlplane.WatcherCost;
 import io.raftkv.benchmarks.micro.Microbenchmarks;
@@ -53,6 +54,9 @@ public final class Benchmarks {
           case "control-plane" -> ControlPlaneComparison.section(effort);
           case "one-key" -> OneKeyGoals.section(effort);
           case "shards-goals" -> ShardGoals.section(effort);
+          case "history" -> HistoryGoals.growth(effort);
+          case "history-watch" -> HistoryGoals.watches(effort);
+          case "history-cpu" -> HistoryGoals.cpu(effort);
           default -> throw new IllegalArgumentException("no section " + arguments[0]);
         });
   }

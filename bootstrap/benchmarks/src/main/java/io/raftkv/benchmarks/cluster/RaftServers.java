@@ -24,16 +24,22 @@ public final class RaftServers extends Servers {
   private static final int STALE = 2;
   private static final String HANDLED = "kvstore_grpc_requests_total";
 
+  private final Path distribution;
   private final int[] grpcPorts;
   private final int[] etcdPorts; // empty if the nodes do not serve etcd's API
 
   RaftServers(Path folder, int count) {
-    this(folder, count, 0, null);
+    this(distribution(), folder, count, 0, null);
   }
 
   private RaftServers(
-      Path folder, int count, int withEtcdApi, @Nullable Certificates certificates) {
+      Path distribution,
+      Path folder,
+      int count,
+      int withEtcdApi,
+      @Nullable Certificates certificates) {
     super(folder, count, certificates);
+    this.distribution = distribution;
     grpcPorts = new int[count];
     etcdPorts = new int[withEtcdApi];
     Arrays.setAll(grpcPorts, _ -> FreePort.find());
@@ -42,12 +48,22 @@ public final class RaftServers extends Servers {
 
   /** Creates servers that serve etcd's API, too. */
   public static RaftServers withEtcdApi(Path folder, int count) {
-    return new RaftServers(folder, count, count, null);
+    return withEtcdApi(distribution(), folder, count);
+  }
+
+  /** Creates servers of any distribution that serve etcd's API, too. */
+  public static RaftServers withEtcdApi(Path distribution, Path folder, int count) {
+    return new RaftServers(distribution, folder, count, count, null);
+  }
+
+  /** Returns the distribution that is measured. */
+  public static Path distribution() {
+    return Path.of(System.getProperty("raftkv.bench.dist"));
   }
 
   /** Creates servers that serve etcd's API, too, and require mutual TLS. */
   public static RaftServers withTls(Path folder, int count, Certificates certificates) {
-    return new RaftServers(folder, count, count, certificates);
+    return new RaftServers(distribution(), folder, count, count, certificates);
   }
 
   @Override
@@ -59,7 +75,7 @@ public final class RaftServers extends Servers {
   List<String> command(int node) {
     Path data = folder().resolve(nameOf(node));
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("raftkv.bench.dist"), "bin/kvstore").toString());
+    command.add(distribution.resolve("bin/kvstore").toString());
     command.add("--server.http-addr=" + clientUri(node).getAuthority());
     command.add("--server.grpc-addr=" + grpcUri(node).getAuthority());
     command.add("--storage.data-dir=" + data);

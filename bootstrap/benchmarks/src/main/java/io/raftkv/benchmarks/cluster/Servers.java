@@ -141,6 +141,12 @@ public abstract class Servers implements AutoCloseable {
     awaitHealthy();
   }
 
+  /** Works as {@link #startCold()}, with more variables in the environment of the nodes. */
+  public void startCold(Map<String, String> variables) throws IOException, InterruptedException {
+    this.variables = variables;
+    startCold();
+  }
+
   /** Starts a node that has ended, and waits until all nodes are healthy. */
   public void startAgain(int node) throws IOException, InterruptedException {
     processes.set(node, launch(node, List.of(), variables));
@@ -309,6 +315,14 @@ public abstract class Servers implements AutoCloseable {
     return sum;
   }
 
+  /** Returns the size of the objects in a node's JVM after a full collection. */
+  public long liveHeapBytes(int node) throws InterruptedException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin/jcmd").toString();
+    String pid = Long.toString(processes.get(node).pid());
+    String histogram = Program.output(List.of(jcmd, pid, "GC.class_histogram")).strip();
+    return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
+  }
+
   String nameOf(int node) {
     return "n" + (node + 1);
   }
@@ -333,7 +347,7 @@ public abstract class Servers implements AutoCloseable {
   }
 
   /** Returns the address of a node for clients. */
-  URI clientUri(int node) {
+  public URI clientUri(int node) {
     return URI.create(scheme() + "127.0.0.1:" + clientPorts[node]);
   }
 
@@ -352,7 +366,7 @@ public abstract class Servers implements AutoCloseable {
   }
 
   /** Sends a request and returns the body of the response, which must be a success. */
-  String send(HttpRequest request) throws IOException, InterruptedException {
+  public String send(HttpRequest request) throws IOException, InterruptedException {
     HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
     if (response.statusCode() / 100 != 2) {
       throw new IOException(name() + " answered " + response.statusCode() + ": " + response.body());
@@ -360,7 +374,7 @@ public abstract class Servers implements AutoCloseable {
     return response.body();
   }
 
-  Metrics metrics(int node) throws IOException, InterruptedException {
+  public Metrics metrics(int node) throws IOException, InterruptedException {
     return new Metrics(send(HttpRequest.newBuilder(clientUri(node).resolve("/metrics")).build()));
   }
 

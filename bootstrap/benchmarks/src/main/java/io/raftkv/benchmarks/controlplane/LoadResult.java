@@ -4,10 +4,10 @@ import io.raftkv.benchmarks.cluster.Program;
 import io.raftkv.benchmarks.cluster.Servers;
 import java.io.IOException;
 import java.net.URI;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One run of the program in {@code bootstrap/benchmarks/control-plane}.
@@ -22,12 +22,12 @@ record LoadResult(String json, Usage usage) {
   private static final int TIMEOUT_SECONDS = 120;
 
   /** Runs a load at all nodes. The system property {@code raftkv.bench.load} names the program. */
-  static LoadResult measure(Servers servers, String name, int keys, int seconds)
+  static LoadResult measure(Servers servers, String name, int keys, int seconds, String... flags)
       throws IOException, InterruptedException {
     String endpoints =
         servers.etcdUris().stream().map(URI::getAuthority).collect(Collectors.joining(","));
     Usage.Meter meter = Usage.start(servers);
-    return new LoadResult(run(endpoints, name, keys, seconds), meter.stop());
+    return new LoadResult(run(endpoints, name, keys, seconds, flags), meter.stop());
   }
 
   /** Runs a load at a server in this process. */
@@ -42,10 +42,10 @@ record LoadResult(String json, Usage usage) {
     return Usage.seconds(ProcessHandle.current().info().totalCpuDuration().orElseThrow());
   }
 
-  private static String run(String endpoints, String name, int keys, int seconds)
+  private static String run(String endpoints, String name, int keys, int seconds, String... flags)
       throws InterruptedException {
-    return Program.output(
-        List.of(
+    Stream<String> usual =
+        Stream.of(
             "timeout",
             "--verbose",
             TIMEOUT_SECONDS + "s",
@@ -54,7 +54,9 @@ record LoadResult(String json, Usage usage) {
             "-do=" + name,
             "-keys=" + keys,
             "-size=" + VALUE_BYTES,
-            "-seconds=" + seconds));
+            "-seconds=" + seconds);
+    // Of two flags with one name, the later one counts.
+    return Program.output(Stream.concat(usual, Stream.of(flags)).toList());
   }
 
   /** Returns a number that the program printed. Latencies are in ms. */
