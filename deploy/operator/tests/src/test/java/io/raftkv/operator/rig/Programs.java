@@ -19,12 +19,17 @@ final class Programs {
 
   private Programs() {}
 
-  /** Skips the test if a program or a right is missing. */
-  static void require() {
-    List<String> missing = NEEDED.stream().filter(name -> !isInstalled(name)).toList();
+  /** Skips the test if one of these programs is missing. */
+  static void require(List<String> programs) {
+    List<String> missing = programs.stream().filter(name -> !isInstalled(name)).toList();
     if (!missing.isEmpty()) {
       abort("the PATH lacks " + missing + "; see docs/hacking.md");
     }
+  }
+
+  /** Skips the test if a program or a right is missing. */
+  static void require() {
+    require(NEEDED);
     try {
       run("unshare", "--net", "--mount", "ip", "link", "add", "trial", "type", "bridge");
     } catch (IOException e) {

@@ -33,7 +33,7 @@ final class KubernetesRecipesIT {
   }
 
   /** Returns the only block of a page that contains this text, for the rig's registry. */
-  private static String block(String page, String text) throws IOException {
+  static String block(String page, String text) throws IOException {
     List<String> found =
         BLOCK
             .matcher(Files.readString(Rig.ROOT.resolve("docs").resolve(page)))
