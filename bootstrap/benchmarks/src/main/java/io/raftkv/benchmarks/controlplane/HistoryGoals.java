@@ -226,10 +226,9 @@ public final class HistoryGoals {
     try (HistoryStore ours = new HistoryStore("cpu", own, Servers.NODES, content);
         HistoryStore theirs = new HistoryStore("baseline", other, Servers.NODES, content)) {
       List<HistoryStore> both = List.of(ours, theirs);
-      for (HistoryStore store : both) {
-        store.startAndFill();
-        var _ = store.write("write", effort.choose(30, 1), 0); // warms up
-      }
+      ours.startAndFill();
+      theirs.startAndFill();
+      var _ = inTurns(both, effort.choose(15, 1)); // warms up
       int rounds = Integer.getInteger("raftkv.bench.rounds", effort.choose(12, 2));
       return "### The CPU time of an update\n\n" + inTurns(both, rounds).markdown();
     }
