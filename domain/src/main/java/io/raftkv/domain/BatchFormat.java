@@ -29,7 +29,10 @@ public final class BatchFormat {
   /** The format that also has standbys with revisions of their own, or with no-split ranges. */
   public static final int EIGHTH = 8;
 
-  public static final int NEWEST = EIGHTH;
+  /** The format in which a standby also takes a revision in pieces. */
+  public static final int NINTH = 9;
+
+  public static final int NEWEST = NINTH;
 
   /** The longest key of the first format, in bytes. */
   public static final int SHORT_KEY_MAX = 0xFFFF;

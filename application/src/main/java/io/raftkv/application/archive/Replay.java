@@ -6,9 +6,13 @@ import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.PositionTracker;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -65,7 +69,8 @@ public final class Replay {
   }
 
   /**
-   * Passes the records that the backup lacks to the consumer, in order. Blocks.
+   * Passes the records that the backup lacks to the consumer, in order. Pieces come directly before
+   * their record, and only if the replay reaches that record. Blocks.
    *
    * @param threads reads the next files ahead, since a day has up to 43,200 small ones
    * @throws IOException if a file is damaged or missing; the message names it
@@ -75,6 +80,7 @@ public final class Replay {
     Deque<CompletableFuture<ChangeBatch>> ahead = new ArrayDeque<>();
     Iterator<ChangeFile> unread = files.iterator();
     long aheadBytes = 0;
+    Map<Long, List<Piece>> pieces = new HashMap<>(); // by group
     PositionTracker tracker = new PositionTracker(base.position());
     for (ChangeFile file : files) {
       while (unread.hasNext() && ahead.size() < AHEAD_FILES && aheadBytes < AHEAD_BYTES) {
@@ -96,12 +102,38 @@ public final class Replay {
           file.equals(files.getLast())
               ? Math.min(recordsOfLast, batch.records().size())
               : batch.records().size();
-      for (ChangeRecord record : batch.records().subList(0, count)) {
-        if (tracker.advance(record) && isWanted.test(record)) {
+      for (int i = 0; i < count; i++) {
+        ChangeRecord record = batch.records().get(i);
+        if (!tracker.advance(record)) {
+          continue;
+        }
+        if (record.isPiece()) {
+          pieces.computeIfAbsent(record.group(), _ -> new ArrayList<>()).add(new Piece(file, i));
+          continue;
+        }
+        List<Piece> earlier = Objects.requireNonNullElse(pieces.remove(record.group()), List.of());
+        if (isWanted.test(record)) {
+          readAgain(earlier, decryptor, consumer);
           consumer.accept(record);
         }
       }
       tracker.finish(batch);
+    }
+  }
+
+  /** The place of a piece. Its keys stay in the file, since a record may have any size. */
+  private record Piece(ChangeFile file, int index) {}
+
+  private void readAgain(List<Piece> pieces, Decryptor decryptor, Consumer<ChangeRecord> consumer)
+      throws IOException {
+    ChangeFile file = null;
+    List<ChangeRecord> records = List.of();
+    for (Piece piece : pieces) {
+      if (!piece.file().equals(file)) {
+        file = piece.file();
+        records = chain.read(file, decryptor).records();
+      }
+      consumer.accept(records.get(piece.index()));
     }
   }
 

@@ -223,8 +223,10 @@ public final class Group {
   }
 
   /** Works as {@link GroupChangeLog#after}, and loads the values. Blocks. */
-  public @Nullable GroupChanges changesAfter(long id, ChangeCursor place, long bytesMax) {
-    GroupChanges changes = state.betweenEntries(stateMachine::changeLog).after(id, place, bytesMax);
+  public @Nullable GroupChanges changesAfter(
+      long id, ChangeCursor place, long bytesMax, long wholeBytesMax) {
+    GroupChanges changes =
+        state.betweenEntries(stateMachine::changeLog).after(id, place, bytesMax, wholeBytesMax);
     return changes == null ? null : changes.inMemory();
   }
 

@@ -61,8 +61,35 @@ final class StandbySteps {
       boolean renumbers =
           state.hasOwnRevisions(group.stateMachine().view().revision())
               || records.stream().anyMatch(record -> record.ordering() != null);
-      take(new StandbyCommand.Replay(records, renumbers), state.role(), to, completeMillis);
+      ChangeRecord first = records.getFirst();
+      if (records.size() == 1 && first.isPiece()) {
+        replayInPieces(first, renumbers, to, completeMillis);
+        return;
+      }
+      try { // whole if possible, since nodes of earlier versions take no pieces
+        take(new StandbyCommand.Replay(records, renumbers), state.role(), to, completeMillis);
+      } catch (TooLarge e) {
+        if (records.size() > 1) {
+          throw e;
+        }
+        replayInPieces(first, renumbers, to, completeMillis);
+      }
     }
+  }
+
+  /** Only the last step moves the position, so the next leader begins again after a failure. */
+  private void replayInPieces(
+      ChangeRecord record, boolean renumbers, ChangePosition to, long completeMillis)
+      throws IOException {
+    List<ChangeRecord> pieces = record.split(bytesMax);
+    for (ChangeRecord piece : pieces.subList(0, pieces.size() - 1)) {
+      take(new StandbyCommand.Replay(List.of(piece), renumbers));
+    }
+    take(
+        new StandbyCommand.Replay(List.of(pieces.getLast()), renumbers),
+        state.role(),
+        to,
+        completeMillis);
   }
 
   /** Takes a step that leaves the role and the position as they are. */

@@ -3,7 +3,8 @@ package io.raftkv.domain.changelog;
 import java.util.Comparator;
 
 /**
- * A place between two records of one group. It means the same on every replica.
+ * A place between two records of one group, or between two pieces of a large one. It means the same
+ * on every replica.
  *
  * @param revision the group's revision at this place
  * @param revisionMillis the time of that revision, or 0 if it is unknown. The time tells whether a
@@ -12,8 +13,11 @@ import java.util.Comparator;
  * @param ordinal the number of that entry's records with events that lie before this place
  * @param hash the short form of the group's state hash after {@link #lastEntry}, or 0 if it is
  *     unknown. The hash tells whether a group has had another state there
+ * @param offset the number of the next revision's keys that lie before this place. If there are
+ *     any, {@code revisionMillis} is the time of that revision
  */
-public record ChangeCursor(long revision, long revisionMillis, long index, int ordinal, long hash) {
+public record ChangeCursor(
+    long revision, long revisionMillis, long index, int ordinal, long hash, int offset) {
   /** The place at which the group of a new shard acquires its keys. */
   public static final ChangeCursor NEW_GROUP = new ChangeCursor(0, 0, 0, 0);
 
@@ -21,11 +25,19 @@ public record ChangeCursor(long revision, long revisionMillis, long index, int o
   public static final Comparator<ChangeCursor> BY_ENTRY =
       Comparator.comparingLong(ChangeCursor::index).thenComparingInt(ChangeCursor::ordinal);
 
+  private static final Comparator<ChangeCursor> BY_KEYS =
+      Comparator.comparingLong(ChangeCursor::revision).thenComparingInt(ChangeCursor::offset);
+
   /** Rejects negative numbers. */
   public ChangeCursor {
-    if (revision < 0 || index < 0 || ordinal < 0) {
+    if (revision < 0 || index < 0 || ordinal < 0 || offset < 0) {
       throw new IllegalArgumentException("an impossible place in the change log");
     }
+  }
+
+  /** Creates a place between two records. */
+  public ChangeCursor(long revision, long revisionMillis, long index, int ordinal, long hash) {
+    this(revision, revisionMillis, index, ordinal, hash, 0);
   }
 
   /** Creates a place without a hash. */
@@ -44,17 +56,27 @@ public record ChangeCursor(long revision, long revisionMillis, long index, int o
   }
 
   public ChangeCursor withHash(long other) {
-    return new ChangeCursor(revision, revisionMillis, index, ordinal, other);
+    return new ChangeCursor(revision, revisionMillis, index, ordinal, other, offset);
+  }
+
+  public ChangeCursor withOffset(int other) {
+    return new ChangeCursor(revision, revisionMillis, index, ordinal, hash, other);
+  }
+
+  /** Returns the last revision that begins before this place. */
+  public long begunRevision() {
+    return offset == 0 ? revision : revision + 1;
   }
 
   /** Returns whether this place is the other one, or a later one. */
   public boolean covers(ChangeCursor other) {
-    return revision >= other.revision && BY_ENTRY.compare(this, other) >= 0;
+    return BY_KEYS.compare(this, other) >= 0 && BY_ENTRY.compare(this, other) >= 0;
   }
 
   /** Returns whether the places have one revision or one log entry from different histories. */
   public boolean contradicts(ChangeCursor other) {
-    return (revision == other.revision && differ(revisionMillis, other.revisionMillis))
+    return (begunRevision() == other.begunRevision()
+            && differ(revisionMillis, other.revisionMillis))
         || (lastEntry() == other.lastEntry() && differ(hash, other.hash));
   }
 
@@ -64,10 +86,8 @@ public record ChangeCursor(long revision, long revisionMillis, long index, int o
 
   /** Returns the first place that covers both. */
   public ChangeCursor max(ChangeCursor other) {
-    ChangeCursor byRevision =
-        other.revision > revision || (other.revision == revision && revisionMillis == 0)
-            ? other
-            : this;
+    int keys = BY_KEYS.compare(other, this);
+    ChangeCursor byRevision = keys > 0 || (keys == 0 && revisionMillis == 0) ? other : this;
     int order = BY_ENTRY.compare(other, this);
     ChangeCursor byEntry = order > 0 || (order == 0 && hash == 0) ? other : this;
     return new ChangeCursor(
@@ -75,6 +95,7 @@ public record ChangeCursor(long revision, long revisionMillis, long index, int o
         byRevision.revisionMillis,
         byEntry.index,
         byEntry.ordinal,
-        byEntry.hash);
+        byEntry.hash,
+        byRevision.offset);
   }
 }

@@ -48,6 +48,11 @@ public record ChangePosition(
     return cursors.values().stream().mapToLong(ChangeCursor::revision).max().orElseThrow();
   }
 
+  /** Returns whether this place lies between two pieces of a record. */
+  public boolean isWithinRecord() {
+    return cursors.values().stream().anyMatch(cursor -> cursor.offset() > 0);
+  }
+
   public boolean hasShards() {
     return cursors.size() > 1;
   }
@@ -89,6 +94,6 @@ public record ChangePosition(
         (_, last) ->
             last.revisionMillis() == 0
                 ? last.withHash(0)
-                : new ChangeCursor(last.revision() - 1, 0, last.index(), last.ordinal()));
+                : new ChangeCursor(last.begunRevision() - 1, 0, last.index(), last.ordinal()));
   }
 }

@@ -1,12 +1,16 @@
 package io.raftkv.domain.changelog;
 
 import io.raftkv.domain.key.StoredValue;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All effects of one command. A reader applies a record whole or not at all.
+ *
+ * <p>The first keys of a large record may come before it, as {@linkplain #isPiece pieces}. They
+ * take effect only with that record, and may overlap it and each other.
  *
  * @param group the id of the shard; 0 for the first group
  * @param end the place after this record, with the group's revision
@@ -25,6 +29,45 @@ public record ChangeRecord(
   public ChangeRecord {
     keys = List.copyOf(keys);
     events = List.copyOf(events);
+  }
+
+  /** Returns whether this has only some keys of its group's next record. */
+  public boolean isPiece() {
+    return end.offset() > 0;
+  }
+
+  public boolean isPieceOf(ChangeRecord record) {
+    return isPiece()
+        && group == record.group
+        && end.index() == record.end.index()
+        && atMillis == record.atMillis;
+  }
+
+  /**
+   * Returns pieces of at most this size or of one key, and then this record with the remaining
+   * keys. The ends of those pieces are no places to read from.
+   */
+  public List<ChangeRecord> split(long bytesMax) {
+    List<ChangeRecord> pieces = new ArrayList<>();
+    int from = 0;
+    long bytes = 0;
+    for (int i = 0; i < keys.size(); i++) {
+      if (i > from && bytes + keys.get(i).approximateBytes() > bytesMax) {
+        pieces.add(
+            new ChangeRecord(
+                group,
+                end.withHash(0).withOffset(i),
+                atMillis,
+                author,
+                keys.subList(from, i),
+                List.of()));
+        from = i;
+        bytes = 0;
+      }
+      bytes += keys.get(i).approximateBytes();
+    }
+    pieces.add(withKeys(keys.subList(from, keys.size())));
+    return pieces;
   }
 
   /** Returns the same record with the state hash at its end. Files do not store that hash. */
@@ -62,8 +105,7 @@ public record ChangeRecord(
   public long approximateBytes() {
     long bytes = 128;
     for (KeyWrite write : keys) {
-      bytes +=
-          64 + write.key().size() + (write.content() == null ? 0 : write.content().value().size());
+      bytes += write.approximateBytes();
     }
     for (ChangeEvent event : events) {
       bytes += event.approximateBytes();

@@ -32,4 +32,9 @@ public record KeyWrite(Kind kind, Key key, @Nullable Content content) {
         ? this
         : new KeyWrite(kind, key, content.with(content.value().inMemory()));
   }
+
+  /** Returns the approximate size in memory and in a file, in bytes. */
+  public long approximateBytes() {
+    return 64L + key.size() + (content == null ? 0 : content.value().size());
+  }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.domain.snapshot;
 
 import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.history.BlockStore;
@@ -124,6 +125,14 @@ public final class StateLoader extends StateCheck {
   @Override
   public void setStandby(StandbyState state) {
     standby = state;
+  }
+
+  @Override
+  public void addStandbyPiece(ChangeRecord piece) {
+    if (standby == null || !piece.isPiece()) {
+      throw new IllegalArgumentException("a record that is no piece of a standby");
+    }
+    standby = standby.withPiece(piece);
   }
 
   @DomainOnly

@@ -1,6 +1,7 @@
 package io.raftkv.domain.snapshot;
 
 import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.StateDigest;
@@ -91,6 +92,9 @@ public interface StateSink {
 
   /** Sets the role of a group that is no plain primary. A sink may ignore the role. */
   default void setStandby(StandbyState state) {}
+
+  /** Adds a piece that waits in the role of a standby, after that role. */
+  default void addStandbyPiece(ChangeRecord piece) {}
 
   /** Returns the number of keys added so far. */
   long keys();

@@ -76,7 +76,7 @@ public sealed interface StandbyCommand {
   record CopyAuthState(ShardCommand.AmendAuthState amendment) implements Step {}
 
   /**
-   * Applies the next records of the primary's change log.
+   * Applies the next records of the primary's change log. Pieces wait in the {@link StandbyState}.
    *
    * @param renumbers whether the records get revisions of the standby's own, far above the
    *     primary's. Keys keep their create revisions, which are the fencing tokens of locks
@@ -104,6 +104,10 @@ public sealed interface StandbyCommand {
   default int format() {
     return switch (this) {
       case TakeOver _, CompactOwn _ -> BatchFormat.EIGHTH;
+      case Advance advance when advance.next().isWithinRecord() -> BatchFormat.NINTH;
+      case Advance(_, _, Replay replay)
+          when replay.records().stream().anyMatch(ChangeRecord::isPiece) ->
+          BatchFormat.NINTH;
       case Advance(_, _, Copy copy) -> formatOf(copy.events().stream(), BatchFormat.SEVENTH);
       case Advance(_, _, Replay(var records, boolean renumbers)) ->
           formatOf(

@@ -1,6 +1,9 @@
 package io.raftkv.domain.standby;
 
 import io.raftkv.domain.changelog.ChangePosition;
+import io.raftkv.domain.changelog.ChangeRecord;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +18,15 @@ import org.jspecify.annotations.Nullable;
  *     copying; otherwise null
  * @param completeMillis the primary's time up to which a standby has, or had, all writes; otherwise
  *     0
+ * @param pieces the pieces whose records have not arrived yet. The role in a command has none
  */
 public record StandbyState(
-    Role role, long peer, long token, @Nullable ChangePosition position, long completeMillis) {
+    Role role,
+    long peer,
+    long token,
+    @Nullable ChangePosition position,
+    long completeMillis,
+    List<ChangeRecord> pieces) {
   /** A role. Snapshots store the ordinals. */
   public enum Role {
     /** A standby that copies a backup of its primary. Its keys are no state that ever existed. */
@@ -35,6 +44,29 @@ public record StandbyState(
     if (role == Role.FOLLOWING && position == null) {
       throw new IllegalArgumentException("a standby without a position");
     }
+    pieces = List.copyOf(pieces);
+  }
+
+  /** Creates a role without pieces. */
+  public StandbyState(
+      Role role, long peer, long token, @Nullable ChangePosition position, long completeMillis) {
+    this(role, peer, token, position, completeMillis, List.of());
+  }
+
+  public StandbyState withPieces(List<ChangeRecord> others) {
+    return new StandbyState(role, peer, token, position, completeMillis, others);
+  }
+
+  /** Returns this role with one more piece, unless a former leader has sent the same one. */
+  public StandbyState withPiece(ChangeRecord piece) {
+    return pieces.contains(piece)
+        ? this
+        : withPieces(Stream.concat(pieces.stream(), Stream.of(piece)).toList());
+  }
+
+  /** Returns whether the standby has begun to take a record in pieces. */
+  public boolean isWithinRecord() {
+    return !pieces.isEmpty() || (position != null && position.isWithinRecord());
   }
 
   /** Returns whether a standby at this revision counts other revisions than its primary. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * which may wait for the disk while further entries are applied.
  */
 public final class GroupChangeLog {
-  /** The largest record. A message between nodes has 64 MiB at most. */
+  /** The largest whole record. A message between nodes has 64 MiB at most. */
   private static final long RECORD_BYTES_MAX = 48L << 20;
 
   private final HistoryReader reader;
@@ -57,19 +57,23 @@ public final class GroupChangeLog {
   ChangeCursor own(ChangeCursor place) {
     return new ChangeCursor(
         place.revision(),
-        millisOf(place.revision()),
+        millisOf(place),
         place.index(),
         place.ordinal(),
-        hashes.after(place.lastEntry()));
+        hashes.after(place.lastEntry()),
+        place.offset());
   }
 
-  /** Returns the time of a revision; 0 if the history lacks it, or if replicas may differ. */
-  private long millisOf(long revision) {
+  /**
+   * Returns the time of a place's revision; 0 if the history lacks it, or if replicas may differ.
+   */
+  private long millisOf(ChangeCursor place) {
+    long revision = place.begunRevision();
     try {
       HistoryRecord record = reader.first(mark -> mark.revision() >= revision);
       return record != null
               && record.hasKeys()
-              && record.to().revision() == revision
+              && (record.to().revision() == revision || place.offset() > 0)
               && record.changes().index() != Changes.NO_ENTRY
           ? record.changes().atMillis()
           : 0;
@@ -78,14 +82,22 @@ public final class GroupChangeLog {
     }
   }
 
+  /** Returns the records after a place, for a reader that knows no pieces. */
+  public @Nullable GroupChanges after(long group, ChangeCursor place, long bytesMax) {
+    return after(group, place, bytesMax, 0);
+  }
+
   /**
    * Returns the records after a place; null if some are no longer kept, or the group never was at
    * that place. If the hash proves the latter, the result's {@code to} contradicts the place.
    *
    * @param group the id that the records get
    * @param bytesMax the size after which the result is full; the last record may make it larger
+   * @param wholeBytesMax the size above which a record comes in pieces, one in each result; 0 if
+   *     the reader knows no pieces
    */
-  public @Nullable GroupChanges after(long group, ChangeCursor place, long bytesMax) {
+  public @Nullable GroupChanges after(
+      long group, ChangeCursor place, long bytesMax, long wholeBytesMax) {
     ChangeCursor from = place.equals(ChangeCursor.NEW_GROUP) ? beginningOfGroup() : place;
     if (from == null) {
       return awaitsKeys ? new GroupChanges(List.of(), place, atEnd, List.of()) : null;
@@ -94,7 +106,9 @@ public final class GroupChangeLog {
     if (from.withHash(own.hash()).contradicts(from)) {
       return new GroupChanges(List.of(), own, ChangeBatch.End.PARTIAL, List.of());
     }
-    return !now.covers(from) || own.contradicts(from) ? null : read(group, from.max(own), bytesMax);
+    return !now.covers(from) || own.contradicts(from)
+        ? null
+        : read(group, from.max(own), bytesMax, wholeBytesMax);
   }
 
   /**
@@ -112,7 +126,8 @@ public final class GroupChangeLog {
     return null;
   }
 
-  private @Nullable GroupChanges read(long group, ChangeCursor from, long bytesMax) {
+  private @Nullable GroupChanges read(
+      long group, ChangeCursor from, long bytesMax, long wholeBytesMax) {
     List<ChangeRecord> records = new ArrayList<>();
     HistoryCursor cursor = reader.cursor(mark -> !from.covers(mark.cursor()));
     ChangeCursor at = from;
@@ -128,17 +143,43 @@ public final class GroupChangeLog {
       if (size >= bytesMax) {
         return partial(group, records, at, next.from());
       }
+      if (next.from().revision() != at.revision() || next.from().left() > 0) {
+        return null;
+      }
+      Mark beginning = next.from();
+      if (at.offset() > 0) {
+        cursor = reader.cursorAt(beginning.position() + at.offset());
+        next = cursor.next();
+        if (next == null || next.from().left() == 0 || next.from().offset() != at.offset()) {
+          return null;
+        }
+      }
+      boolean mayCut = wholeBytesMax > 0 && !isResolving(next);
+      long limit = mayCut ? wholeBytesMax : RECORD_BYTES_MAX;
       ChangeRecord record =
-          next.from().revision() == at.revision() ? record(group, next, cursor, at) : null;
-      if (record == null) {
+          record(group, next, cursor, at, at.offset() > 0 ? bytesMax : limit, bytesMax);
+      if (record == null || (record.isPiece() && !mayCut)) {
         return null;
       }
       record = record.withHash(hashes.after(record.end().lastEntry()));
       records.add(record);
       size += record.approximateBytes();
       at = at.max(record.end());
+      if (record.isPiece()) {
+        return partial(group, records, at, beginning);
+      }
     }
     return new GroupChanges(records, at.max(own(now)), atEnd, List.of());
+  }
+
+  /** Returns whether this begins a part of a transaction, which the merge needs whole. */
+  private boolean isResolving(HistoryRecord first) {
+    long position = first.to().position() + first.to().left();
+    HistoryRecord last =
+        first.to().left() == 0 ? first : reader.first(mark -> mark.position() >= position);
+    return last != null
+        && !last.events().isEmpty()
+        && last.events().stream().anyMatch(ChangeEvent.Resolved.class::isInstance);
   }
 
   private @Nullable GroupChanges partial(
@@ -149,8 +190,11 @@ public final class GroupChangeLog {
         HistoryCursor cursor =
             reader.cursor(mark -> mark.position() + mark.left() >= resolved.position());
         HistoryRecord first = cursor.next();
-        ChangeRecord part = first == null ? null : record(group, first, cursor, to);
-        if (part == null) {
+        ChangeRecord part =
+            first == null || first.from().left() > 0
+                ? null
+                : record(group, first, cursor, to, RECORD_BYTES_MAX, RECORD_BYTES_MAX);
+        if (part == null || part.isPiece()) {
           return null;
         }
         laterParts.add(part);
@@ -163,26 +207,43 @@ public final class GroupChangeLog {
   }
 
   /**
-   * Joins the pieces of a record for a reader at this place; null if some are gone, or they are too
-   * large.
+   * Returns the rest of a record for a reader at this place; null if some of it is gone.
+   *
+   * @param wholeBytes the size above which the result is only a piece, of about {@code pieceBytes}
    */
-  private static @Nullable ChangeRecord record(
-      long group, HistoryRecord first, HistoryCursor rest, ChangeCursor at) {
+  private @Nullable ChangeRecord record(
+      long group,
+      HistoryRecord first,
+      HistoryCursor rest,
+      ChangeCursor at,
+      long wholeBytes,
+      long pieceBytes) {
+    Changes changes = first.changes();
     List<KeyWrite> keys = new ArrayList<>();
     HistoryRecord last = first;
-    first.changes().changes().forEach(change -> keys.add(write(change)));
-    while (last.to().left() > 0) {
+    long bytes = 0;
+    int inPiece = 0;
+    while (true) {
+      for (KeyChange change : last.changes().changes()) {
+        KeyWrite write = write(change);
+        if (inPiece > 0 && bytes + write.approximateBytes() > wholeBytes) {
+          return piece(group, changes, at, keys.subList(0, inPiece));
+        }
+        keys.add(write);
+        inPiece += bytes < pieceBytes ? 1 : 0;
+        bytes += write.approximateBytes();
+      }
+      if (last.to().left() == 0) {
+        break;
+      }
       HistoryRecord next = rest.next();
       if (next == null || !next.from().equals(last.to())) {
         return null;
       }
-      next.changes().changes().forEach(change -> keys.add(write(change)));
       last = next;
     }
-    Changes changes = first.changes();
     boolean hasEvents = ChangeCursor.BY_ENTRY.compare(last.to().cursor(), at) > 0;
-    if (first.from().left() > 0
-        || (!hasEvents && (keys.isEmpty() || changes.revision() != at.revision() + 1))) {
+    if (!hasEvents && (keys.isEmpty() || changes.revision() != at.revision() + 1)) {
       return null;
     }
     // The leases and the auth state of a shard are copies, and its revisions are its own.
@@ -198,10 +259,16 @@ public final class GroupChangeLog {
             keys.isEmpty() ? 0 : changes.atMillis(),
             changes.index(),
             hasEvents ? last.to().ordinal() : 0);
-    ChangeRecord record =
-        new ChangeRecord(
-            group, to, changes.atMillis(), keys.isEmpty() ? null : changes.author(), keys, shown);
-    return record.approximateBytes() > RECORD_BYTES_MAX ? null : record;
+    return new ChangeRecord(
+        group, to, changes.atMillis(), keys.isEmpty() ? null : changes.author(), keys, shown);
+  }
+
+  private static ChangeRecord piece(
+      long group, Changes changes, ChangeCursor at, List<KeyWrite> keys) {
+    ChangeCursor to =
+        new ChangeCursor(
+            at.revision(), changes.atMillis(), changes.index(), 0, 0, at.offset() + keys.size());
+    return new ChangeRecord(group, to, changes.atMillis(), changes.author(), keys, List.of());
   }
 
   private static KeyWrite write(KeyChange change) {

@@ -16,7 +16,10 @@ import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.snapshot.MergedState;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Applies a {@link StandbyCommand}: a change of the role, or the keys, leases and records that a
@@ -68,7 +71,14 @@ record StandbyApplier(
     if (!role.hasToken(advance.expected())) {
       return false;
     }
-    role.set(advance.next()); // first, so that no reader sees the beginning of a copy
+    StandbyState next =
+        advance
+            .next()
+            .withPieces(
+                advance.next().role() == StandbyState.Role.FOLLOWING
+                    ? state().pieces()
+                    : List.of());
+    role.set(next); // first, so that no reader sees the beginning of a copy
     switch (advance.step()) {
       case StandbyCommand.BeginCopy(long revision) -> {
         keys.skipTo(Math.max(revision, keys.revision()));
@@ -87,8 +97,33 @@ record StandbyApplier(
     return true;
   }
 
+  private StandbyState state() {
+    return Objects.requireNonNull(role.state());
+  }
+
+  /** Takes the pieces of a record out of the role, and returns the record with all its keys. */
+  private ChangeRecord whole(ChangeRecord last) {
+    List<ChangeRecord> pieces = state().pieces();
+    if (pieces.isEmpty()) {
+      return last;
+    }
+    role.set(
+        state()
+            .withPieces(pieces.stream().filter(piece -> piece.group() != last.group()).toList()));
+    return last.withKeys(
+        Stream.concat(pieces.stream().filter(piece -> piece.isPieceOf(last)), Stream.of(last))
+            .flatMap(piece -> piece.keys().stream())
+            .distinct()
+            .toList());
+  }
+
   private void replay(StandbyCommand.Replay replay) {
-    for (ChangeRecord record : replay.records()) {
+    for (ChangeRecord next : replay.records()) {
+      if (next.isPiece()) {
+        role.set(state().withPiece(next));
+        continue;
+      }
+      ChangeRecord record = whole(next);
       if (replay.renumbers()
           && !RevisionBump.isFarAbove(keys.revision(), record.highestRevision())) {
         // Otherwise a revision that a client has read here could match a later write at the

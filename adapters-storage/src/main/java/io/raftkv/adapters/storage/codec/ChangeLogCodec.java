@@ -30,6 +30,9 @@ public final class ChangeLogCodec implements ChangeCodec {
   /** The format of batches with {@link PackedRecords}. */
   private static final byte PACKED_FORMAT = 2;
 
+  /** The format of positions and of packed batches in which some cursor has an offset. */
+  private static final byte PIECES_FORMAT = 3;
+
   private static final int CURSOR_BYTES = 28;
   private static final byte LEASE_GRANTED = 1;
   private static final byte LEASE_ENDED = 2;
@@ -49,7 +52,9 @@ public final class ChangeLogCodec implements ChangeCodec {
 
   @Override
   public byte[] encode(ChangePosition position) {
-    ByteBuffer out = ByteBuffer.allocate(1 + size(position)).put(FIRST_FORMAT);
+    ByteBuffer out =
+        ByteBuffer.allocate(1 + size(position))
+            .put(position.isWithinRecord() ? PIECES_FORMAT : FIRST_FORMAT);
     put(position, out);
     return out.array();
   }
@@ -60,16 +65,17 @@ public final class ChangeLogCodec implements ChangeCodec {
   }
 
   /** Returns a buffer with the beginning of a packed batch, and with room for the rest. */
-  static ByteBuffer beginPacked(ChangeBatch batch, int restBytes) {
+  static ByteBuffer beginPacked(ChangeBatch batch, boolean hasPieces, int restBytes) {
+    boolean hasOffsets = hasPieces || batch.from().isWithinRecord() || batch.to().isWithinRecord();
     ByteBuffer out = ByteBuffer.allocate(18 + size(batch.from()) + size(batch.to()) + restBytes);
-    put(batch.from(), out.put(PACKED_FORMAT).putLong(batch.storeId()));
+    put(batch.from(), out.put(hasOffsets ? PIECES_FORMAT : PACKED_FORMAT).putLong(batch.storeId()));
     put(batch.to(), out);
     return out.putLong(batch.completeMillis()).put((byte) ENDS.indexOf(batch.end()));
   }
 
   @Override
   public ChangePosition decodePosition(ByteBuffer bytes) throws MalformedBytesException {
-    return decode(bytes, "the position", FIRST_FORMAT, ChangeLogCodec::position);
+    return decode(bytes, "the position", ChangeLogCodec::position);
   }
 
   @Override
@@ -77,7 +83,6 @@ public final class ChangeLogCodec implements ChangeCodec {
     return decode(
         bytes,
         "the batch of changes",
-        PACKED_FORMAT,
         in ->
             new ChangeBatch(
                 in.getLong(),
@@ -87,19 +92,18 @@ public final class ChangeLogCodec implements ChangeCodec {
                 constant(ENDS, in),
                 SequenceCodec.list(
                     in,
-                    in.get(0) == PACKED_FORMAT
+                    in.get(0) >= PACKED_FORMAT
                         ? new PackedRecords()::read
                         : ChangeLogCodec::record)));
   }
 
-  private static <T> T decode(
-      ByteBuffer bytes, String what, int newest, Function<ByteBuffer, T> reader)
+  private static <T> T decode(ByteBuffer bytes, String what, Function<ByteBuffer, T> reader)
       throws MalformedBytesException {
     ByteBuffer in = bytes.slice();
     try {
       int format = in.get() & 0xFF;
-      if (format > newest) {
-        throw new NewerFormatException(what, format, newest);
+      if (format > PIECES_FORMAT) {
+        throw new NewerFormatException(what, format, PIECES_FORMAT);
       }
       T decoded = reader.apply(in);
       if (format < FIRST_FORMAT || in.hasRemaining()) {
@@ -115,14 +119,19 @@ public final class ChangeLogCodec implements ChangeCodec {
 
   static int size(ChangePosition position) {
     return 12
-        + (8 + CURSOR_BYTES) * position.cursors().size()
+        + position.cursors().values().stream().mapToInt(cursor -> 8 + size(cursor)).sum()
         + 9 * position.moving().size()
         + 24 * partsAndHashes(position).size();
   }
 
-  static int size(ChangeRecord record) {
+  private static int size(ChangeCursor cursor) {
+    return CURSOR_BYTES + (cursor.offset() == 0 ? 0 : Integer.BYTES);
+  }
+
+  /** Returns the size of a record that is not packed, in bytes. */
+  public static int size(ChangeRecord record) {
     return 17
-        + CURSOR_BYTES
+        + size(record.end())
         + (record.author() == null ? 0 : 16)
         + SequenceCodec.size(
             record.keys(),
@@ -172,13 +181,15 @@ public final class ChangeLogCodec implements ChangeCodec {
   }
 
   private static void put(ChangeCursor cursor, ByteBuffer out) {
-    out.putLong(cursor.revision())
-        .putLong(cursor.revisionMillis())
-        .putLong(cursor.index())
-        .putInt(cursor.ordinal());
+    out.putLong(cursor.revision()).putLong(cursor.revisionMillis()).putLong(cursor.index());
+    if (cursor.offset() > 0) {
+      out.putInt(-cursor.offset());
+    }
+    out.putInt(cursor.ordinal());
   }
 
-  static void put(ChangeRecord record, ByteBuffer out) {
+  /** Writes a record at the buffer's position. */
+  public static void put(ChangeRecord record, ByteBuffer out) {
     put(record.end(), out.putLong(record.group()));
     out.putLong(record.atMillis()).put((byte) (record.author() == null ? 0 : 1));
     if (record.author() != null) {
@@ -247,10 +258,17 @@ public final class ChangeLogCodec implements ChangeCodec {
   }
 
   private static ChangeCursor cursor(ByteBuffer in) {
-    return new ChangeCursor(in.getLong(), in.getLong(), in.getLong(), in.getInt());
+    long revision = in.getLong();
+    long millis = in.getLong();
+    long index = in.getLong();
+    int next = in.getInt();
+    return next < 0
+        ? new ChangeCursor(revision, millis, index, in.getInt(), 0, -next)
+        : new ChangeCursor(revision, millis, index, next);
   }
 
-  static ChangeRecord record(ByteBuffer in) {
+  /** Reads the record at the buffer's position. */
+  public static ChangeRecord record(ByteBuffer in) {
     return new ChangeRecord(
         in.getLong(),
         cursor(in),

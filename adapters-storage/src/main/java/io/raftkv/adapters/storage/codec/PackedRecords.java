@@ -39,6 +39,7 @@ final class PackedRecords {
     private final PackedRecords records = new PackedRecords();
     private ByteBuffer out = ByteBuffer.allocate(0);
     private int count;
+    private boolean hasPieces;
 
     @Override
     public void add(ChangeRecord record) {
@@ -48,6 +49,7 @@ final class PackedRecords {
       }
       records.write(record, out);
       count++;
+      hasPieces |= record.isPiece();
     }
 
     @Override
@@ -57,7 +59,7 @@ final class PackedRecords {
 
     @Override
     public byte[] finish(ChangeBatch header) {
-      return ChangeLogCodec.beginPacked(header, Integer.BYTES + size())
+      return ChangeLogCodec.beginPacked(header, hasPieces, Integer.BYTES + size())
           .putInt(count)
           .put(out.array(), 0, size())
           .array();
@@ -88,6 +90,9 @@ final class PackedRecords {
     index = end.index();
     millis = record.atMillis();
     putNumber(millis - end.revisionMillis(), out);
+    if (record.isPiece()) {
+      putNumber(-end.offset(), out);
+    }
     putNumber(end.ordinal(), out);
     writeAuthor(record.author(), out);
     putNumber(record.keys().size(), out);
@@ -106,8 +111,11 @@ final class PackedRecords {
     revision += number(in);
     index += number(in);
     millis += number(in);
-    ChangeCursor end =
-        new ChangeCursor(revision, millis - number(in), index, numberUpTo(Integer.MAX_VALUE, in));
+    long revisionMillis = millis - number(in);
+    int start = in.position();
+    int offset = Math.clamp(-number(in), 0, Integer.MAX_VALUE);
+    int ordinal = numberUpTo(Integer.MAX_VALUE, offset == 0 ? in.position(start) : in);
+    ChangeCursor end = new ChangeCursor(revision, revisionMillis, index, ordinal, 0, offset);
     return new ChangeRecord(
         group,
         end,

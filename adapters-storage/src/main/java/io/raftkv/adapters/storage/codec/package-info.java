@@ -148,16 +148,18 @@
  *             (0 | 1 position)  completeMillis:i64
  * changeBatch := format:u8  storeId:u64  position (from)  position (to)  completeMillis:i64
  *             end:u8 (0 partial, 1 current, 2 final, 3 relayed)  count:u32
- *             (record* in format 1 | packed* in format 2)
- * packed   := group:n  revision:d  index:d  atMillis:d  (atMillis - revisionMillis):n  ordinal:n
+ *             (record* in format 1 | packed* in formats 2 and 3)
+ * packed   := group:n  revision:d  index:d  atMillis:d  (atMillis - revisionMillis):n
+ *             [-offset:n]  ordinal:n
  *             (0 | 1 author:u128 | 2 (the last author))  count:n packedKey*  count:n event*
  * packedKey := kind:u8 key, and unless the kind removes it: length:n bytes  version:n
  *             (revision - createRevision):n  (revision - modRevision):n  deadlineMillis:n leaseId:n
  * n        := a ZigZag varint     d := n, the difference to the previous record, or to 0
  * position := count:u32 (group:u64 cursor)*  count:u32 (shard:u64 back:u8)*
- *             count:u32 (group:u64 transaction:u128 | hash)*     on its own, after format:u8 (1)
+ *             count:u32 (group:u64 transaction:u128 | hash)*     on its own, after format:u8
  * hash     := (-1 - group):i64  entry:i64  stateHash:u64 (void unless it is the cursor's last entry)
- * cursor   := revision:u64  revisionMillis:i64  index:u64  ordinal:u32
+ * cursor   := revision:u64  revisionMillis:i64  index:u64  [-offset:i32]  ordinal:u32
+ *             (an offset needs format 9 of commands, and format 3 of changes and positions)
  * record   := group:u64  cursor  atMillis:i64  (0 | 1 author:u128)  count:u32
  *             (kind:u8 (0 put, 1 conditional put, 2 ttl, 3 delete, 4 expire) keyState)*
  *             count:u32 event*

@@ -2,6 +2,7 @@ package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.adapters.storage.cipher.DamagedFileException;
 import io.raftkv.adapters.storage.codec.AuthStateCodec;
+import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.adapters.storage.codec.LeaseOwnerCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
 import io.raftkv.adapters.storage.codec.SequenceCodec;
@@ -360,6 +361,8 @@ public final class SnapshotReader {
       case SnapshotFormat.FLOOR -> block.parse(() -> into.compactedTo(payload.getLong()));
       case SnapshotFormat.STANDBY ->
           block.parse(() -> into.setStandby(StandbyCodec.state(payload)));
+      case SnapshotFormat.STANDBY_PIECE ->
+          block.parse(() -> into.addStandbyPiece(ChangeLogCodec.record(payload)));
       case SnapshotFormat.HISTORY, SnapshotFormat.HISTORY_PARTS -> {
         if (!contents.hasHistory()
             || contents.hasBlocks() != (block.type() == SnapshotFormat.HISTORY_PARTS)) {

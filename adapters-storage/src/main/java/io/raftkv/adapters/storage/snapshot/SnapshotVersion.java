@@ -8,6 +8,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.snapshot.StateSource;
+import io.raftkv.domain.standby.StandbyState;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +31,10 @@ enum SnapshotVersion {
   FILES(11, 9, false, true),
   HISTORY(12, 9, false, true),
   STANDBY(13, 9, true, false),
-  BLOCKS(14, 9, false, true);
+  BLOCKS(14, 9, false, true),
+  PIECES(15, 9, true, false);
 
-  static final SnapshotVersion NEWEST = BLOCKS;
+  static final SnapshotVersion NEWEST = PIECES;
 
   final int number;
 
@@ -75,8 +77,9 @@ enum SnapshotVersion {
 
   /** Returns the least version that has everything in the state, apart from its view. */
   static SnapshotVersion leastFor(StateSource image) {
-    if (image.standby() != null) {
-      return STANDBY;
+    StandbyState standby = image.standby();
+    if (standby != null) {
+      return standby.isWithinRecord() ? PIECES : STANDBY;
     }
     if (image.shards().contains(new ShardEntry.RequiresFences())) {
       return FENCES;

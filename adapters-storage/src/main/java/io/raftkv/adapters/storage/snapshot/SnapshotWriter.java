@@ -1,6 +1,7 @@
 package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.adapters.storage.codec.AuthStateCodec;
+import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.adapters.storage.codec.LeaseOwnerCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
 import io.raftkv.adapters.storage.codec.ShardEntryCodec;
@@ -8,6 +9,7 @@ import io.raftkv.adapters.storage.codec.StandbyCodec;
 import io.raftkv.adapters.storage.value.FileExtent;
 import io.raftkv.adapters.storage.value.ValuePlace;
 import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.Sha256;
@@ -154,6 +156,12 @@ public final class SnapshotWriter {
       makeRoom(SnapshotFormat.STANDBY, StandbyCodec.size(standby));
       StandbyCodec.encode(standby, block);
       endBlock(SnapshotFormat.STANDBY);
+      for (ChangeRecord piece : standby.pieces()) {
+        beginBlock();
+        makeRoom(SnapshotFormat.STANDBY_PIECE, ChangeLogCodec.size(piece));
+        ChangeLogCodec.put(piece, block);
+        endBlock(SnapshotFormat.STANDBY_PIECE);
+      }
     }
     beginBlock();
     byte leases =

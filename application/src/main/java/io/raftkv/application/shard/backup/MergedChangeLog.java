@@ -41,6 +41,9 @@ public final class MergedChangeLog implements ChangeLog {
   /** A batch has the size of this many of the entries that every group takes. */
   private static final int ENTRIES_IN_BATCH = 4;
 
+  /** The same for the largest record without pieces. Earlier versions can read no larger one. */
+  private static final long ENTRIES_IN_RECORD = 48;
+
   private static final Duration OTHER_NODE_TIMEOUT = Duration.ofSeconds(2);
 
   private final LocalReplicas groups;
@@ -137,9 +140,7 @@ public final class MergedChangeLog implements ChangeLog {
     unread.forEach(
         (group, cursor) ->
             asked.put(
-                group,
-                ShardLocator.byId(group, groups)
-                    .readChanges(new ShardRequest.ReadChanges(cursor, bytesMax))));
+                group, ShardLocator.byId(group, groups).readChanges(request(cursor, bytesMax))));
 
     Reply gap = null; // a later group may still prove that the position is of another history
     for (Map.Entry<Long, CompletableFuture<ShardResponse.Changed>> one : asked.entrySet()) {
@@ -155,8 +156,7 @@ public final class MergedChangeLog implements ChangeLog {
       GroupChanges changes =
           response.changes() != null || gap != null
               ? response.changes()
-              : readElsewhere(
-                  new ShardRequest(group, new ShardRequest.ReadChanges(cursor, bytesMax)));
+              : readElsewhere(new ShardRequest(group, request(cursor, bytesMax)));
       if (changes == null) {
         gap =
             gap != null
@@ -175,6 +175,11 @@ public final class MergedChangeLog implements ChangeLog {
       }
     }
     return gap;
+  }
+
+  private ShardRequest.ReadChanges request(ChangeCursor after, long bytesMax) {
+    return new ShardRequest.ReadChanges(
+        after, bytesMax, ENTRIES_IN_RECORD * groups.commonEntryBytes());
   }
 
   /**

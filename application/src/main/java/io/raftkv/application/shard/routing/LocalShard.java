@@ -282,7 +282,8 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
   private ShardResponse.Changed changes(ShardRequest.ReadChanges request) {
     try {
       return new ShardResponse.Changed(
-          group.changesAfter(id, request.after(), request.bytesMax()), null);
+          group.changesAfter(id, request.after(), request.bytesMax(), request.wholeBytesMax()),
+          null);
     } catch (
         UnreadableValueException e) { // otherwise the value is damaged, or has left the history
       return new ShardResponse.Changed(null, e.isPassing() ? Refusal.OVERLOADED : null);

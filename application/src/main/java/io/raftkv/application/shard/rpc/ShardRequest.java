@@ -86,6 +86,12 @@ public record ShardRequest(long shard, Body body) {
     }
   }
 
-  /** Asks for the group's next records of the change log, after a linearizable barrier. */
-  public record ReadChanges(ChangeCursor after, long bytesMax) implements Body {}
+  /**
+   * Asks for the group's next records of the change log, after a linearizable barrier.
+   *
+   * @param wholeBytesMax the size above which a record comes in pieces; 0 from a node that knows no
+   *     pieces
+   */
+  public record ReadChanges(ChangeCursor after, long bytesMax, long wholeBytesMax)
+      implements Body {}
 }
