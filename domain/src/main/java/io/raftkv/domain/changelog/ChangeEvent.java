@@ -35,7 +35,12 @@ public sealed interface ChangeEvent {
   /** The end of all tokens, by {@code AuthState.endTokens}. */
   record TokensEnded(long leastEpoch) implements ChangeEvent {}
 
-  /** A compaction of the first group's history. */
+  /**
+   * A compaction of the first group's history.
+   *
+   * @param revision negative if the compacted history before {@code -revision} is also dropped.
+   *     Earlier versions take that for a compaction of nothing
+   */
   record Compacted(long revision) implements ChangeEvent {}
 
   /** A range that no split may cut from now on, or its new quota. */

@@ -1,6 +1,7 @@
 package io.raftkv.domain.state;
 
 import io.raftkv.domain.changelog.ChangeEvent;
+import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.mvcc.Changes;
@@ -21,6 +22,7 @@ final class ChangeJournal {
   private final List<ChangeEvent> events = new ArrayList<>(); // of the current command
   private final RecentHashes hashes = new RecentHashes();
   private final boolean beganEmpty;
+  private long droppedBefore; // by the current entry
 
   ChangeJournal(ChangeHistory history) {
     this.history = history;
@@ -44,6 +46,25 @@ final class ChangeJournal {
   void endCommand(Changes changes) {
     history.add(changes, List.copyOf(events));
     events.clear();
+  }
+
+  /** Drops the history before a compacted revision, and lets standbys do the same. */
+  void dropBefore(long revision) {
+    history.dropBefore(revision);
+    droppedBefore = Math.max(droppedBefore, revision);
+  }
+
+  /**
+   * Records a drop. It comes last, so the entry's other records have the same places on replicas of
+   * earlier versions.
+   */
+  void endEntry(LogEntry entry, long atMillis) {
+    if (droppedBefore > 0) {
+      add(new ChangeEvent.Compacted(-droppedBefore));
+      droppedBefore = 0;
+      endCommand(
+          new Changes(history.end().revision(), entry.index(), entry.term(), atMillis, List.of()));
+    }
   }
 
   /** Notes the state after an entry or a snapshot, before any reader can see that state. */

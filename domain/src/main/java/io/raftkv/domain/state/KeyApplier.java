@@ -393,7 +393,7 @@ final class KeyApplier {
   }
 
   Outcome expire(Command.Expire expire) {
-    history.dropBefore(Math.min(compacted, expire.dropsHistoryBefore()));
+    journal.dropBefore(Math.min(compacted, expire.dropsHistoryBefore()));
     int expired = 0;
     for (Command.ExpiredKey expiredKey : expire.expired()) {
       VersionedValue current = live(keySpace.newest(expiredKey.key()));

@@ -179,6 +179,7 @@ record StandbyApplier(
       }
       case ChangeEvent.Compacted(long revision) -> {
         var _ = keys.compact(new Command.Compact(Math.max(0, revision)));
+        keys.journal().dropBefore(Math.min(keys.compacted(), -revision));
       }
       case ChangeEvent.KeptTogether kept -> {
         keys.ownership().replace(keys.ownership().map().keepingTogether(kept.keys()));

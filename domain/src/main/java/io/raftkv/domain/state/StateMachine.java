@@ -379,6 +379,7 @@ public final class StateMachine {
       outcomes.add(isAnonymous(command) ? DENIED_ANONYMOUS : apply(command));
       keys.endCommand(entry, clientTable.nowMillis());
     }
+    keys.journal().endEntry(entry, clientTable.nowMillis());
     publishSizes();
     role.endEntry(entry.index(), keys.revision());
     keys.keySpace().publishCounts(keys.revision());

@@ -166,7 +166,7 @@
  * keyState := key (0 | 1 value version:u64 createRevision:u64 modRevision:u64 deadlineMillis:i64
  *             leaseId:u64)
  * event    := 1 leaseId:u64 timeToLiveMillis:u64 owner | 2 leaseId:u64 (ended) | 3 accessChange
- *           | 4 leastEpoch:u64 (tokens ended) | 5 revision:u64 (compacted)
+ *           | 4 leastEpoch:u64 (tokens ended) | 5 revision:i64 (compacted; negated: dropped)
  *           | 6 shard:u64 back:u8 (released) | 7 shard:u64 back:u8 (acquired)
  *           | 8 transaction:u128 count:u32 group:u64* (committed)
  *           | 9 transaction:u128 prepared:u64 (resolved)
