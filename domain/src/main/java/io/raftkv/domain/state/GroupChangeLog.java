@@ -20,6 +20,7 @@ import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.ownership.TransferJournal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,9 +107,23 @@ public final class GroupChangeLog {
     if (from.withHash(own.hash()).contradicts(from)) {
       return new GroupChanges(List.of(), own, ChangeBatch.End.PARTIAL, List.of());
     }
-    return !now.covers(from) || own.contradicts(from)
+    return !now.covers(from) || own.contradicts(from) || hasWriteBefore(from, own)
         ? null
         : read(group, from.max(own), bytesMax, wholeBytesMax);
+  }
+
+  /**
+   * Returns whether the next revision was written by an entry that the reader has passed. That
+   * shows another history if the hash is no longer kept.
+   */
+  private boolean hasWriteBefore(ChangeCursor from, ChangeCursor own) {
+    HistoryRecord next =
+        from.hash() != 0 && own.hash() == 0
+            ? reader.first(mark -> mark.revision() > from.revision())
+            : null;
+    return next != null
+        && next.changes().index() != Changes.NO_ENTRY
+        && next.changes().index() < from.index();
   }
 
   /**
@@ -251,6 +266,7 @@ public final class GroupChangeLog {
         hasEvents
             ? last.events().stream()
                 .filter(event -> group == 0 || event instanceof ChangeEvent.Ordering)
+                .map(event -> withPrepared(event, keys, changes.revision()))
                 .toList()
             : List.of();
     ChangeCursor to =
@@ -269,6 +285,34 @@ public final class GroupChangeLog {
         new ChangeCursor(
             at.revision(), changes.atMillis(), changes.index(), 0, 0, at.offset() + keys.size());
     return new ChangeRecord(group, to, changes.atMillis(), changes.author(), keys, List.of());
+  }
+
+  /**
+   * Completes the event of a transaction that was prepared before the replica's snapshot. The last
+   * earlier change or transfer of its keys orders it equally well.
+   */
+  private ChangeEvent withPrepared(ChangeEvent event, List<KeyWrite> keys, long revision) {
+    if (!(event instanceof ChangeEvent.Resolved(UUID id, long prepared))
+        || prepared > 0
+        || keys.isEmpty()) {
+      return event;
+    }
+    long[] last = {0};
+    for (TransferJournal.Entry entry : transfers) {
+      if (entry.revision() < revision
+          && keys.stream().anyMatch(write -> entry.range().contains(write.key()))) {
+        last[0] = entry.revision();
+      }
+    }
+    reader.visitBack(
+        keys.stream().map(write -> KeyRange.of(write.key())).toList(),
+        last[0],
+        revision - 1,
+        change -> {
+          last[0] = change.to().revision();
+          return false;
+        });
+    return new ChangeEvent.Resolved(id, last[0]);
   }
 
   private static KeyWrite write(KeyChange change) {

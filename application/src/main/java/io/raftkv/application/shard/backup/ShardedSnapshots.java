@@ -77,7 +77,7 @@ public final class ShardedSnapshots implements Snapshots {
       return CompletableFuture.completedFuture(COPYING);
     }
     return open(files)
-        .thenApply(
+        .thenApplyAsync(
             reply -> {
               if (reply instanceof BackupReply.Opened opened
                   && state.role().lastCopyIndex() >= opened.snapshot().index()) {
@@ -87,10 +87,14 @@ public final class ShardedSnapshots implements Snapshots {
               return reply instanceof BackupReply.Opened opened
                   ? withTimesAndHashes(opened)
                   : reply;
-            });
+            },
+            files);
   }
 
-  /** Lets readers tell whether the changes that they apply to a backup are of its history. */
+  /**
+   * Lets readers tell whether the changes that they apply to a backup are of its history. May wait
+   * for the disk.
+   */
   private BackupReply withTimesAndHashes(BackupReply.Opened opened) {
     ChangePosition position = opened.position();
     return position == null
