@@ -9,6 +9,7 @@ import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.GroupChanges;
@@ -30,6 +31,7 @@ import io.raftkv.domain.standby.StandbyState;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,11 +130,11 @@ final class ChangeJournalTest {
 
   @Test
   void evictedKeysAndEventsAreAGap() {
-    LongStream.rangeClosed(1, 1_001).forEach(id -> primary.apply(new Command.GrantLease(id, 100)));
+    LongStream.rangeClosed(1, 20_000).forEach(id -> primary.apply(new Command.GrantLease(id, 100)));
     assertNull(primary.machine.changeLog().after(0, START, 1));
 
-    ChangeCursor later = read(ChangeCursor.afterEntry(0, 1_001), 1).to();
-    LongStream.rangeClosed(1, 2_000).forEach(_ -> primary.apply(put("a", 0)));
+    ChangeCursor later = read(ChangeCursor.afterEntry(0, 20_000), 1).to();
+    LongStream.rangeClosed(1, 12_000).forEach(_ -> primary.apply(put("a", 0)));
     assertNull(primary.machine.changeLog().after(0, later, 1));
   }
 
@@ -175,6 +177,7 @@ final class ChangeJournalTest {
       LongStream.range(0, 100).forEach(_ -> state.apply(put("a", 0)));
       state.apply(new Command.Compact(100));
       LongStream.range(0, 11_000).forEach(_ -> state.apply(delete("none"))); // 11 s pass
+      state.apply(put("a", 0));
     }
 
     assertNull(primary.machine.changeLog().after(0, seen, 1));
@@ -248,5 +251,82 @@ final class ChangeJournalTest {
 
     assertTrue(primary.machine.history().floor() > before.revision());
     assertEquals(201, read(before, 1 << 30).records().size());
+  }
+
+  /** Ends a lease with many keys. Returns the place before that, which the standby has reached. */
+  private ChangeCursor revokeLargeLease() {
+    primary.apply(new Command.GrantLease(7, 100));
+    primary.apply(
+        new Command.Batch(
+            IntStream.range(0, 3_000)
+                .<Command.Change>mapToObj(i -> put("k" + i, i % 10 == 0 ? 0 : 7))
+                .toList()));
+    GroupChanges filled = read(START, 1 << 20);
+    replay(1, filled.records());
+    primary.apply(new Command.RevokeLease(7));
+    return filled.to();
+  }
+
+  private GroupChanges readPiece(ChangeCursor after, long bytesMax) {
+    return Objects.requireNonNull(primary.machine.changeLog().after(0, after, bytesMax, 100_000));
+  }
+
+  @Test
+  void overlappingPiecesTakeEffectTogetherWithTheirRecord() {
+    GroupChanges next = readPiece(revokeLargeLease(), 9_000);
+    assertTrue(next.records().getFirst().isPiece());
+    while (next.end() == ChangeBatch.End.PARTIAL) {
+      assertTrue(next.records().getFirst().approximateBytes() < 10_000);
+      replay(1, next.records());
+      replay(1, next.records().getFirst().split(4_000));
+      assertEquals(3_000, standby.machine.view().keys());
+      next = readPiece(next.to(), 9_000);
+    }
+    replay(1, next.records());
+
+    assertEquals(primary.content(KeyRange.ALL), standby.content(KeyRange.ALL));
+    assertEquals(
+        effects(read(START, 1 << 20)),
+        effects(Objects.requireNonNull(standby.machine.changeLog().after(0, START, 1 << 20))));
+    assertEquals(FOLLOWING, standby.machine.role().state());
+    standby.checkImage();
+  }
+
+  @Test
+  void aPromotionDropsThePiecesOfAnUnfinishedRecord() {
+    replay(1, readPiece(revokeLargeLease(), 9_000).records());
+    standby.apply(new Command.StandbyOp(new StandbyCommand.Promote(true)));
+
+    assertEquals(3_000, standby.machine.view().keys());
+    assertEquals(List.of(), Objects.requireNonNull(standby.machine.role().state()).pieces());
+  }
+
+  @Test
+  void aPieceOfALostRevisionIsNotContinued() {
+    ChangeCursor own = readPiece(revokeLargeLease(), 9_000).to();
+    ChangeCursor lost =
+        new ChangeCursor(
+            own.revision(), own.revisionMillis() - 1, own.index(), 0, own.hash(), own.offset());
+
+    assertNull(primary.machine.changeLog().after(0, lost, 9_000, 100_000));
+    assertNull(primary.machine.changeLog().after(0, own.withOffset(2_700), 9_000, 100_000));
+    assertTrue(
+        readPiece(ChangePosition.of(Map.of(0L, lost)).beforeLastRevisions().first(), 1)
+            .to()
+            .contradicts(lost));
+  }
+
+  @Test
+  void aDropOfHistoryIsTheLastRecordOfItsEntry() {
+    List<Command> commands =
+        List.of(
+            put("a", 0),
+            new Command.Compact(1),
+            Command.Expire.droppingHistory(9),
+            new Command.GrantLease(7, 100));
+    var _ = primary.machine.apply(new LogEntry(1, 1, new CommandBatch(500, commands)));
+
+    assertEquals(
+        List.of(new ChangeEvent.Compacted(-1)), read(START, 1 << 20).records().getLast().events());
   }
 }

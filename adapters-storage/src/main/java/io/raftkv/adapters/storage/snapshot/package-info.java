@@ -17,6 +17,7 @@
  *           | shardEntry*     (type 9, before the keys; only since version 8)
  *           | role            (type 21, as in the codec package; only in version 13, or if that is
  *             wholeVersion)
+ *           | record          (type 23, after the role: a piece that waits; version 15 is 13 with these)
  *           | lease*          (type 5, before the keys; only since version 6)
  *           | (lease owner)*  (type 18, in place of type 5 if a lease has an owner, which is as in
  *             the codec package; only since version 9)

@@ -22,7 +22,9 @@ final class ChangeLogCodecFuzzTest implements FuzzTarget<ChangeBatch> {
 
   @Override
   public List<byte[]> samples() {
-    return List.of(codec.encode(StandbyFormatsTest.laterChanges()));
+    return List.of(
+        codec.encode(StandbyFormatsTest.laterChanges()),
+        codec.encode(StandbyFormatsTest.pieceChanges()));
   }
 
   @Override

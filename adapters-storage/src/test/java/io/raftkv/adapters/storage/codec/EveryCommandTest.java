@@ -72,7 +72,8 @@ final class EveryCommandTest {
           "StandbyOp Follow Demote Promote EndRole Advance BeginCopy Copy CopyAuthState Replay"
               + " LeaseGranted LeaseEnded AccessChanged TokensEnded Compacted Released Acquired"
               + " Committed Resolved",
-          "TakeOver CompactOwn KeptTogether SplitAllowed");
+          "TakeOver CompactOwn KeptTogether SplitAllowed",
+          "" /* only pieces of records */);
 
   private static final Key KEY = Key.of("k");
   private static final Command.Put PUT = new Command.Put(KEY, Value.of("v"), 9, Precondition.NONE);
@@ -121,7 +122,8 @@ final class EveryCommandTest {
                 .<Command>map(Command.ShardOp::new),
             Stream.of(recording(new Outcome.KeyNotFound())),
             StandbyFormatsTest.allCommands().commands().stream(),
-            StandbyFormatsTest.laterCommands().commands().stream())
+            StandbyFormatsTest.laterCommands().commands().stream(),
+            StandbyFormatsTest.pieceCommands().commands().stream())
         .flatMap(commands -> commands);
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
+import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.AuthRevision;
 import io.raftkv.domain.access.LeaseOwner;
@@ -27,6 +28,7 @@ import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.TransferredKey;
+import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
@@ -34,6 +36,7 @@ import io.raftkv.domain.state.AuthStateCopy;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -46,8 +49,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The files in {@code snapshot-13} and {@code batch-8} stand for the disks of users, and never
- * change.
+ * The files in {@code snapshot-13}, {@code batch-8} and {@code batch-9} stand for the disks of
+ * users, and never change.
  */
 final class StandbyFormatsTest {
   private static final Path KEPT = Path.of("src/test/resources/snapshot-13");
@@ -238,5 +241,56 @@ final class StandbyFormatsTest {
   void aRestoredStandbyIsAPrimary() throws Exception {
     load(AppliedState::asRestored);
     assertNull(state.role().state());
+  }
+
+  /** Returns a piece with the first two keys of {@link #changes}. */
+  static ChangeBatch pieceChanges() {
+    ChangeCursor end = new ChangeCursor(9, 940, 8, 0, 0, 2);
+    List<KeyWrite> keys = changes().records().getFirst().keys().subList(0, 2);
+    return new ChangeBatch(
+        5,
+        POSITION,
+        ChangePosition.of(Map.of(0L, end)),
+        940,
+        ChangeBatch.End.PARTIAL,
+        List.of(new ChangeRecord(0, end, 940, ID, keys, List.of())));
+  }
+
+  static CommandBatch pieceCommands() {
+    return batch(
+        new StandbyCommand.Advance(
+            1,
+            new StandbyState(StandbyState.Role.FOLLOWING, 5, 1, pieceChanges().to(), 940),
+            new StandbyCommand.Replay(pieceChanges().records(), false)));
+  }
+
+  @Test
+  void keptPiecesWaitInASnapshotForTheirRecord() throws Exception {
+    ChangeLogCodec codec = new ChangeLogCodec();
+    load(view -> view);
+    var _ = state.apply(new LogEntry(1, 2, pieceCommands()));
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    try (StateImage image = state.image()) {
+      var _ = SnapshotWriter.write(image, 0, snapshot);
+    }
+
+    assertEquals(kept("../batch-9/changes-3"), ByteBuffer.wrap(codec.encode(pieceChanges())));
+    assertEquals(pieceChanges(), codec.decodeBatch(kept("../batch-9/changes-3")));
+    assertEquals(kept("../batch-9/position-3"), ByteBuffer.wrap(codec.encode(pieceChanges().to())));
+    assertEquals(pieceChanges().to(), codec.decodePosition(kept("../batch-9/position-3")));
+    assertEquals(kept("../batch-9/batch-9"), new StorageBatchCodec().encode(pieceCommands()));
+    assertEquals(kept("../batch-9/snapshot-15.rkv"), ByteBuffer.wrap(snapshot.toByteArray()));
+
+    StateLoader loader = state.loader();
+    state.install(
+        loader,
+        SnapshotReader.load(new ByteArrayInputStream(snapshot.toByteArray()), loader).view());
+    assertEquals(0, state.view().keys());
+    ChangeRecord whole = changes().records().getFirst();
+    var rest =
+        new StandbyCommand.Replay(List.of(whole.withKeys(whole.keys().subList(2, 5))), false);
+    var _ = state.apply(new LogEntry(1, 3, batch(advance(rest))));
+    assertEquals(3, state.view().keys());
+    assertEquals(FOLLOWING, state.role().state());
   }
 }

@@ -227,7 +227,7 @@ class ReturningSiteTest {
         () -> {
           SimulatedCluster fork = rolledBack(200);
           settle();
-          var _ = submit(fork, new Command.Compact(200));
+          Sites.dropHistory(fork);
           sites.rest();
           var _ = submit(fork, put("later", 0));
           assertKeepsItsWrites(fork);
@@ -248,7 +248,7 @@ class ReturningSiteTest {
             var _ = submit(fork, new Command.Delete(Key.of("other"), Precondition.NONE));
           }
           sites.rest();
-          var _ = submit(fork, new Command.Compact(300));
+          Sites.dropHistory(fork);
           assertKeepsItsWrites(fork);
         });
   }

@@ -91,6 +91,10 @@ public record Settings(
 
   /** Returns settings without faults or tight limits, in which no shard moves by itself. */
   static Settings calm(int nodes, int replicas, boolean hasUsers) {
+    return calm(nodes, replicas, hasUsers, new Retention(1_000, 1 << 20, 2 << 20));
+  }
+
+  static Settings calm(int nodes, int replicas, boolean hasUsers, Retention history) {
     Duration timeout = Duration.ofSeconds(5);
     BalancerOptions balancer =
         new BalancerOptions(replicas, 1, timeout, Duration.ZERO, 0, 0, Duration.ZERO);
@@ -101,7 +105,7 @@ public record Settings(
         /* keys= */ 6,
         /* entryBytes= */ 16 << 10,
         /* valueBytes= */ 100,
-        new Retention(1_000, 1 << 20, 2 << 20),
+        history,
         /* quotaBytes= */ 1 << 30,
         /* responseBytes= */ 1 << 20,
         /* fills= */ false,

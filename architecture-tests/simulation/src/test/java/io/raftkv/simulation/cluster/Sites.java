@@ -20,6 +20,7 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.TransferredKey;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.simulation.engine.RareEvent;
+import io.raftkv.simulation.engine.SeededRandom;
 import io.raftkv.simulation.engine.SimulatedProcess;
 import io.raftkv.simulation.engine.Simulator;
 import io.raftkv.simulation.log.CommitObserver;
@@ -51,10 +52,13 @@ final class Sites implements CommitObserver {
   int writes;
 
   Sites(long seed, boolean isCalm) {
+    this(seed, random -> isCalm ? Settings.calm(3, 3, false) : Settings.draw(random).ofStandby());
+  }
+
+  Sites(long seed, Function<SeededRandom, Settings> draw) {
     simulator = new Simulator(seed);
     operator = new SimulatedProcess(simulator, "operator", 1);
-    Settings settings =
-        isCalm ? Settings.calm(3, 3, false) : Settings.draw(simulator.random()).ofStandby();
+    Settings settings = draw.apply(simulator.random());
     east = new SimulatedCluster(simulator, settings, this, "e");
     west = new SimulatedCluster(simulator, settings, this, "w");
     east.connectTo(process -> new SimulatedPeerSite(process, west));
@@ -174,10 +178,17 @@ final class Sites implements CommitObserver {
   void reconnectWithGap() {
     var _ = submit(east, put("gap", 0));
     rest();
-    var _ = submit(east, new Command.Compact(east.first().view().revision()));
+    dropHistory(east);
     east.network().reconnect();
     rest();
     assertTrue(simulator.counts().containsKey(RareEvent.STANDBY_FELL_BEHIND));
+  }
+
+  /** Does to the first group what {@code POST /admin/compact} does. */
+  static void dropHistory(SimulatedCluster site) {
+    long revision = site.first().view().revision();
+    var _ = submit(site, new Command.Compact(revision));
+    var _ = submit(site, Command.Expire.droppingHistory(revision));
   }
 
   void split() {

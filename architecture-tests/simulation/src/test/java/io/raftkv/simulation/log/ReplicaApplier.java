@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * outcomes and the same hash as the reference, whatever snapshot it began with.
  */
 final class ReplicaApplier {
-  /** The share of the snapshots that have history, as on nodes with values on disk. */
+  /** The share of the snapshots without blocks that have history, as earlier versions wrote it. */
   private static final double WITH_HISTORY = 0.3;
 
   private final SimulatedReplica replica;
@@ -132,7 +132,7 @@ final class ReplicaApplier {
   private SnapshotReply write(StateImage image) {
     try (image) {
       StoredSnapshot snapshot = StoredSnapshot.of(image);
-      if (simulator.random().chance(WITH_HISTORY)) {
+      if (simulator.random().chance(WITH_HISTORY) || !image.history().isEmpty()) {
         replica.requireFiles().add(StoredSnapshot.withHistory(image, simulator));
       } else {
         snapshot.verify(); // now, since most snapshots are never loaded

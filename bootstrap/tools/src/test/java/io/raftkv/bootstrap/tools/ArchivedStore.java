@@ -68,6 +68,7 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
   boolean failsBackups;
   int backupsTaken;
   long readRevision;
+  long readBytes = 1 << 20;
   Archiver archiver;
   private ArchiveCleaner cleaner;
   private long nanos;
@@ -169,7 +170,9 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
   @Override
   public Reply read(long storeId, ChangePosition after) {
     GroupChanges changes =
-        after.revision() < lostBelow ? null : machine.changeLog().after(0, after.first(), 1 << 20);
+        after.revision() < lostBelow
+            ? null
+            : machine.changeLog().after(0, after.first(), readBytes, 2 * readBytes);
     if (changes == null) {
       return new Reply.Gap("the history is gone");
     }

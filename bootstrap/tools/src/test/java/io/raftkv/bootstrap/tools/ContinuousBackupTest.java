@@ -25,6 +25,7 @@ import io.raftkv.application.port.backup.Decryptor;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.changelog.ChangeBatch;
+import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.PositionTracker;
 import io.raftkv.domain.command.Command;
@@ -673,5 +674,50 @@ final class ContinuousBackupTest {
     store.pass(3);
     putAndStore();
     assertTrue(branches().contains(store.machine.view().hash()));
+  }
+
+  @Test
+  void aRevisionInSeveralFilesIsRestoredWholeOrNotAtAll() throws Exception {
+    for (int i = 0; i < 200; i++) {
+      store.put("k" + i, "v");
+    }
+    store.pass(4);
+    StateDigest before = store.machine.view().hash();
+    long time = store.apply(new Command.DeleteRange(List.of(KeyRange.ALL), 199, 999, false, 0));
+    store.readBytes = 1_000;
+    store.archiver.flush(); // stores only the first eight pieces
+
+    assertEquals(200, store.readRevision);
+    assertTrue(
+        read(ChangePosition.of(Map.of(0L, ChangeCursor.afterEntry(200, 201))))
+            .to()
+            .isWithinRecord());
+    assertEquals(before, hash(points().toLatest()));
+
+    store.elect();
+    store.pass(4);
+    assertEquals(before, hash(points().toTime(time - 1)));
+    assertEquals(before, hash(points().toRevision(200)));
+    assertEquals(store.machine.view().hash(), hash(points().toTime(time)));
+    assertEquals(store.machine.view().hash(), hash(points().toRevision(201)));
+    assertEquals(1, store.backupsTaken);
+  }
+
+  @Test
+  void anOutageBeyondTheWindowNeedsNoFullBackup() throws IOException {
+    ChangePosition position = follow(source.base(0).position());
+    place.unresponsive(true);
+    for (int hour = 0; hour < 3; hour++) {
+      store.put("k", "v");
+      store.pass(3_600);
+      store.elect();
+    }
+    place.unresponsive(false);
+    place.broken(false);
+    store.pass(30);
+
+    assertEquals(1, store.backupsTaken);
+    assertEquals(3, revision(points().toLatest()));
+    assertEquals(3, follow(position).revision());
   }
 }
