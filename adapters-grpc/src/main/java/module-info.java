@@ -3,6 +3,7 @@
 module io.raftkv.adapters.grpc {
   requires static transitive org.jspecify;
   requires transitive io.raftkv.application;
+  requires transitive com.google.protobuf;
   requires transitive io.grpc;
   requires transitive io.grpc.netty.shaded;
   requires io.raftkv.protocol;

@@ -20,6 +20,7 @@ final class WatchPosition {
   private boolean initial; // whether the current keys come next
   private boolean initialBegun;
   private boolean opened;
+  private List<WatchEvent> unfinished = new ArrayList<>(); // from the fragments of a revision
 
   WatchPosition(WatchQuery query) {
     this.query = query;
@@ -38,12 +39,14 @@ final class WatchPosition {
   /** Returns the request for the next stream. */
   WatchRequest request() {
     initialBegun = false; // initial keys from two nodes could show two revisions
+    unfinished = new ArrayList<>();
     WatchRequest.Builder request =
         WatchRequest.newBuilder()
             .setRange(Messages.range(query.range()))
             .setInitial(initial)
             .setStartRevision(initial || !token.isEmpty() ? 0 : next)
             .setAcrossShards(true)
+            .setFragment(true)
             .setResumeToken(token)
             .setPrevious(query.hasPrevious())
             .setProgressIntervalMillis(Math.toIntExact(query.progressInterval().toMillis()));
@@ -60,6 +63,15 @@ final class WatchPosition {
 
   /** Returns the signal for a response, or null if the response has nothing new. */
   @Nullable WatchSignal signal(WatchResponse response) {
+    for (WatchResponse.Event event : response.getChanges().getEventsList()) {
+      WatchEvent.Type type = type(event.getType());
+      if (type != null) {
+        unfinished.add(event(type, event));
+      }
+    }
+    if (response.getChanges().getFragment()) {
+      return null;
+    }
     if (response.getUpdateCase() != WatchResponse.UpdateCase.UPDATE_NOT_SET) {
       if (!token.isEmpty() || !response.getResumeToken().isEmpty()) {
         next = 0; // the last revision may be that of another shard
@@ -98,17 +110,12 @@ final class WatchPosition {
   }
 
   private @Nullable WatchSignal changes(WatchResponse.Changes changes) {
+    List<WatchEvent> events = unfinished;
+    unfinished = new ArrayList<>();
     if (changes.getRevision() < next) {
       return null; // was reported before
     }
     next = changes.getRevision() + 1;
-    List<WatchEvent> events = new ArrayList<>(changes.getEventsCount());
-    for (WatchResponse.Event event : changes.getEventsList()) {
-      WatchEvent.Type type = type(event.getType());
-      if (type != null) {
-        events.add(event(type, event));
-      }
-    }
     return new WatchSignal.Changes(
         changes.getRevision(),
         events,

@@ -40,7 +40,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
   private boolean streamOpened;
   private Metadata sentHeaders = new Metadata();
   private boolean tokenRejected; // since a stream was last opened
-  private int failures; // since the last response, Opened aside
+  private int failures; // since the last response, Opened and fragments aside
   private boolean ended;
 
   private WatchSession(ClientCore core, WatchQuery query, SignalSink sink) {
@@ -154,7 +154,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
       lastReceivedAt = System.nanoTime();
       streamOpened = true;
       tokenRejected = false;
-      if (!response.hasOpened()) {
+      if (!response.hasOpened() && !response.getChanges().getFragment()) {
         failures = 0;
         backoff.reset();
       }

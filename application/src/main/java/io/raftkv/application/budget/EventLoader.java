@@ -12,12 +12,10 @@ import java.util.concurrent.Executor;
  * the signals uses it.
  */
 final class EventLoader {
-  private final ResponseBudget responses;
   private final Executor disk;
   private final Deque<CompletableFuture<LoadedValues>> batch = new ArrayDeque<>(0);
 
-  EventLoader(ResponseBudget responses, Executor disk) {
-    this.responses = responses;
+  EventLoader(Executor disk) {
     this.disk = disk;
   }
 
@@ -34,25 +32,8 @@ final class EventLoader {
   }
 
   private CompletableFuture<LoadedValues> loadOne(List<StoredValue> stored, boolean isBehind) {
-    long needed = ResponseValues.bytesOf(stored);
-    if (needed <= ResponseValues.EVENT_BYTES_MAX) {
-      // The other watchers of a single change find its values in the cache.
-      return LoadedValues.load(stored, stored.size() <= 2 && !isBehind, disk);
-    }
-    if (needed > responses.eventBytesMax()) {
-      return refused();
-    }
-    // Large responses borrow the same memory, so this load takes its turn among them.
-    Reservation memory = responses.open(() -> {});
-    return memory
-        .read(() -> CompletableFuture.completedFuture(needed), bytes -> bytes)
-        .thenCompose(
-            granted -> granted.isEmpty() ? refused() : LoadedValues.load(stored, false, disk))
-        .whenComplete((_, _) -> memory.close());
-  }
-
-  private static CompletableFuture<LoadedValues> refused() {
-    return CompletableFuture.failedFuture(new IllegalStateException("no memory for values"));
+    // The other watchers of a single change find its values in the cache.
+    return LoadedValues.load(stored, stored.size() <= 2 && !isBehind, disk);
   }
 
   /** Returns whether signals of the batch are left. */

@@ -38,6 +38,9 @@ public final class ResponseBudget {
   /** The memory for events. It is apart, so that stalled watches never delay requests. */
   final MemoryPool watches;
 
+  /** The pool of which each {@link JoinTurn} takes all. */
+  final MemoryPool joins;
+
   /** The threads that read values from disk. */
   final Executor disk;
 
@@ -111,6 +114,7 @@ public final class ResponseBudget {
     large = new MemoryPool(Use.RESPONSES, limits.bytes() - small.limit, this, nanos, later);
     Executor soon = scheduler.delayed(Duration.ofMillis(WATCH_CHECK_MILLIS), threads);
     watches = new MemoryPool(Use.EVENTS, limits.eventBytes(), new Object(), nanos, soon);
+    joins = new MemoryPool(Use.FETCHES, ResponseValues.EVENT_BYTES_MAX, new Object(), nanos, later);
   }
 
   /** Returns the memory that a response takes for a key, at most. JSON has bytes as Base64. */
@@ -142,9 +146,10 @@ public final class ResponseBudget {
     unusedQuota = unusedQuotaBytes;
   }
 
-  /** Returns the most bytes of values on disk that one event may load at once. */
+  /** Returns the size of the largest message that a watch may join from parts. */
   long eventBytesMax() {
-    return Math.max(ResponseValues.EVENT_BYTES_MAX, unusedQuota.getAsLong());
+    return Math.max(
+        Math.max(ResponseValues.EVENT_BYTES_MAX, limits.bytes()), unusedQuota.getAsLong());
   }
 
   public ResponseLimits limits() {

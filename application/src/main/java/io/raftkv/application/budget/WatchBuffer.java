@@ -10,7 +10,6 @@ import io.raftkv.application.api.watch.Watches;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeyEntry;
-import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -46,8 +45,8 @@ public final class WatchBuffer extends MemoryPool.Holder {
   /** The approximate size of an event besides its key and values. */
   private static final int EVENT_BYTES = 128;
 
-  /** The bytes of values on disk from which a revision is divided, if its watcher allows that. */
-  private static final int PART_BYTES = 2 << 20;
+  /** The size of the parts that a watcher may join without a {@link JoinTurn}. */
+  private static final int JOINED_BYTES = 64 << 10;
 
   /**
    * The size up to which the signals of one turn are loaded and sent together. A watch that waited
@@ -98,9 +97,8 @@ public final class WatchBuffer extends MemoryPool.Holder {
    */
   public Watch open(Watches watches, WatchQuery query, long previousBytes, Watcher watcher) {
     CountedWatcher counted = new CountedWatcher(watcher, previousBytes);
-    Watch watch = watches.open(query, counted);
-    counted.watch.complete(watch);
-    return watch;
+    counted.watch.complete(watches.open(query, counted));
+    return counted;
   }
 
   /**
@@ -225,62 +223,47 @@ public final class WatchBuffer extends MemoryPool.Holder {
     long sum = 0;
     if (signal instanceof WatchSignal.Changed changed) {
       for (KeyChange change : changed.shown()) {
-        sum += EVENT_BYTES + change.key().size() + bytes(change.now());
-        previous += bytes(change.before());
+        sum += EVENT_BYTES + change.key().size() + RevisionParts.bytes(change.now());
+        previous += RevisionParts.bytes(change.before());
       }
     } else if (signal instanceof WatchSignal.Initial part) {
       for (KeyEntry entry : part.entries()) {
-        sum += EVENT_BYTES + entry.key().size() + bytes(entry.versioned());
+        sum += EVENT_BYTES + entry.key().size() + RevisionParts.bytes(entry.versioned());
       }
     }
     return sum + Math.min(previous, previousBytes);
   }
 
-  private static long bytes(@Nullable VersionedValue version) {
-    return version == null || version.isTombstone() ? 0 : version.value().size();
-  }
-
-  /** Returns the revision in parts that each need about {@link #PART_BYTES} from the disk. */
-  private static List<WatchSignal.Changed> parts(WatchSignal.Changed whole, boolean withPrevious) {
-    List<WatchSignal.Changed> parts = new ArrayList<>();
-    List<KeyChange> shown = whole.shown();
-    int from = 0;
-    long bytes = 0;
-    for (int i = 0; i < shown.size(); i++) {
-      KeyChange change = shown.get(i);
-      bytes += bytesOnDisk(change.now()) + (withPrevious ? bytesOnDisk(change.before()) : 0);
-      if (bytes >= PART_BYTES || i == shown.size() - 1) {
-        parts.add(new WatchSignal.Changed(whole.of(), shown.subList(from, i + 1)));
-        from = i + 1;
-        bytes = 0;
-      }
-    }
-    return parts;
-  }
-
-  private static long bytesOnDisk(@Nullable VersionedValue version) {
-    return version instanceof VersionedValue.Stored ? version.value().size() : 0;
-  }
-
   /**
    * A signal on its way to the watcher.
    *
-   * @param isPart whether further changes of the same revision follow
+   * @param bytes the approximate size of its events
+   * @param values the values on disk that it shows
+   * @param needsTurn whether it must wait for a {@link JoinTurn}
    */
-  private record Held(WatchSignal signal, @Nullable ResumeToken after, boolean isPart) {}
+  private record Held(
+      WatchSignal signal,
+      @Nullable ResumeToken after,
+      long bytes,
+      List<StoredValue> values,
+      boolean needsTurn) {}
 
-  /** A watcher that holds signals back. They share their values with the store's history. */
-  private final class CountedWatcher implements Watcher, MemoryPool.Waiter {
+  /** A watcher that holds signals back. They are small, or share their values with the history. */
+  private final class CountedWatcher implements Watcher, Watch, MemoryPool.Waiter {
     private final Watcher watcher;
     private final long previousBytes;
     private final CompletableFuture<Watch> watch = new CompletableFuture<>();
+    private final JoinTurn joinTurn = new JoinTurn(responses.joins, this::ready, disconnect);
     private volatile boolean hasTurn;
     // Only used by the thread of the signals.
     private final Deque<Held> held = new ArrayDeque<>(1);
+    private final RevisionParts parts = new RevisionParts();
+    private long revisionBytes; // of the parts of an unfinished revision
+    private long previousRoom; // that these parts have left
     private boolean hasEnded;
     private boolean hasTaken; // since the last pause
 
-    private final EventLoader loader = new EventLoader(responses, disk);
+    private final EventLoader loader = new EventLoader(disk);
     private CompletableFuture<Void> loaded = CompletableFuture.completedFuture(null);
     private long loadingBytes; // of the first held signals, which the loader has
     private long collectedBytes; // of the batch that this turn collects; 0 if it collects none
@@ -290,6 +273,7 @@ public final class WatchBuffer extends MemoryPool.Holder {
 
     CountedWatcher(Watcher watcher, long previousBytes) {
       this.previousBytes = previousBytes;
+      this.previousRoom = previousBytes;
       this.watcher = watcher;
     }
 
@@ -329,24 +313,35 @@ public final class WatchBuffer extends MemoryPool.Holder {
       }
       if (signal instanceof WatchSignal.Ended why) {
         end(why);
-      } else if (watcher instanceof PartWatcher
-          && signal instanceof WatchSignal.Changed changed
-          && changed.shown().size() > 1) {
-        List<WatchSignal.Changed> parts = parts(changed, previousBytes > 0);
-        for (int i = 0; i < parts.size() && !hasEnded; i++) {
-          passOrHold(new Held(parts.get(i), after, i < parts.size() - 1), i == 0 || hasRoom());
+      } else if (signal instanceof WatchSignal.Changed changed) {
+        List<WatchSignal.Changed> due = parts.add(changed, previousRoom);
+        for (int i = 0; i < due.size() && !hasEnded; i++) {
+          passOrHold(measure(due.get(i), after), i == 0 || hasRoom());
         }
       } else {
-        passOrHold(new Held(signal, after, false), true);
+        passOrHold(measure(signal, after), true);
       }
+    }
+
+    private Held measure(WatchSignal signal, @Nullable ResumeToken after) {
+      long size = bytes(signal, previousRoom);
+      List<StoredValue> values = ResponseValues.of(signal, previousRoom);
+      if (signal instanceof WatchSignal.Changed part && part.hasMore()) {
+        revisionBytes += size;
+        part.shown().forEach(one -> previousRoom -= RevisionParts.previousBytes(one, previousRoom));
+      } else {
+        revisionBytes = 0;
+        previousRoom = previousBytes;
+      }
+      return new Held(
+          signal, after, size, values, revisionBytes > JOINED_BYTES && watcher.joinsParts());
     }
 
     private void passOrHold(Held next, boolean hasRoom) {
       boolean isFirst = hasRoom && held.isEmpty();
-      if (collectedBytes > 0
-          || (isFirst && !ResponseValues.of(next.signal(), previousBytes).isEmpty())) {
-        collect(next.signal());
-      } else if (isFirst && reserve(next.signal())) {
+      if (collectedBytes > 0 || (isFirst && !next.values().isEmpty())) {
+        collect(next);
+      } else if (isFirst && reserve(next)) {
         deliver(next);
         return;
       }
@@ -360,10 +355,9 @@ public final class WatchBuffer extends MemoryPool.Holder {
     /**
      * Counts a signal of the batch. No budget counts its bytes in the heap yet, so they are few.
      */
-    private void collect(WatchSignal signal) {
-      long size = bytes(signal, previousBytes);
-      collectedBytes += size;
-      collectedHeapBytes += size - ResponseValues.bytesOf(ResponseValues.of(signal, previousBytes));
+    private void collect(Held next) {
+      collectedBytes += next.bytes();
+      collectedHeapBytes += next.bytes() - ResponseValues.bytesOf(next.values());
       isBehind =
           collectedBytes >= BATCH_BYTES
               || collectedHeapBytes >= BATCH_HEAP_BYTES
@@ -391,13 +385,14 @@ public final class WatchBuffer extends MemoryPool.Holder {
         held.clear();
       }
       loader.clear();
+      joinTurn.close();
       hasEnded = true;
       watcher.next(signal);
       startSendingIfTaken();
     }
 
     /** Returns whether the signal, which is the first held one, can be passed now. */
-    private boolean take(WatchSignal signal) {
+    private boolean take(Held next) {
       if (loader.hasNext()) {
         boolean isLoaded = loaded.isDone();
         if (isLoaded && loadingBytes > SMALL_BYTES) {
@@ -406,10 +401,10 @@ public final class WatchBuffer extends MemoryPool.Holder {
         }
         return isLoaded;
       }
-      if (!reserve(signal)) {
+      if (!reserve(next)) {
         return false;
       }
-      if (ResponseValues.of(signal, previousBytes).isEmpty()) {
+      if (next.values().isEmpty()) {
         return true;
       }
       loadBatch();
@@ -420,7 +415,7 @@ public final class WatchBuffer extends MemoryPool.Holder {
           loaded.thenRun(
               () -> {
                 startSending(); // frees the memory even if the watch has ended
-                resume(); // a call of pause() follows
+                ready(); // a call of pause() follows
               });
       return false;
     }
@@ -430,23 +425,29 @@ public final class WatchBuffer extends MemoryPool.Holder {
       List<List<StoredValue>> values = new ArrayList<>();
       loadingBytes = 0;
       for (Held next : held) {
-        long needed = bytes(next.signal(), previousBytes);
+        long needed = next.bytes();
         if (!values.isEmpty()) {
-          if (loadingBytes >= BATCH_BYTES || needed > BATCH_BYTES || !takeSpare(needed)) {
+          if (loadingBytes >= BATCH_BYTES
+              || needed > BATCH_BYTES
+              || next.needsTurn()
+              || !takeSpare(needed)) {
             break;
           }
           hasTaken = true;
         }
         loadingBytes += needed;
         unloadedBytes.addAndGet(needed);
-        values.add(ResponseValues.of(next.signal(), previousBytes));
+        values.add(next.values());
       }
       long batchBytes = loadingBytes;
       loaded = loader.load(values, isBehind).thenRun(() -> unloadedBytes.addAndGet(-batchBytes));
     }
 
-    private boolean reserve(WatchSignal signal) {
-      long needed = bytes(signal, previousBytes);
+    private boolean reserve(Held next) {
+      if (next.needsTurn() && !joinTurn.take()) {
+        return false;
+      }
+      long needed = next.bytes();
       if (needed <= SMALL_BYTES) {
         return true;
       }
@@ -468,7 +469,7 @@ public final class WatchBuffer extends MemoryPool.Holder {
     /** Ends only this watch, as if history lacked the revision. Its client reads the keys anew. */
     private void endWithout(WatchSignal lost, boolean isOverShards) {
       held.clear();
-      var _ = watch.thenAccept(Watch::cancel);
+      cancel();
       if (lost instanceof WatchSignal.Changed changed) {
         long revision = changed.of().revision();
         end(
@@ -482,12 +483,24 @@ public final class WatchBuffer extends MemoryPool.Holder {
 
     private void deliver(Held next) {
       ResumeToken after = next.after();
-      if (next.isPart()) {
-        ((PartWatcher) watcher).nextPart((WatchSignal.Changed) next.signal(), after);
+      long joined = watcher.joinedBytes();
+      if (watcher instanceof PartWatcher own
+          && next.signal() instanceof WatchSignal.Changed earlier
+          && earlier.hasMore()) {
+        own.nextPart(earlier, after);
       } else if (after == null) {
         watcher.next(next.signal());
       } else {
         watcher.next(next.signal(), after);
+      }
+      if (!(next.signal() instanceof WatchSignal.Changed part && part.hasMore())) {
+        if (joined > SMALL_BYTES) { // the transport has the whole message now
+          force(joined);
+          hasTaken = true;
+        }
+        joinTurn.release();
+      } else if (watcher.joinedBytes() > responses.eventBytesMax()) {
+        endWithout(next.signal(), after != null);
       }
     }
 
@@ -495,7 +508,7 @@ public final class WatchBuffer extends MemoryPool.Holder {
     public void pause() {
       collectedBytes = 0;
       collectedHeapBytes = 0;
-      while (!held.isEmpty() && (loader.hasNext() || hasRoom()) && take(held.getFirst().signal())) {
+      while (!held.isEmpty() && (loader.hasNext() || hasRoom()) && take(held.getFirst())) {
         do {
           pass(held.removeFirst());
         } while (loader.hasNext());
@@ -504,7 +517,7 @@ public final class WatchBuffer extends MemoryPool.Holder {
       startSendingIfTaken();
       if (isResumeDue && held.isEmpty()) {
         isResumeDue = false;
-        resume();
+        ready();
       }
     }
 
@@ -518,10 +531,22 @@ public final class WatchBuffer extends MemoryPool.Holder {
     @Override
     public void granted(long needed) {
       hasTurn = true;
-      resume(); // a call of pause() follows
+      ready(); // a call of pause() follows
     }
 
-    private void resume() {
+    @Override
+    public void requestProgress() {
+      var _ = watch.thenAccept(Watch::requestProgress);
+    }
+
+    @Override
+    public void cancel() {
+      joinTurn.close();
+      var _ = watch.thenAccept(Watch::cancel);
+    }
+
+    @Override
+    public void ready() {
       var _ = watch.thenAccept(Watch::ready);
     }
   }

@@ -24,6 +24,7 @@ import io.raftkv.application.store.TtlSweeper;
 import io.raftkv.application.watch.ChangePublisher;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.application.watch.WatchReads;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
@@ -70,6 +71,24 @@ public final class Group {
   private volatile ReplicatedState state;
   private volatile HistoryReach historyReach = HistoryReach.UNKNOWN;
 
+  /** Creates a group whose watches share their reads with no other group. */
+  public Group(
+      GroupOptions options,
+      Function<Supplier<AppliedState>, Replication> replication,
+      PointReadCache cache,
+      Environment environment,
+      ScheduledExecutorService watching,
+      WatchObserver observer) {
+    this(
+        options,
+        replication,
+        cache,
+        environment,
+        watching,
+        new WatchReads(environment.scheduler().disk()),
+        observer);
+  }
+
   /**
    * Creates a group. Nothing is read from disk before {@link #start}.
    *
@@ -84,6 +103,7 @@ public final class Group {
       PointReadCache cache,
       Environment environment,
       ScheduledExecutorService watching,
+      WatchReads reads,
       WatchObserver observer) {
     this.environment = environment;
     ValueLog values = options.values();
@@ -122,7 +142,9 @@ public final class Group {
             this.replication.clock(),
             () -> this.replication.cluster().leads());
     snapshots = new LogSnapshots(this.replication.log(), this.replication.barrier());
-    watches = new WatchHub(stateMachine, readGate, store::isReadable, watching, observer, nanoTime);
+    watches =
+        new WatchHub(
+            stateMachine, readGate, store::isReadable, watching, reads, observer, nanoTime);
     PackingTask packing = new PackingTask(stateMachine, environment.scheduler().disk());
     publisher.onPublished(
         () -> {

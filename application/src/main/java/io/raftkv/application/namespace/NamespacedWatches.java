@@ -9,7 +9,6 @@ import io.raftkv.application.api.watch.Watches;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The watches as seen from a {@link Namespace}, whose keys lack the root prefix. */
@@ -66,31 +65,19 @@ final class NamespacedWatches implements Watches {
     return switch (signal) {
       case WatchSignal.Initial(long revision, var entries, boolean last) ->
           new WatchSignal.Initial(revision, namespace.toCaller(entries), last);
-      case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> toCaller(of, shown);
+      case WatchSignal.Changed(Changes of, var shown, var positions, boolean hasMore) ->
+          new WatchSignal.Changed(
+              of.with(List.of()), shown.stream().map(this::toCaller).toList(), positions, hasMore);
       case WatchSignal.Opened _, WatchSignal.Progress _, WatchSignal.Ended _ -> signal;
     };
   }
 
-  /** Converts the shown changes also where they stand among all changes of the revision. */
-  private WatchSignal toCaller(Changes of, List<KeyChange> shown) {
-    List<KeyChange> all = new ArrayList<>(of.changes());
-    List<KeyChange> seen = new ArrayList<>(shown.size());
-    int position = 0;
-    for (KeyChange change : shown) {
-      while (!all.get(position).equals(change)) { // both lists have the same order
-        position++;
-      }
-      KeyChange own =
-          new KeyChange(
-              change.kind(),
-              namespace.toCaller(change.key()),
-              change.now(),
-              change.conditional(),
-              change.before());
-      all.set(position++, own);
-      seen.add(own);
-    }
-    return new WatchSignal.Changed(
-        new Changes(of.revision(), of.index(), of.term(), of.atMillis(), all), seen);
+  private KeyChange toCaller(KeyChange change) {
+    return new KeyChange(
+        change.kind(),
+        namespace.toCaller(change.key()),
+        change.now(),
+        change.conditional(),
+        change.before());
   }
 }

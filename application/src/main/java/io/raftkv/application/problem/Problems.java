@@ -215,6 +215,7 @@ public final class Problems {
     return switch (ended) {
       case WatchSignal.Compacted compacted -> compacted(compacted);
       case WatchSignal.Denied(Denial why) -> of(why);
+      case WatchSignal.Damaged(long first, long last) -> of(new ReadFailure.Damaged(first, last));
       case WatchSignal.TokenExpired _ -> unauthenticated("the token has expired");
       case WatchSignal.Refused(Refusal why) -> of(why);
       case WatchSignal.Failed _ ->

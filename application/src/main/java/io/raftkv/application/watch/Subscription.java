@@ -8,6 +8,7 @@ import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ final class Subscription {
   private List<WatchSignal.Changed> due = List.of();
   private State state = State.OPENING;
   private long nextRevision; // the first revision that has not been reported
+  private int offset; // the number of its changes that are passed
+  private @Nullable Changes unfinished; // that revision, if the watcher has a part of it
+  private @Nullable CatchUp catchUp;
   private long openedAt = -1; // the store's revision when a watch from now on was opened
   private long lastDeliveredNanos;
   private @Nullable InitialKeys initial;
@@ -52,6 +56,18 @@ final class Subscription {
 
   void state(State now) {
     state = now;
+    if (catchUp != null) {
+      catchUp.close();
+      catchUp = null;
+    }
+  }
+
+  /** Returns the source of the watch's steps, which lasts until its state changes. */
+  CatchUp catchUp(Supplier<CatchUp> create) {
+    if (catchUp == null) {
+      catchUp = create.get();
+    }
+    return catchUp;
   }
 
   List<KeyRange> ranges() {
@@ -66,8 +82,21 @@ final class Subscription {
     return nextRevision;
   }
 
-  void nextRevision(long revision) {
-    nextRevision = revision;
+  ChangeFilter.Position position() {
+    return new ChangeFilter.Position(nextRevision, offset);
+  }
+
+  /** Moves the watch on to so many changes of a revision, unless it is further already. */
+  void advance(long revision, int passed) {
+    if (revision > nextRevision || (revision == nextRevision && passed > offset)) {
+      nextRevision = revision;
+      offset = passed;
+    }
+  }
+
+  /** Returns the revision of which the watcher expects another part; null if there is none. */
+  @Nullable Changes unfinished() {
+    return unfinished;
   }
 
   /** Notes the revision after which a watch from now on begins, before its first step. */
@@ -84,6 +113,7 @@ final class Subscription {
   void begin(long present, long floor) {
     long seen = openedAt < 0 || query.initial() ? present : Math.max(openedAt, floor);
     nextRevision = query.startRevision() == 0 ? seen + 1 : query.startRevision();
+    offset = query.startRevision() == 0 ? 0 : query.delivered();
   }
 
   @Nullable InitialKeys initial() {
@@ -132,6 +162,7 @@ final class Subscription {
 
   void deliver(WatchSignal signal, long nanos) {
     lastDeliveredNanos = nanos;
+    unfinished = signal instanceof WatchSignal.Changed part && part.hasMore() ? part.of() : null;
     watcher.next(signal);
   }
 
@@ -150,35 +181,10 @@ final class Subscription {
     }
   }
 
-  /**
-   * Returns the changes of a revision that the watcher is to see. This method searches the ranges
-   * of the watch instead of the index.
-   */
-  List<KeyChange> shown(Changes changes) {
-    List<KeyChange> shown = new ArrayList<>();
-    int position = 0;
-    for (KeyChange change : changes.changes()) {
-      if (wants(changes, change, position) && sees(change)) {
-        shown.add(change);
-      }
-      position++;
-    }
-    return shown;
-  }
-
-  private boolean sees(KeyChange change) {
-    for (KeyRange range : ranges) {
-      if (range.reachesDownTo(change.key()) && range.reachesUpTo(change.key())) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** Returns whether to report a change, given that the watcher may see the key. */
   boolean wants(Changes changes, KeyChange change, int position) {
     return changes.revision() >= nextRevision
         && (wantsAllKinds || query.wants(change.kind()))
-        && (changes.revision() != query.startRevision() || position >= query.delivered());
+        && (changes.revision() > nextRevision || position >= offset);
   }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.application.watch;
 
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.Changes;
@@ -38,20 +40,37 @@ final class SyncedWatches {
     index.visit(key, visitor);
   }
 
-  /** Returns the changes of one revision that each watch is to receive, in their order. */
-  Map<Subscription, List<KeyChange>> shown(Changes changes) {
-    Map<Subscription, List<KeyChange>> shown = new LinkedHashMap<>();
+  /** Returns what each watch is to receive of one revision: all, or the first part of very much. */
+  Map<Subscription, WatchSignal.Changed> shown(Changes changes) {
+    Map<Subscription, WatchSignal.Changed> shown = new LinkedHashMap<>();
+    List<Subscription> full = new ArrayList<>();
     int position = 0;
     for (KeyChange change : changes.changes()) {
-      int at = position++;
+      Integer at = position++; // all watches share this object
+      int known = full.size();
       index.visit(
           change.key(),
           watch -> {
             if (watch.wants(changes, change, at)) {
-              shown.computeIfAbsent(watch, _ -> new ArrayList<>()).add(change);
+              WatchSignal.Changed part =
+                  shown.computeIfAbsent(
+                      watch,
+                      _ ->
+                          new WatchSignal.Changed(
+                              changes, new ArrayList<>(), new ArrayList<>(), false));
+              if (part.shown().size() < HistoryRecord.PIECE_CHANGES) {
+                part.shown().add(change);
+                part.positions().add(at);
+              } else {
+                shown.put(
+                    watch, new WatchSignal.Changed(changes, part.shown(), part.positions(), true));
+                full.add(watch);
+              }
             }
           });
+      full.subList(known, full.size()).forEach(this::remove); // the rest costs them nothing
     }
+    full.forEach(this::add);
     return shown;
   }
 }

@@ -54,6 +54,17 @@ public final class WatchHub implements PermittedWatches {
   private volatile boolean stopping;
   private long knownTransfers; // apply thread only
 
+  /** Creates a hub for a history without blocks, which needs no disk. */
+  public WatchHub(
+      StateMachine stateMachine,
+      ReadGate gate,
+      BooleanSupplier open,
+      ScheduledExecutorService executor,
+      WatchObserver observer,
+      LongSupplier nanoTime) {
+    this(stateMachine, gate, open, executor, new WatchReads(executor), observer, nanoTime);
+  }
+
   /**
    * Creates a hub without watches.
    *
@@ -67,10 +78,11 @@ public final class WatchHub implements PermittedWatches {
       ReadGate gate,
       BooleanSupplier open,
       ScheduledExecutorService executor,
+      WatchReads reads,
       WatchObserver observer,
       LongSupplier nanoTime) {
     this.stateMachine = stateMachine;
-    this.loop = new WatchLoop(stateMachine, this::schedule, observer, nanoTime);
+    this.loop = new WatchLoop(stateMachine, this::schedule, reads, observer, nanoTime);
     this.gate = gate;
     this.observer = observer;
     this.open = open;

@@ -11,9 +11,11 @@ import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -29,15 +31,17 @@ import org.jspecify.annotations.Nullable;
  * {@link WatchSignal.Failed}; the other watches go on.
  */
 final class WatchLoop {
-  /** The number of revisions from history after which a watch lets the others have a turn. */
-  private static final int REVISIONS_PER_TURN = 1024;
+  /** The number of changes from history after which a watch lets the others have a turn. */
+  private static final int CHANGES_PER_TURN = 1024;
 
   private final StateMachine stateMachine;
   private final Executor later;
+  private final WatchReads reads;
   private final DeliveryBatcher batcher;
   private final WatchObserver observer;
   private final LongSupplier nanoTime;
   private final Set<Subscription> all = new LinkedHashSet<>();
+  private final Set<Subscription> awaitingTurn = new HashSet<>();
   private final SyncedWatches synced = new SyncedWatches();
   private final List<Subscription> matching = new ArrayList<>();
   private final List<Subscription> deliveredInTurn = new ArrayList<>();
@@ -49,16 +53,19 @@ final class WatchLoop {
   /**
    * Creates a loop without watches.
    *
-   * @param timer runs a task on the same thread, after a time and the turns of the other watches
+   * @param timer runs a task on the same thread, after a time and the turns of the other watches.
+   *     Any thread may call it
    */
   WatchLoop(
       StateMachine stateMachine,
       BiConsumer<Duration, Runnable> timer,
+      WatchReads reads,
       WatchObserver observer,
       LongSupplier nanoTime) {
     this.stateMachine = stateMachine;
     this.later = task -> timer.accept(Duration.ZERO, task);
     this.batcher = new DeliveryBatcher(timer, watch -> step(watch, this::deliverDue));
+    this.reads = reads;
     this.observer = observer;
     this.nanoTime = nanoTime;
   }
@@ -108,7 +115,8 @@ final class WatchLoop {
       return;
     }
     if (deliver(watch, new WatchSignal.Opened(watch.nextRevision() - 1))) {
-      watch.initial(watch.query.initial() ? new InitialKeys(keySpace, view.revision()) : null);
+      watch.initial(
+          watch.query.initial() ? new InitialKeys(keySpace, view.revision(), null) : null);
       watch.state(Subscription.State.BEHIND);
       resume(watch);
     }
@@ -138,16 +146,21 @@ final class WatchLoop {
       if (changes == null && next > dispatched + 1) {
         dispatched =
             Math.min(next - 1, published); // the rest of a revision bump may not be applied yet
-      } else if (changes == null) { // dropped too early, or skipped by an installed snapshot
+      } else if (changes == null) { // gone from the heap, or skipped by an installed snapshot
         batcher.deliverAll();
-        long floor = Math.max(stateMachine.watchFloor(), dispatched + 1);
+        long missing =
+            Math.clamp(
+                Math.max(stateMachine.watchFloor(), history.cachedAfter()),
+                dispatched + 1,
+                published);
         for (Subscription watch : List.copyOf(all)) {
-          if (watch.state() == Subscription.State.SYNCED && watch.nextRevision() <= floor) {
-            watch.nextRevision(Math.max(watch.nextRevision(), dispatched + 1));
-            endCompacted(watch);
+          if (watch.state() == Subscription.State.SYNCED && watch.nextRevision() <= missing) {
+            watch.advance(dispatched + 1, 0);
+            fallBehind(watch);
+            later.execute(() -> resume(watch));
           }
         }
-        dispatched = floor;
+        dispatched = missing;
       } else {
         dispatched = changes.revision();
         collect(changes);
@@ -165,11 +178,8 @@ final class WatchLoop {
   private void collect(Changes changes) {
     List<KeyChange> each = changes.changes();
     if (each.size() > 1) {
-      Map<Subscription, List<KeyChange>> shown = synced.shown(changes);
-      batcher.add(
-          changes,
-          shown.keySet(),
-          watch -> new WatchSignal.Changed(changes, List.copyOf(shown.get(watch))));
+      Map<Subscription, WatchSignal.Changed> shown = synced.shown(changes);
+      batcher.add(changes, shown.keySet(), shown::get);
       return;
     }
     KeyChange change = each.getFirst();
@@ -181,7 +191,7 @@ final class WatchLoop {
             matching.add(watch);
           }
         });
-    WatchSignal.Changed shared = new WatchSignal.Changed(changes, each);
+    WatchSignal.Changed shared = new WatchSignal.Changed(changes, each, List.of(0), false);
     batcher.add(changes, matching, _ -> shared);
   }
 
@@ -201,12 +211,21 @@ final class WatchLoop {
   /** Returns whether the signal was delivered. If not, the watch is behind, or has ended. */
   private boolean deliverOrLeaveBehind(Subscription watch, WatchSignal.Changed signal) {
     boolean current = watch.permit.isCurrent();
-    if (current && watch.isReady() && deliver(watch, signal)) {
-      watch.nextRevision(signal.of().revision() + 1);
+    if (current
+        && watch.isReady()
+        && deliver(watch, signal.hasMore() ? signal.slice(0, signal.shown().size()) : signal)) {
+      if (signal.hasMore()) {
+        watch.advance(signal.of().revision(), signal.positions().getLast() + 1);
+        fallBehind(watch);
+        sourceOf(watch).keep(signal.of());
+        later.execute(() -> resume(watch));
+      } else {
+        watch.advance(signal.of().revision() + 1, 0);
+      }
       return true;
     }
     if (watch.state() == Subscription.State.SYNCED) {
-      watch.nextRevision(Math.max(watch.nextRevision(), signal.of().revision()));
+      watch.advance(signal.of().revision(), 0);
       fallBehind(watch);
       if (!current || watch.isReady()) { // the watcher may have become ready just before
         later.execute(() -> resume(watch));
@@ -256,61 +275,78 @@ final class WatchLoop {
     step(watch, this::catchUp);
   }
 
+  private CatchUp sourceOf(Subscription watch) {
+    return watch.catchUp(
+        () -> new CatchUp(stateMachine, watch, reads.new Buffer(later, () -> resume(watch))));
+  }
+
   private void catchUp(Subscription watch) {
     if (watch.state() != Subscription.State.BEHIND
         || (!watch.permit.isCurrent() && !isAllowed(watch))) {
       return;
     }
-    InitialKeys initial = watch.initial();
-    if (initial != null) {
-      sendInitial(watch, initial);
-      return;
-    }
-    ChangeHistory history = stateMachine.history();
-    for (int i = 0; i < REVISIONS_PER_TURN; i++) {
-      if (watch.nextRevision() > dispatched) {
+    for (int work = 0; work < CHANGES_PER_TURN; ) {
+      if (watch.initial() == null && watch.nextRevision() > dispatched) {
         synced.add(watch);
         watch.state(Subscription.State.SYNCED);
         reportRequestedProgress(watch);
         return;
       }
-      watch.nextRevision(history.afterBump(watch.nextRevision()));
-      if (watch.nextRevision() > dispatched) {
-        continue;
-      }
-      Changes changes = changesAt(history, watch.nextRevision());
-      if (changes == null) {
+      if (isCompacted(watch)) {
         endCompacted(watch);
         return;
       }
-      List<KeyChange> shown = watch.shown(changes);
-      if (!shown.isEmpty()) {
-        if (!watch.isReady()) {
-          return; // the watcher says when it is ready
-        }
-        if (!deliver(watch, new WatchSignal.Changed(changes, shown))) {
-          return;
-        }
-        observer.delivered(shown.size());
+      ChangeFilter.Step step = sourceOf(watch).next(dispatched);
+      if (step == null) {
+        return;
       }
-      watch.nextRevision(changes.revision() + 1);
+      work += take(watch, step);
+      if (watch.state() == Subscription.State.ENDED) {
+        return;
+      }
     }
-    later.execute(() -> resume(watch));
+    if (awaitingTurn.add(watch)) { // once only, though reads and the watcher resume the watch, too
+      later.execute(
+          () -> {
+            awaitingTurn.remove(watch);
+            resume(watch);
+          });
+    }
   }
 
-  private void sendInitial(Subscription watch, InitialKeys initial) {
-    if (!watch.isReady()) {
-      return; // the watcher says when it is ready
+  /** Passes a step to the watcher, and returns the number of changes that it counts as. */
+  private int take(Subscription watch, ChangeFilter.Step step) {
+    WatchSignal signal = step.signal();
+    Changes unfinished = watch.unfinished();
+    long reached =
+        signal instanceof WatchSignal.Changed part ? part.of().revision() : step.next().revision();
+    if (unfinished != null && unfinished.revision() < reached) {
+      var _ = deliver(watch, new WatchSignal.Changed(unfinished, List.of()));
     }
-    WatchSignal.Initial part = initial.read(watch.ranges());
-    if (part == null) {
-      end(watch, new WatchSignal.Compacted(0, stateMachine.watchFloor() + 1));
-    } else if (deliver(watch, part)) {
-      if (part.last()) {
-        watch.initial(null);
-      }
-      later.execute(() -> resume(watch));
+    watch.advance(step.next().revision(), step.next().offset());
+    if (signal instanceof WatchSignal.Ended why) {
+      end(watch, why);
+    } else if (signal instanceof WatchSignal.Initial part && deliver(watch, part)) {
+      watch.initial(Objects.requireNonNull(watch.initial()).after(part));
+      return CHANGES_PER_TURN;
+    } else if (signal instanceof WatchSignal.Changed part && deliver(watch, part)) {
+      observer.delivered(part.shown().size());
+      return part.shown().size();
     }
+    return step.next().offset() > 0 ? CHANGES_PER_TURN : 1;
+  }
+
+  /**
+   * Returns whether a watch that is behind must end. It may finish a revision that it has begun.
+   */
+  private boolean isCompacted(Subscription watch) {
+    long needed = watch.nextRevision() + (watch.unfinished() == null ? 0 : 1);
+    ChangeHistory history = stateMachine.history();
+    if (watch.initial() != null || needed > stateMachine.watchFloor()) {
+      return false;
+    }
+    boolean hasGrace = keptAfter < needed && needed < stateMachine.compacted();
+    return !hasGrace || (needed <= history.floor() && history.cached(needed) == null);
   }
 
   /**
@@ -343,9 +379,7 @@ final class WatchLoop {
       if (watch.isQuiet(now) && watch.isReady() && isUpToDate(watch)) {
         var _ = deliver(watch, new WatchSignal.Progress(dispatched));
       }
-    } else if (watch.initial() == null
-        && watch.nextRevision() <= stateMachine.watchFloor()
-        && changesAt(stateMachine.history(), watch.nextRevision()) == null) {
+    } else if (isCompacted(watch)) {
       endCompacted(watch); // even if the watcher never becomes ready again
     }
   }

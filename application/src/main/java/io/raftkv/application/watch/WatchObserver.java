@@ -31,7 +31,7 @@ public interface WatchObserver {
           case WatchSignal.Denied _ -> "denied";
           case WatchSignal.TokenExpired _ -> "expired";
           case WatchSignal.Refused _ -> "refused";
-          case WatchSignal.Failed _ -> "failed";
+          case WatchSignal.Failed _, WatchSignal.Damaged _ -> "failed";
         });
   }
 

@@ -13,8 +13,6 @@ import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import io.raftkv.application.api.watch.PartWatcher;
-import io.raftkv.application.api.watch.ResumeToken;
 import io.raftkv.application.api.watch.Watch;
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
@@ -59,6 +57,7 @@ final class WatchBufferTest {
     boolean isDisconnected;
     boolean isCancelled;
     int resumptions;
+    long previousRoom;
     Watcher source = this; // the watcher to which the store reports
 
     Client() {
@@ -70,6 +69,7 @@ final class WatchBufferTest {
     }
 
     Client(long previousBytes, @Nullable WatchBuffer shared) {
+      previousRoom = previousBytes;
       buffer =
           shared != null
               ? shared
@@ -100,7 +100,9 @@ final class WatchBufferTest {
     @Override
     public void next(WatchSignal signal) {
       delivered.add(signal);
-      ResponseValues.of(signal, 3L << 20).forEach(value -> assertNotNull(value.peek()));
+      List<StoredValue> shown = ResponseValues.of(signal, previousRoom);
+      shown.forEach(value -> assertNotNull(value.peek()));
+      previousRoom -= ResponseValues.bytesOf(shown);
       hasRead = signal instanceof WatchSignal.Changed ? false : hasRead;
     }
 
@@ -178,21 +180,19 @@ final class WatchBufferTest {
   }
 
   @Test
-  void valuesThatAreDamagedOrTooManyEndTheWatchAsCompacted() {
+  void valuesThatAreDamagedEndTheWatchAsCompacted() {
     StoredValue damaged =
         ColdValues.of(
             10,
             () -> {
               throw new UnreadableValueException("damaged", new IllegalStateException());
             });
-    for (StoredValue value : List.of(damaged, ColdValues.of(33 << 20, () -> fail("was read")))) {
-      Client client = new Client().deliver(change(7, value)).deliver(change(8, 10));
-      List.copyOf(reads).forEach(Runnable::run);
-      reads.clear();
-      run();
-      assertEquals(List.of(new WatchSignal.Compacted(7, 8)), client.delivered);
-      assertTrue(client.isCancelled);
-    }
+    Client client = new Client().deliver(change(7, damaged)).deliver(change(8, 10));
+    List.copyOf(reads).forEach(Runnable::run);
+    reads.clear();
+    run();
+    assertEquals(List.of(new WatchSignal.Compacted(7, 8)), client.delivered);
+    assertTrue(client.isCancelled);
   }
 
   @Test
@@ -212,7 +212,10 @@ final class WatchBufferTest {
         new Client(3 << 20).deliver(new WatchSignal.Changed(new Changes(2, 1, 1, 0, all), all));
     reads.removeFirst().run();
     run();
-    assertEquals(1, client.delivered.size());
+    client.hasRead = true;
+    client.source.pause();
+    finishReadsInReverse();
+    assertEquals(39, ((WatchSignal.Changed) client.delivered.getLast()).positions().getLast());
     assertFalse(client.isCancelled);
   }
 
@@ -231,46 +234,90 @@ final class WatchBufferTest {
     return new WatchSignal.Changed(new Changes(2, 1, 1, 0, all), all);
   }
 
+  /** A client that needs each revision in one message. */
+  private final class JoiningClient extends Client {
+    private long joined;
+
+    JoiningClient() {
+      super(Long.MAX_VALUE);
+    }
+
+    @Override
+    public void next(WatchSignal signal) {
+      if (signal instanceof WatchSignal.Changed part && part.hasMore()) {
+        joined += ResponseValues.bytesOf(ResponseValues.of(part, Long.MAX_VALUE));
+      } else {
+        joined = 0;
+        super.next(signal);
+      }
+    }
+
+    @Override
+    public boolean joinsParts() {
+      return true;
+    }
+
+    @Override
+    public long joinedBytes() {
+      return joined;
+    }
+  }
+
+  private void readUntilDelivered(Client client) {
+    for (int i = 0; i < 200 && client.delivered.isEmpty(); i++) {
+      finishReadsInReverse();
+    }
+  }
+
   @Test
   void aLargeDeletionArrivesWholeIfTheUnusedQuotaHoldsIt() {
     responses.borrowFrom(() -> 40 << 20);
-    Client client = new Client(Long.MAX_VALUE).deliver(deletion(40));
-    reads.removeFirst().run();
-    run();
+    Client client = new JoiningClient().deliver(deletion(40));
+    readUntilDelivered(client);
     assertInstanceOf(WatchSignal.Changed.class, client.delivered.getFirst());
-    assertEquals(0, responses.takenBytes());
+    assertTrue(budget.taken() >= 38 << 20, "the message counts until it is read");
 
     client.hasRead = true;
-    assertEquals(
-        List.of(new WatchSignal.Compacted(2, 3)),
-        new Client(Long.MAX_VALUE).deliver(deletion(41)).delivered);
+    Client refused = new JoiningClient().deliver(deletion(43));
+    readUntilDelivered(refused);
+    assertEquals(List.of(new WatchSignal.Compacted(2, 3)), refused.delivered);
+    assertEquals(0, responses.joins.taken());
+  }
+
+  @Test
+  void oneWatchAtATimeJoinsALargeRevision() {
+    Client first = new JoiningClient().deliver(deletion(10));
+    Client second = new JoiningClient().deliver(deletion(10));
+    readUntilDelivered(first);
+    assertEquals(0, second.joinedBytes());
+    first.hasRead = true;
+    readUntilDelivered(second);
+    assertInstanceOf(WatchSignal.Changed.class, second.delivered.getFirst());
+  }
+
+  @Test
+  void theLastPartIsNeverEmpty() {
+    WatchSignal.Changed all = deletion(4);
+    Client client = new Client().deliver(all.slice(0, 3)).deliver(all.slice(4, 4));
+    WatchSignal.Changed last = (WatchSignal.Changed) client.delivered.getLast();
+    assertEquals(all.slice(0, 2), client.delivered.getFirst());
+    assertEquals(List.of(2), last.positions());
+    assertFalse(last.hasMore());
   }
 
   @Test
   void aDeletionOfAnySizeArrivesInPartsAsItsClientReads() {
     List<KeyChange> seen = new ArrayList<>();
-    class PartClient extends Client implements PartWatcher {
-      PartClient() {
-        super(Long.MAX_VALUE);
-      }
-
-      @Override
-      public void nextPart(WatchSignal.Changed part, @Nullable ResumeToken after) {
-        ResponseValues.of(part, Long.MAX_VALUE).forEach(value -> assertNotNull(value.peek()));
-        seen.addAll(part.shown());
-        hasRead = false;
-      }
-    }
     WatchSignal.Changed deletion = deletion(99);
-    Client client = new PartClient().deliver(deletion);
-    while (client.delivered.isEmpty()) {
+    Client client = new Client(Long.MAX_VALUE).deliver(deletion);
+    while (seen.size() < 99) {
       reads.removeFirst().run();
       run();
       assertEquals(List.of(), List.copyOf(reads), "values were read before the client had room");
+      seen.addAll(((WatchSignal.Changed) client.delivered.removeFirst()).shown());
       client.hasRead = true;
       client.source.pause();
     }
-    seen.addAll(((WatchSignal.Changed) client.delivered.getFirst()).shown());
     assertEquals(deletion.shown(), seen);
     assertFalse(client.isCancelled);
   }

@@ -118,7 +118,7 @@ final class WatchFollowersTest extends WatchLoopTestCase {
           entries.forEach(entry -> followed.put(entry.key(), entry.versioned().value()));
           upTo = last ? revision : 0;
         }
-        case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> {
+        case WatchSignal.Changed(Changes of, List<KeyChange> shown, _, _) -> {
           assertTrue(of.revision() > upTo, "no repeat");
           upTo = of.revision();
           for (KeyChange change : shown) {

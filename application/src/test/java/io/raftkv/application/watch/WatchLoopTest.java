@@ -300,4 +300,19 @@ final class WatchLoopTest extends WatchLoopTestCase {
     loop.tick(Refusal.DIVERGED);
     assertEquals(new WatchSignal.Refused(Refusal.DIVERGED), watcher.last());
   }
+
+  @Test
+  void finishesALargeRevisionThatTheNextWritesDrop() {
+    for (int i = 0; i < 3_000; i++) {
+      apply(put("k" + i, "x".repeat(500)));
+    }
+    Recorder watcher = new Recorder();
+    begin(query("", 0, false), watcher);
+    apply(new Command.DeleteRange(List.of(KeyRange.ALL), 3_000, Long.MAX_VALUE, true, 0));
+    loop.dispatch();
+    apply(put("a", ""), put("b", ""));
+    assertEquals(3_001, machine.history().floor());
+    run();
+    assertEquals(3_002, watcher.changes().size());
+  }
 }

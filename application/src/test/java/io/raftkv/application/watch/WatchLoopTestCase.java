@@ -26,18 +26,30 @@ import java.util.Set;
 
 /** The base of tests that run a watch loop over a state, one task at a time. */
 abstract class WatchLoopTestCase {
-  final StateMachine machine = new StateMachine(new Retention(50, 1 << 20), ChangeListener.NONE);
+  final StateMachine machine;
+  final ArrayDeque<Runnable> disk = new ArrayDeque<>();
+  final WatchReads reads = new WatchReads(disk::add);
   final ArrayDeque<Runnable> turns = new ArrayDeque<>();
   final ArrayDeque<Runnable> timers = new ArrayDeque<>();
   long nanos;
   final WatchObserver observer = mock(WatchObserver.class);
-  final WatchLoop loop =
-      new WatchLoop(
-          machine,
-          (delay, task) -> (delay.isZero() ? turns : timers).add(task),
-          observer,
-          () -> nanos);
+  final WatchLoop loop;
   long index;
+
+  WatchLoopTestCase() {
+    this(new StateMachine(new Retention(50, 1 << 20), ChangeListener.NONE));
+  }
+
+  WatchLoopTestCase(StateMachine machine) {
+    this.machine = machine;
+    loop =
+        new WatchLoop(
+            machine,
+            (delay, task) -> (delay.isZero() ? turns : timers).add(task),
+            reads,
+            observer,
+            () -> nanos);
+  }
 
   /** Records the signals that it gets. */
   static class Recorder implements Watcher {
@@ -63,7 +75,7 @@ abstract class WatchLoopTestCase {
     List<String> changes() {
       List<String> changes = new ArrayList<>();
       for (WatchSignal signal : delivered) {
-        if (signal instanceof WatchSignal.Changed(Changes of, List<KeyChange> shown)) {
+        if (signal instanceof WatchSignal.Changed(Changes of, List<KeyChange> shown, _, _)) {
           for (KeyChange change : shown) {
             changes.add(of.revision() + " " + change.kind() + " " + change.key().utf8());
           }

@@ -1,6 +1,7 @@
 package io.raftkv.testkit;
 
 import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.lease.LeaseExpirer;
 import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.log.GroupCommit;
@@ -15,7 +16,11 @@ import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.application.watch.ChangePublisher;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.StateMachine;
@@ -23,6 +28,8 @@ import io.raftkv.testkit.access.AccessUseCases;
 import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -152,5 +159,18 @@ public final class TestStore implements AutoCloseable {
     public StoreStatistics.Cache statistics() {
       return new StoreStatistics.Cache(3, 1, 2, 5);
     }
+  }
+
+  /** Writes the keys k0000 to k2999 in three revisions, and deletes all keys in a fourth. */
+  public void writeLargeDeletion() {
+    for (int i = 0; i < 3; i++) {
+      List<Command.Change> puts = new ArrayList<>();
+      for (int key = 1000 * i; key < 1000 * (i + 1); key++) {
+        puts.add(
+            new Command.Put(Key.of("k%04d".formatted(key)), Value.of("v"), 0, Precondition.NONE));
+      }
+      var _ = store.batch(puts, null).join();
+    }
+    var _ = store.deleteRange(new RangeDeletion(List.of(KeyRange.ALL), 3_000, 0), null).join();
   }
 }

@@ -39,6 +39,7 @@ import io.raftkv.application.shard.rpc.ShardTransport;
 import io.raftkv.application.shard.watch.RangeFeedServer;
 import io.raftkv.application.standalone.StandaloneCluster;
 import io.raftkv.application.standalone.StandaloneReplication;
+import io.raftkv.application.watch.WatchReads;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.HeapBudget;
@@ -118,6 +119,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final LatestCondition condition;
   private final HeapGuard guard;
   private final SharedLimit queues;
+  private final WatchReads watchReads;
   private final NodeValues nodeValues;
   private final Adapters adapters;
   private @Nullable PeerNetwork network;
@@ -142,6 +144,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.inCluster = configuration.value(Settings.RAFT_ENABLED);
     this.keys = keys;
     this.heap = heap;
+    this.watchReads = new WatchReads(environment.scheduler().disk());
     this.queues = new SharedLimit(limitOf(Buffer.WRITES));
     this.registry = registry;
     this.log = log;
@@ -179,6 +182,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             cache,
             environment,
             watching,
+            watchReads,
             meters);
     prepare(group);
     meters.count(group.watches()::watches);
@@ -249,6 +253,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             new NoPointReadCache(),
             environment,
             watching,
+            watchReads,
             new WatchMeters(registry));
     prepare(group);
     return group;

@@ -2,8 +2,11 @@ package io.raftkv.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.protocol.v1.EventType;
 import io.raftkv.protocol.v1.WatchResponse;
 import org.junit.jupiter.api.Test;
 
@@ -37,5 +40,23 @@ final class WatchPositionTest {
     assertTrue(isNews(9, "t1"));
     position.restart();
     assertEquals("0 ", start());
+  }
+
+  @Test
+  void fragmentsCountOnlyWithTheLastOneOfTheSameStream() {
+    WatchResponse.Builder part = WatchResponse.newBuilder();
+    part.getChangesBuilder()
+        .setRevision(7)
+        .setFragment(true)
+        .addEventsBuilder()
+        .setType(EventType.EVENT_TYPE_DELETE);
+    assertNull(position.signal(part.build()));
+    assertEquals("5 ", start());
+    assertNull(position.signal(part.build()));
+    part.getChangesBuilder().setFragment(false);
+    assertEquals(
+        2,
+        assertInstanceOf(WatchSignal.Changes.class, position.signal(part.build())).events().size());
+    assertEquals("8 ", start());
   }
 }

@@ -37,6 +37,16 @@ public final class WatchStream<R> implements Watcher {
      */
     void send(WatchSignal signal, @Nullable ResumeToken after, Consumer<R> client);
 
+    /** Works as {@link Watcher#joinsParts}. */
+    default boolean joinsParts() {
+      return false;
+    }
+
+    /** Works as {@link Watcher#joinedBytes}. */
+    default long joinedBytes() {
+      return 0;
+    }
+
     /** Returns the room for the values that one revision has replaced, in bytes. */
     default long previousBytes() {
       return 0;
@@ -86,6 +96,16 @@ public final class WatchStream<R> implements Watcher {
   @Override
   public void next(WatchSignal signal, ResumeToken after) {
     send(signal, after);
+  }
+
+  @Override
+  public boolean joinsParts() {
+    return messages.joinsParts();
+  }
+
+  @Override
+  public long joinedBytes() {
+    return messages.joinedBytes();
   }
 
   private void send(WatchSignal signal, @Nullable ResumeToken after) {

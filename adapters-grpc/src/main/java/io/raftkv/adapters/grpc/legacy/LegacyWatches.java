@@ -19,7 +19,8 @@ import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.protocol.kvstore.WatchEvent;
 import io.raftkv.protocol.kvstore.WatchRequest;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -54,11 +55,12 @@ final class LegacyWatches {
         () -> {
           WatchQuery query = query(request);
           Set<String> operations = Set.copyOf(request.getOperationsList());
+          Deque<WatchEvent.Builder> unsent = new ArrayDeque<>(1);
           WatchStream.open(
               AuthInterceptor.ADMISSION.get().watches(),
               query,
               (ServerCallStreamObserver<WatchEvent>) client,
-              (signal, _, messages) -> events(signal, operations, messages));
+              (signal, _, messages) -> events(signal, operations, unsent, messages));
         });
   }
 
@@ -101,8 +103,14 @@ final class LegacyWatches {
     return kinds;
   }
 
+  /**
+   * Sends events. The newest one waits in the queue until it is known whether it ends its revision.
+   */
   private static void events(
-      WatchSignal signal, Set<String> operations, Consumer<WatchEvent> client) {
+      WatchSignal signal,
+      Set<String> operations,
+      Deque<WatchEvent.Builder> unsent,
+      Consumer<WatchEvent> client) {
     switch (signal) {
       case WatchSignal.Initial(long revision, List<KeyEntry> entries, boolean last) -> {
         for (int i = 0; i < entries.size(); i++) {
@@ -110,18 +118,19 @@ final class LegacyWatches {
           client.accept(event(entries.get(i)).setRaftIndex(whole ? revision : 0).build());
         }
       }
-      case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> {
-        List<WatchEvent.Builder> events = new ArrayList<>(shown.size());
+      case WatchSignal.Changed(Changes of, List<KeyChange> shown, _, boolean hasMore) -> {
         for (KeyChange change : shown) {
           String operation = operation(change, operations);
           if (operations.isEmpty() || operations.contains(operation)) {
-            events.add(event(of, change, operation).setRaftIndex(of.revision() - 1));
+            if (!unsent.isEmpty()) {
+              client.accept(unsent.remove().setRaftIndex(of.revision() - 1).build());
+            }
+            unsent.add(event(of, change, operation));
           }
         }
-        if (!events.isEmpty()) {
-          events.getLast().setRaftIndex(of.revision());
+        if (!hasMore && !unsent.isEmpty()) {
+          client.accept(unsent.remove().setRaftIndex(of.revision()).build());
         }
-        events.forEach(event -> client.accept(event.build()));
       }
       // These clients know neither of these signals.
       case WatchSignal.Opened _, WatchSignal.Progress _ -> {}

@@ -25,7 +25,7 @@ final class WatchMessages {
   /** The shortest interval of progress messages. More messages would cost more than they help. */
   private static final long PROGRESS_MILLIS_LEAST = 500;
 
-  /** The most bytes of the values before the changes, in one message. */
+  /** The most bytes of the values before the changes, in one revision. */
   static final long PREVIOUS_BYTES_MAX = 3L << 20;
 
   private final KvMessages messages;
@@ -89,8 +89,9 @@ final class WatchMessages {
    * Returns the message for a signal.
    *
    * @param previous whether the client asked for the keys before the changes
+   * @param previousRoom the bytes that the revision has left for their values
    */
-  WatchResponse response(WatchSignal signal, boolean previous) {
+  WatchResponse response(WatchSignal signal, boolean previous, long previousRoom) {
     WatchResponse.Builder response = WatchResponse.newBuilder();
     switch (signal) {
       case WatchSignal.Opened(long revision) -> response.getOpenedBuilder().setRevision(revision);
@@ -101,15 +102,16 @@ final class WatchMessages {
             response.getInitialBuilder().setRevision(revision).setLast(last);
         entries.forEach(entry -> initial.addKvs(messages.message(entry)));
       }
-      case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> {
+      case WatchSignal.Changed(Changes of, List<KeyChange> shown, _, boolean hasMore) -> {
         WatchResponse.Changes.Builder changes =
             response
                 .getChangesBuilder()
                 .setRevision(of.revision())
                 .setIndex(of.index())
                 .setTerm(of.term())
+                .setFragment(hasMore)
                 .setTimestampMillis(of.atMillis());
-        long room = previous ? PREVIOUS_BYTES_MAX : 0;
+        long room = previousRoom;
         for (KeyChange change : shown) {
           WatchResponse.Event.Builder event = event(change);
           if (previous && change.before() != null) {

@@ -190,4 +190,15 @@ final class LegacyWatchTest {
       assertEquals(operation, events.next().getOperation());
     }
   }
+
+  @Test
+  void onlyTheLastEventOfALargeRevisionHasItsRaftIndex() {
+    served.live.writeLargeDeletion();
+    Iterator<WatchEvent> events = watch("k1", 4);
+    for (int i = 1_000; i < 2_000; i++) {
+      WatchEvent event = events.next();
+      assertEquals("k" + i, event.getKey());
+      assertEquals(i < 1_999 ? 3 : 4, event.getRaftIndex());
+    }
+  }
 }

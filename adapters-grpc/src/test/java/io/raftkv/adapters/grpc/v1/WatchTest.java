@@ -284,4 +284,20 @@ final class WatchTest {
         ServedCalls.codes(assertThrows(StatusRuntimeException.class, responses::next)));
     assertFalse(served.live.watches().watches() > 0);
   }
+
+  @Test
+  void aLargeRevisionComesWholeUnlessTheClientTakesFragments() {
+    served.live.writeLargeDeletion();
+    WatchResponse.Changes whole = watch(prefix("").setStartRevision(4)).next().getChanges();
+    assertEquals(3_000, whole.getEventsCount());
+    Iterator<WatchResponse> parts = watch(prefix("").setStartRevision(4).setFragment(true));
+    List<WatchResponse.Event> events = new ArrayList<>();
+    while (events.size() < 3_000) {
+      WatchResponse.Changes part = parts.next().getChanges();
+      events.addAll(part.getEventsList());
+      assertTrue(part.getEventsCount() < 2_000);
+      assertEquals(events.size() < 3_000, part.getFragment());
+    }
+    assertEquals(whole.getEventsList(), events);
+  }
 }

@@ -277,6 +277,7 @@ final class WireNames {
           entry(FeedResponse.Events.class, "Notes"),
           entry(WatchSignal.Changed.class, "Changed"),
           entry(WatchSignal.Compacted.class, "Compacted"),
+          entry(WatchSignal.Damaged.class, "Damaged"),
           entry(WatchSignal.Denied.class, "Denied"),
           entry(WatchSignal.Failed.class, "Failed"),
           entry(WatchSignal.Initial.class, "Initial"),

@@ -2,7 +2,7 @@ package io.raftkv.application.api.watch;
 
 import org.jspecify.annotations.Nullable;
 
-/** A watcher that can take the changes of one revision in several parts. */
+/** A watcher that takes the earlier parts of a revision by a method of their own. */
 public interface PartWatcher extends Watcher {
   /**
    * Takes some changes of a revision. The last part comes through {@link #next}, whose rules also

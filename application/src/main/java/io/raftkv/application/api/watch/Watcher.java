@@ -11,9 +11,9 @@ public interface Watcher {
 
   /**
    * Takes a signal. One thread at a time calls this method. The first and the last signal come even
-   * if the watcher is not ready, and so does the rest of a batch whose values were loaded together.
-   * This method must neither block nor throw. If it throws, the watch ends with {@link
-   * WatchSignal.Failed}.
+   * if the watcher is not ready, and so does the rest of a batch whose values were loaded together,
+   * and an empty last part. This method must neither block nor throw. If it throws, the watch ends
+   * with {@link WatchSignal.Failed}.
    */
   void next(WatchSignal signal);
 
@@ -21,7 +21,8 @@ public interface Watcher {
    * Takes a signal while the watched keys are in several shards. Revisions ascend only within each
    * shard then, and only a token resumes the watch.
    *
-   * @param after the position after the signal. It counts once all initial keys have come
+   * @param after the position after the signal, and after all parts of its revision. It counts once
+   *     all initial keys have come
    */
   default void next(WatchSignal signal, ResumeToken after) {
     next(signal);
@@ -33,4 +34,14 @@ public interface Watcher {
    * message. The same rules apply as for {@link #next}.
    */
   default void pause() {}
+
+  /** Returns whether the watcher keeps the parts of a revision, to send them as one message. */
+  default boolean joinsParts() {
+    return false;
+  }
+
+  /** Returns the size of the parts that the watcher keeps now. */
+  default long joinedBytes() {
+    return 0;
+  }
 }

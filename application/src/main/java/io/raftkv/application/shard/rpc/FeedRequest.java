@@ -14,8 +14,11 @@ public sealed interface FeedRequest extends ShardRequest.Body {
    *
    * @param watch a random id
    * @param needsAll whether the group must have had all keys of the range before the start revision
+   * @param takesParts whether the node knows parts of revisions, skipped changes, and the signal
+   *     for damage. Older nodes do not
    */
-  record Open(long watch, WatchQuery query, boolean needsAll) implements FeedRequest {}
+  record Open(long watch, WatchQuery query, boolean needsAll, boolean takesParts)
+      implements FeedRequest {}
 
   /**
    * Asks for the next events, and waits for a while if there are none. No event is sent twice: if a

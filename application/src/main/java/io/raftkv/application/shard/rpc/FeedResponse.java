@@ -59,11 +59,19 @@ public sealed interface FeedResponse extends ShardResponse {
     /** Notes of this size are waiting, which is more than was asked for. */
     record Backlog(long bytes) implements FeedEvent {}
 
-    /** One change of a revision. All changes together may be too large for a message. */
-    record Fragment(KeyChange change, boolean shown) implements FeedEvent {}
+    /**
+     * One change of a revision. All changes together may be too large for a message.
+     *
+     * @param skipped the number of changes left out since the last fragment of this part, or else
+     *     since the revision began
+     */
+    record Fragment(KeyChange change, boolean shown, int skipped) implements FeedEvent {}
 
-    /** The revision to which the fragments before this event belong. */
-    record EndOfRevision(long revision, long index, long term, long atMillis)
+    /**
+     * The revision to which the fragments before this event belong, and whether another part
+     * follows.
+     */
+    record EndOfRevision(long revision, long index, long term, long atMillis, boolean hasMore)
         implements FeedEvent {}
   }
 }

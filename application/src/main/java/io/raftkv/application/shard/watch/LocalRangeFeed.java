@@ -10,11 +10,8 @@ import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.ShardLocator;
 import io.raftkv.application.shard.rpc.FeedResponse.FeedEvent;
 import io.raftkv.application.watch.WatchPermit;
-import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
-import io.raftkv.domain.mvcc.Changes;
-import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.ownership.TransferJournal;
@@ -22,7 +19,6 @@ import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +44,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   private long request;
   private long authRevision;
   private long ledNanos; // when the replica last had a leader
+  private boolean isWithinRevision;
   private boolean ended;
 
   /**
@@ -111,15 +108,13 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
     switch (signal) {
       case WatchSignal.Opened(long revision) -> begin(revision);
       case WatchSignal.Initial(long revision, List<KeyEntry> entries, boolean last) ->
-          emitSignal(
-              ownsAll
-                  ? signal
-                  : new WatchSignal.Initial(revision, own(entries, KeyEntry::key), last));
-      case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> {
-        pass(of.revision());
-        List<KeyChange> own = ownsAll ? shown : own(shown, KeyChange::key);
-        if (!own.isEmpty()) {
-          emitSignal(ownsAll ? signal : new WatchSignal.Changed(of, own));
+          emitSignal(ownsAll ? signal : new WatchSignal.Initial(revision, own(entries), last));
+      case WatchSignal.Changed changed -> {
+        pass(changed.of().revision());
+        WatchSignal.Changed own = ownsAll ? changed : changed.filter(owned::contains);
+        if (!own.shown().isEmpty() || (isWithinRevision && !own.hasMore())) {
+          isWithinRevision = own.hasMore();
+          emitSignal(own);
         }
       }
       case WatchSignal.Progress(long revision) -> {
@@ -132,8 +127,8 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   }
 
   /** Leaves out the copies of keys that another group serves. */
-  private <T> List<T> own(List<T> all, Function<T, Key> key) {
-    return all.stream().filter(one -> owned.contains(key.apply(one))).toList();
+  private List<KeyEntry> own(List<KeyEntry> all) {
+    return all.stream().filter(one -> owned.contains(one.key())).toList();
   }
 
   private void begin(long revision) {
@@ -179,6 +174,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
         passed = revision;
         return;
       }
+      passed = entry.revision();
       checkStart(entry);
       setOwned(entry.after(owned));
       emit(
@@ -188,7 +184,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
                   entry.transfer(), entry.revision(), watched().isEmpty()));
     }
     TransferJournal newest = state.ownership().journal();
-    if (!newest.equals(journal)) { // a snapshot; the hub ends the watch if that skipped revisions
+    if (!newest.equals(journal)) { // a snapshot has brought the later transfers
       journal = newest;
       pass(revision);
     }

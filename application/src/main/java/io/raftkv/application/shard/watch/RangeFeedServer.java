@@ -1,7 +1,9 @@
 package io.raftkv.application.shard.watch;
 
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.budget.ResponseValues;
+import io.raftkv.application.budget.RevisionParts;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
@@ -44,6 +46,18 @@ public final class RangeFeedServer {
 
   private static final ShardResponse ABSENT = new ShardResponse.NoReplica();
   private static final ShardResponse NOTHING = new FeedResponse.Events(List.of());
+
+  /** Stands for a change that is not shown. Older nodes count fragments to know positions. */
+  private static final FeedEvent HIDDEN =
+      new FeedEvent.Fragment(
+          new KeyChange(
+              KeyChange.Kind.DELETE,
+              Key.of("-"),
+              VersionedValue.copy(null, 0, 0, 1, 0, 0),
+              false,
+              null),
+          false,
+          0);
 
   private final LocalReplicas groups;
   private final ScheduledExecutorService watching;
@@ -119,7 +133,7 @@ public final class RangeFeedServer {
 
   private static long bytes(FeedEvent event) {
     return switch (event) {
-      case FeedEvent.Fragment(KeyChange change, _) ->
+      case FeedEvent.Fragment(KeyChange change, _, _) ->
           bytes(change.key(), change.now()) + bytes(change.key(), change.before());
       case FeedEvent.Signal(WatchSignal.Initial part) ->
           OVERHEAD_BYTES
@@ -139,12 +153,16 @@ public final class RangeFeedServer {
     private final LocalRangeFeed feed;
     private final Deque<FeedEvent> events = new ArrayDeque<>();
     private @Nullable CompletableFuture<ShardResponse> listener;
+    private final boolean takesParts;
+    private int position; // in the revision, after the last fragment
+    private long storedBytes; // of the revision so far, for a node that takes no parts
     private long waitingBytes;
     private boolean hasEnded;
     private int roomBytes;
     private int checks; // since the last poll
 
     Hosted(LocalShard replica, FeedRequest.Open open) {
+      takesParts = open.takesParts();
       feed =
           new LocalRangeFeed(
               replica, watching, open.query(), open.needsAll(), WatchPermit.FULL, this);
@@ -221,13 +239,11 @@ public final class RangeFeedServer {
         return;
       }
       switch (event) {
-        case FeedEvent.Signal(WatchSignal.Changed changed) when isTooLarge(changed) -> {
-          feed.cancel(); // the other node would have to hold all values at once
-          take(new FeedEvent.Signal(WatchSignal.Compacted.OVER_SHARDS));
-          hasEnded = true;
-        }
-        case FeedEvent.Signal(WatchSignal.Changed(Changes of, List<KeyChange> shown)) ->
-            addFragments(of, shown);
+        case FeedEvent.Signal(WatchSignal.Changed changed) when takesParts ->
+            RevisionParts.divide(changed, Long.MAX_VALUE).forEach(this::addFragments);
+        case FeedEvent.Signal(WatchSignal.Changed changed) -> addForOlderNode(changed);
+        case FeedEvent.Signal(WatchSignal.Damaged _) when !takesParts -> // it tries another replica
+            take(new FeedEvent.Signal(new WatchSignal.Refused(Refusal.NO_LEADER)));
         case FeedEvent.Signal(WatchSignal.Ended _) -> {
           add(event);
           send();
@@ -240,25 +256,34 @@ public final class RangeFeedServer {
       }
     }
 
-    private static boolean isTooLarge(WatchSignal.Changed changed) {
-      return ResponseValues.bytesOf(ResponseValues.of(changed, Long.MAX_VALUE))
-          > ResponseValues.EVENT_BYTES_MAX;
+    private void addForOlderNode(WatchSignal.Changed part) {
+      storedBytes += ResponseValues.bytesOf(ResponseValues.of(part, Long.MAX_VALUE));
+      if (storedBytes > ResponseValues.EVENT_BYTES_MAX) {
+        feed.cancel(); // the other node would have to hold all values at once
+        take(new FeedEvent.Signal(WatchSignal.Compacted.OVER_SHARDS));
+        hasEnded = true;
+      } else {
+        addFragments(part);
+      }
     }
 
-    /** Adds all changes, since positions within a revision count those that are not shown, too. */
-    private void addFragments(Changes of, List<KeyChange> shown) {
-      int next = 0;
-      for (KeyChange change : of.changes()) {
-        if (next < shown.size() && shown.get(next).equals(change)) {
-          next++;
-          add(new FeedEvent.Fragment(change, true));
-        } else {
-          add(
-              new FeedEvent.Fragment(
-                  new KeyChange(change.kind(), change.key(), change.now(), false, null), false));
+    private void addFragments(WatchSignal.Changed part) {
+      for (int i = 0; i < part.shown().size(); i++) {
+        int at = part.positions().get(i);
+        for (; !takesParts && position < at; position++) {
+          add(HIDDEN);
         }
+        add(new FeedEvent.Fragment(part.shown().get(i), true, at - position));
+        position = at + 1;
       }
-      add(new FeedEvent.EndOfRevision(of.revision(), of.index(), of.term(), of.atMillis()));
+      if (takesParts || !part.hasMore()) {
+        Changes of = part.of();
+        add(
+            new FeedEvent.EndOfRevision(
+                of.revision(), of.index(), of.term(), of.atMillis(), part.hasMore()));
+        position = 0;
+        storedBytes = 0;
+      }
     }
 
     private void add(FeedEvent event) {

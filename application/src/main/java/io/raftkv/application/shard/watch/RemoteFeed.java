@@ -25,7 +25,9 @@ final class RemoteFeed extends MemoryPool.Holder implements RangeFeed, MemoryPoo
   private final ShardedWatch watch;
   private final Function<FeedRequest, CompletableFuture<ShardResponse>> host;
   private final Reader reader;
-  private final List<FeedEvent.Fragment> fragments = new ArrayList<>();
+  private final List<KeyChange> shown = new ArrayList<>();
+  private final List<Integer> positions = new ArrayList<>();
+  private int position; // in the revision, after the last fragment; 0 between parts
   private long backlogBytes; // of the events that the host has announced
   private boolean isListing;
   private boolean hasMemory;
@@ -44,7 +46,7 @@ final class RemoteFeed extends MemoryPool.Holder implements RangeFeed, MemoryPoo
 
   void open(WatchQuery query, boolean needsAll) {
     isListing = query.initial();
-    fetch(new FeedRequest.Open(id, query, needsAll));
+    fetch(new FeedRequest.Open(id, query, needsAll, true));
   }
 
   private void fetch(FeedRequest request) {
@@ -72,18 +74,25 @@ final class RemoteFeed extends MemoryPool.Holder implements RangeFeed, MemoryPoo
     }
     switch (event) {
       case FeedEvent.Backlog(long bytes) -> backlogBytes = bytes;
-      case FeedEvent.Fragment fragment -> fragments.add(fragment);
-      case FeedEvent.EndOfRevision(long revision, long index, long term, long atMillis) -> {
-        List<KeyChange> all = fragments.stream().map(FeedEvent.Fragment::change).toList();
-        List<KeyChange> shown =
-            fragments.stream()
-                .filter(FeedEvent.Fragment::shown)
-                .map(FeedEvent.Fragment::change)
-                .toList();
-        fragments.clear();
-        reader.take(
-            new FeedEvent.Signal(
-                new WatchSignal.Changed(new Changes(revision, index, term, atMillis, all), shown)));
+      case FeedEvent.Fragment(KeyChange change, boolean isShown, int skipped) -> {
+        position += skipped + 1;
+        if (isShown) {
+          shown.add(change);
+          positions.add(position - 1);
+        }
+      }
+      case FeedEvent.EndOfRevision(
+              long revision,
+              long index,
+              long term,
+              long atMillis,
+              boolean hasMore) -> {
+        Changes of = new Changes(revision, index, term, atMillis, List.of());
+        var part = new WatchSignal.Changed(of, List.copyOf(shown), List.copyOf(positions), hasMore);
+        shown.clear();
+        positions.clear();
+        position = 0;
+        reader.take(new FeedEvent.Signal(part));
       }
       case FeedEvent.Signal(WatchSignal.Initial part) -> {
         isListing = !part.last();
@@ -98,8 +107,8 @@ final class RemoteFeed extends MemoryPool.Holder implements RangeFeed, MemoryPoo
     if (ended || fetching || !reader.hasRoom()) {
       return;
     }
-    if (hasMemory && !fragments.isEmpty()) {
-      fetch(new FeedRequest.Poll(id, watch.bytesPerGroup())); // the rest of the revision
+    if (hasMemory && position > 0) {
+      fetch(new FeedRequest.Poll(id, watch.bytesPerGroup())); // the rest of the part
       return;
     }
     if ((hasMemory || backlogBytes > 0) && !watch.isReady()) {
@@ -109,6 +118,11 @@ final class RemoteFeed extends MemoryPool.Holder implements RangeFeed, MemoryPoo
     releaseMemory();
     if (backlogBytes == 0) {
       fetch(new FeedRequest.Poll(id, FeedRequest.Poll.SMALL_BYTES));
+    } else if (watch.unfinishedBy() != null) {
+      if (reader.equals(watch.unfinishedBy())) { // the groups that wait for it may have all memory
+        fetching = true;
+        granted(watch.bytesPerGroup());
+      }
     } else if (isListing || !watch.isListing()) { // changes wait for the initial keys of all groups
       fetching = true;
       watch.fetches.await(this, backlogBytes + watch.bytesPerGroup(), false);

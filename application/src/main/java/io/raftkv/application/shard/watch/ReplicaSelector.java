@@ -34,7 +34,7 @@ final class ReplicaSelector {
   private long beganNanos;
   private boolean hasFound;
   private boolean wasMissing; // whether the shard map lacked the shard in the last round
-  private WatchSignal.@Nullable Compacted compacted; // in this round
+  private WatchSignal.@Nullable Ended compacted; // or damaged, in this round
   private @Nullable Refusal refusal; // in this round
 
   /** The part of a watch that needs the replica. */
@@ -123,7 +123,7 @@ final class ReplicaSelector {
   /** Goes on after the last replica has failed. */
   void failed(WatchSignal.Ended why) {
     switch (why) {
-      case WatchSignal.Compacted gone -> compacted = gone;
+      case WatchSignal.Compacted _, WatchSignal.Damaged _ -> compacted = why;
       case WatchSignal.Refused(Refusal reason) -> refusal = reason;
       default -> {
         listener.giveUp(why);

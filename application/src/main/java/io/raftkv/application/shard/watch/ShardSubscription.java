@@ -188,7 +188,7 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
   }
 
   private boolean pass(FeedEvent event) {
-    if (!watch.isOpen()) {
+    if (!watch.isOpen() || (watch.unfinishedBy() != null && !equals(watch.unfinishedBy()))) {
       return false;
     }
     if (event instanceof FeedEvent.AuthBarrier(long authRevision)) {
@@ -208,7 +208,11 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
   private boolean passChange(FeedEvent event) {
     switch (event) {
       case FeedEvent.Signal(WatchSignal.Changed changed) -> {
-        reach(changed.of().revision());
+        long revision = changed.of().revision();
+        reach(revision - 1);
+        show(revision);
+        position = changed.hasMore() ? revision - 1 : revision;
+        delivered = changed.hasMore() ? changed.positions().getLast() + 1 : 0;
         watch.changed(this, changed);
       }
       case FeedEvent.Progress(long revision, long request) -> {
@@ -217,6 +221,7 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
         watch.progressed();
       }
       case FeedEvent.RangeAcquired(RangeTransfer transfer, long revision) -> {
+        reach(revision - 1); // an unfinished revision would keep the source from its departure
         if (!watch.arrive(transfer)) {
           return false;
         }
@@ -235,6 +240,7 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
   }
 
   private void reach(long revision) {
+    watch.finishUpTo(revision);
     isUnproven = false;
     show(revision);
     if (revision > position) {

@@ -11,7 +11,7 @@ import io.raftkv.application.budget.MemoryPool;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.watch.UncaughtErrors;
 import io.raftkv.application.watch.WatchPermit;
-import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.shard.RangeTransfer;
 import java.time.Duration;
@@ -63,7 +63,10 @@ final class ShardedWatch implements Watch, Executor {
   private long answered;
   private long emittedNanos;
   private boolean owesPause;
+  private @Nullable Unfinished unfinished;
   private boolean ended;
+
+  private record Unfinished(ShardSubscription from, Changes of) {}
 
   ShardedWatch(
       LocalReplicas groups,
@@ -204,7 +207,7 @@ final class ShardedWatch implements Watch, Executor {
   private void tick() {
     after(TICK, this::tick);
     check();
-    if (!isOpen() || listing) {
+    if (!isOpen() || listing || unfinished != null) {
       return;
     }
     if (departures.isEmpty() && subscriptions.stream().allMatch(ShardSubscription::awaitsKeys)) {
@@ -247,8 +250,7 @@ final class ShardedWatch implements Watch, Executor {
 
   void list(WatchSignal.Initial part) {
     listing = subscriptions.stream().anyMatch(ShardSubscription::isListing);
-    List<KeyEntry> shown =
-        divided ? authFilter.filter(part.entries(), KeyEntry::key) : part.entries();
+    List<KeyEntry> shown = divided ? authFilter.filter(part.entries()) : part.entries();
     if (!listing || !shown.isEmpty()) {
       emit(new WatchSignal.Initial(revision(), shown, !listing), null);
     }
@@ -258,10 +260,27 @@ final class ShardedWatch implements Watch, Executor {
   }
 
   void changed(ShardSubscription from, WatchSignal.Changed changed) {
-    List<KeyChange> shown =
-        divided ? authFilter.filter(changed.shown(), KeyChange::key) : changed.shown();
-    if (!shown.isEmpty()) {
-      emit(divided ? new WatchSignal.Changed(changed.of(), shown) : changed, from);
+    WatchSignal.Changed part = divided ? authFilter.filter(changed) : changed;
+    boolean finishes = unfinished != null && !part.hasMore();
+    if (finishes || !part.shown().isEmpty()) {
+      unfinished = part.hasMore() ? new Unfinished(from, part.of()) : null;
+      emit(part, from);
+    }
+    if (finishes && divided) {
+      ready();
+      execute(this::progressed);
+    }
+  }
+
+  /** Returns the subscription that has sent only a part of a revision. All others wait for it. */
+  @Nullable ShardSubscription unfinishedBy() {
+    return unfinished == null ? null : unfinished.from();
+  }
+
+  /** Ends an unfinished revision. A replica that took over within it may have nothing to add. */
+  void finishUpTo(long revision) {
+    if (unfinished != null && unfinished.of().revision() <= revision) {
+      changed(unfinished.from(), new WatchSignal.Changed(unfinished.of(), List.of()));
     }
   }
 
@@ -272,7 +291,7 @@ final class ShardedWatch implements Watch, Executor {
   /** Reports the progress if all groups have answered a request for it. */
   void progressed() {
     long all =
-        answered < requests && departures.isEmpty()
+        answered < requests && unfinished == null && departures.isEmpty()
             ? subscriptions.stream().mapToLong(ShardSubscription::answered).min().orElse(0)
             : 0;
     if (all > answered || !divided) {
@@ -328,6 +347,9 @@ final class ShardedWatch implements Watch, Executor {
         subscription ->
             positions.add(
                 subscription.equals(from) ? 0 : positions.size(), subscription.shardPosition()));
+    if (from != null && signal instanceof WatchSignal.Changed part) {
+      positions.set(0, new ResumeToken.ShardPosition(from.group, part.of().revision(), 0));
+    }
     watcher.next(signal, new ResumeToken(positions, List.copyOf(departures.values())));
   }
 

@@ -2,13 +2,12 @@ package io.raftkv.application.shard.watch;
 
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.watch.WatchPermit;
-import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.mvcc.KeyEntry;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,14 +46,21 @@ final class WatchAuthFilter {
     }
   }
 
-  /** Returns the elements whose keys the caller may see now. */
-  <T> List<T> filter(List<T> all, Function<T, Key> key) {
+  /** Returns the entries whose keys the caller may see now. */
+  List<KeyEntry> filter(List<KeyEntry> all) {
+    KeyRanges now = visible();
+    return now.covers(range) ? all : all.stream().filter(one -> now.contains(one.key())).toList();
+  }
+
+  WatchSignal.Changed filter(WatchSignal.Changed all) {
+    KeyRanges now = visible();
+    return now.covers(range) ? all : all.filter(now::contains);
+  }
+
+  private KeyRanges visible() {
     if (visible == null || !permit.isCurrent()) {
       authorize();
     }
-    KeyRanges now = Objects.requireNonNull(visible);
-    return now.covers(range)
-        ? all
-        : all.stream().filter(one -> now.contains(key.apply(one))).toList();
+    return Objects.requireNonNull(visible);
   }
 }

@@ -200,7 +200,7 @@ final class NamespacedStoreTest {
             .join();
     WatchSignal.Changed changed = assertInstanceOf(WatchSignal.Changed.class, next(signals));
     assertEquals(Key.of("b"), changed.shown().getFirst().key());
-    assertEquals(1, changed.of().changes().indexOf(changed.shown().getFirst()));
+    assertEquals(List.of(1), changed.positions());
     assertNull(signals.poll());
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.watch.ResumeToken;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.shard.routing.LeaseCopies;
@@ -31,15 +32,18 @@ import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.shard.ShardCommand;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +55,7 @@ final class ShardWatchesTest extends ShardsTestCase {
   private final AtomicInteger responsesToLose = new AtomicInteger();
   private final AtomicLong fetchedBytes = new AtomicLong();
   private final Queue<ShardRequest.Body> requests = new ConcurrentLinkedQueue<>();
+  private volatile boolean isOlderNode;
   private volatile String deadAddress = "";
   private final InMemoryGroups remote = new InMemoryGroups(groups, this::withFaults);
 
@@ -58,8 +63,14 @@ final class ShardWatchesTest extends ShardsTestCase {
     ShardResponse lost = new ShardResponse.NoResponse(true, "by the test");
     return (address, request, deadline) -> {
       requests.add(request.body());
+      ShardRequest sent =
+          isOlderNode && request.body() instanceof FeedRequest.Open open
+              ? new ShardRequest(
+                  request.shard(),
+                  new FeedRequest.Open(open.watch(), open.query(), open.needsAll(), false))
+              : request;
       return network
-          .send(address, request, deadline)
+          .send(address, sent, deadline)
           .thenApply(
               reply -> {
                 long bytes = valueBytes(reply);
@@ -391,5 +402,57 @@ final class ShardWatchesTest extends ShardsTestCase {
     await("the end", () -> watcher.ended != null);
     assertEquals(new WatchSignal.Refused(Refusal.SHUTTING_DOWN), watcher.ended);
     assertTrue(requests.stream().anyMatch(FeedRequest.Unwatch.class::isInstance));
+  }
+
+  private void deleteManyKeys(Runnable before) {
+    for (int i = 0; i < 3; i++) {
+      List<Command.Change> puts = new ArrayList<>();
+      for (int key = 1000 * i; key < 1000 * (i + 1); key++) {
+        puts.add(
+            new Command.Put(Key.of("m/%04d".formatted(key)), Value.of("v"), 0, Precondition.NONE));
+      }
+      var _ = store().batch(puts, null).join();
+    }
+    before.run();
+    var _ =
+        store().deleteRange(new RangeDeletion(List.of(range("m/0", "m/9")), 3_000, 0), null).join();
+  }
+
+  private static List<WatchSignal.Changed> parts(ShardWatcher watcher) {
+    return watcher.signals.stream()
+        .filter(WatchSignal.Changed.class::isInstance)
+        .map(WatchSignal.Changed.class::cast)
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLargeRevisionKeepsItsPositionsAndReachesAnOlderNodeWhole(boolean isOlder) throws Exception {
+    var _ = split();
+    isOlderNode = isOlder;
+    ShardWatcher watcher = new ShardWatcher(range("m/1", "m/9"));
+    deleteManyKeys(() -> watcher.begin(remote));
+    assertEquals(2_000, watcher.await(2_000).size());
+    assertEquals(isOlder ? 1 : 2, parts(watcher).size());
+    assertEquals(
+        IntStream.range(1_000, 3_000).boxed().toList(),
+        parts(watcher).stream().flatMap(part -> part.positions().stream()).toList());
+  }
+
+  @Test
+  void otherShardsWaitForTheRestOfARevisionEvenIfItsReplicaCloses() throws Exception {
+    long id = split();
+    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL);
+    watcher.takesOneChange = true;
+    deleteManyKeys(() -> watcher.begin(groups));
+    await("the first part", () -> !parts(watcher).isEmpty());
+    write("a", "1");
+    Objects.requireNonNull(groups.of(id)).watches().stop();
+    groups.restart(id, groups.entries(id));
+    watcher.takesOneChange = false;
+    watcher.setReady(true);
+    List<String> all = watcher.await(3_001);
+    assertEquals(3_001, Set.copyOf(all).size());
+    assertEquals(3_000, all.indexOf("a=1"));
   }
 }

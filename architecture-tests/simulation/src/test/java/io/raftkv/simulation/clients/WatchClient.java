@@ -113,6 +113,7 @@ final class WatchClient implements Client {
     private final List<Long> unread = new ArrayList<>(); // the bytes of each signal
     private boolean reads = true;
     private boolean isClosed;
+    private WatchSignal.@Nullable Changed unfinished;
     private @Nullable RareEvent resumption; // counts once a change has come
 
     Connection(Position at, Server server) {
@@ -219,7 +220,23 @@ final class WatchClient implements Client {
       take(signal, after);
     }
 
-    private void take(WatchSignal signal, @Nullable ResumeToken after) {
+    private void take(WatchSignal next, @Nullable ResumeToken after) {
+      WatchSignal signal = next;
+      WatchSignal.Changed begun = unfinished;
+      if (begun != null && !(next instanceof WatchSignal.Ended)) {
+        workload.simulator.check(
+            next instanceof WatchSignal.Changed part
+                && part.of().revision() == begun.of().revision(),
+            () -> name + " gets " + next + " within a revision");
+        signal = begun.followedBy((WatchSignal.Changed) next);
+      }
+      unfinished = signal instanceof WatchSignal.Changed part && part.hasMore() ? part : null;
+      if (unfinished == null) {
+        takeWhole(signal, after);
+      }
+    }
+
+    private void takeWhole(WatchSignal signal, @Nullable ResumeToken after) {
       if (isClosed) {
         return;
       }
@@ -240,7 +257,7 @@ final class WatchClient implements Client {
             reach(revision, after);
           }
         }
-        case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> {
+        case WatchSignal.Changed(Changes of, List<KeyChange> shown, _, _) -> {
           if (resumption != null) {
             workload.simulator.count(resumption);
             resumption = null;

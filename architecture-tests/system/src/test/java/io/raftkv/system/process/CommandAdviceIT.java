@@ -359,7 +359,7 @@ final class CommandAdviceIT {
       textBlock =
           """
           serve ~/e; PUT /keys/%ff v | key_encoding=base64url | PUT /keys/_w?key_encoding=base64url v
-          serve ~/e; PUT /keys/_w?key_encoding=base64url v; list --null | use kvcli export | export ~/x
+          serve ~/e; PUT /keys/_w?key_encoding=base64url v; list --null | use --base64-keys | ^ --base64-keys
           serve ~/e; put k 1; put k 2; put k 3; POST /admin/compact {"revision":2}; watch k --count 1 --start-revision 1 | --start-revision 2 | watch k --count 1 --start-revision 2
           serve ~/e; write ~/i {"key":"LARGE","value":""}; import ~/i | raise that setting | serve ~/e --performance.max-key-size=5000; ^
           serve ~/e; write ~/i {"key":"HUGE","value":""}; import ~/i | set etcd.addr | serve ~/e --etcd.addr=ADDR; ^

@@ -3,11 +3,11 @@ package io.raftkv.adapters.http.routes.watch;
 import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.edge.SecurityHeaders;
 import io.raftkv.adapters.http.message.RequestException;
-import io.raftkv.application.api.watch.PartWatcher;
 import io.raftkv.application.api.watch.ResumeToken;
 import io.raftkv.application.api.watch.Watch;
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.application.budget.WatchBuffer;
 import io.raftkv.application.problem.Problems;
 import io.undertow.server.HttpServerExchange;
@@ -32,7 +32,7 @@ import org.xnio.channels.StreamSinkChannel;
  *
  * <p>Source: WHATWG, "HTML Living Standard", section 9.2.
  */
-final class EventStream implements PartWatcher {
+final class EventStream implements Watcher {
   private static final Logger LOG = LogManager.getLogger(EventStream.class);
   private static final HttpString ACCEL_BUFFERING = new HttpString("X-Accel-Buffering");
 
@@ -95,12 +95,6 @@ final class EventStream implements PartWatcher {
   @Override
   public void next(WatchSignal signal, ResumeToken after) {
     send(signal, after);
-  }
-
-  @Override
-  public void nextPart(WatchSignal.Changed part, @Nullable ResumeToken after) {
-    pending.add(events.ofPart(part, after));
-    flushSoon();
   }
 
   private void send(WatchSignal signal, @Nullable ResumeToken after) {

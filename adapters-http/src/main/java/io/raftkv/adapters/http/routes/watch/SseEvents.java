@@ -95,8 +95,7 @@ final class SseEvents {
           event(out, "progress", idAfter(revision, after), position(revision));
         }
       }
-      case WatchSignal.Changed(Changes of, List<KeyChange> shown) ->
-          changed(out, of, shown, after, shown.getLast());
+      case WatchSignal.Changed part -> changed(out, part, after);
       case WatchSignal.Ended ended -> {
         Problem problem = Problems.of(ended);
         event(
@@ -112,13 +111,6 @@ final class SseEvents {
             });
       }
     }
-    return out.toByteArray();
-  }
-
-  /** Returns the events for some changes of a revision, which further ones follow. */
-  byte[] ofPart(WatchSignal.Changed part, @Nullable ResumeToken after) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    changed(out, part.of(), part.shown(), after, null);
     return out.toByteArray();
   }
 
@@ -147,35 +139,27 @@ final class SseEvents {
   }
 
   private void changed(
-      ByteArrayOutputStream out,
-      Changes of,
-      List<KeyChange> shown,
-      @Nullable ResumeToken after,
-      @Nullable KeyChange last) {
-    int position = 0;
-    int next = 0;
-    for (KeyChange change : of.changes()) {
-      position++;
-      if (next < shown.size() && shown.get(next).equals(change)) {
-        next++;
-        String id =
-            change.equals(last)
-                ? idAfter(of.revision(), after)
-                : idWithin(of.revision(), position, after);
-        event(
-            out,
-            "watch",
-            id,
-            json -> {
-              change(json, change.kind(), change.key(), change.now());
-              if (previous && change.before() != null) {
-                previous(json, change.before());
-              }
-              json.writeNumberField("raft_index", of.index());
-              json.writeNumberField("raft_term", of.term());
-              json.writeNumberField("timestamp", of.atMillis() / 1000);
-            });
-      }
+      ByteArrayOutputStream out, WatchSignal.Changed part, @Nullable ResumeToken after) {
+    Changes of = part.of();
+    for (int i = 0; i < part.shown().size(); i++) {
+      KeyChange change = part.shown().get(i);
+      String id =
+          i == part.shown().size() - 1 && !part.hasMore()
+              ? idAfter(of.revision(), after)
+              : idWithin(of.revision(), part.positions().get(i) + 1, after);
+      event(
+          out,
+          "watch",
+          id,
+          json -> {
+            change(json, change.kind(), change.key(), change.now());
+            if (previous && change.before() != null) {
+              previous(json, change.before());
+            }
+            json.writeNumberField("raft_index", of.index());
+            json.writeNumberField("raft_term", of.term());
+            json.writeNumberField("timestamp", of.atMillis() / 1000);
+          });
     }
   }
 

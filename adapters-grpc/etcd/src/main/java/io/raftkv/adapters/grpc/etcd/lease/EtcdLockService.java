@@ -69,7 +69,7 @@ public final class EtcdLockService extends LockGrpc.LockImplBase {
                 case WatchSignal.Denied(var denial) -> EtcdErrors.of(denial);
                 case WatchSignal.TokenExpired _ -> EtcdErrors.INVALID_TOKEN;
                 case WatchSignal.Compacted _ -> DIVIDED;
-                case WatchSignal.Failed _ -> EtcdErrors.STOPPED;
+                case WatchSignal.Failed _, WatchSignal.Damaged _ -> EtcdErrors.STOPPED;
               });
       case LockReply.Failed<T>(WriteReply why) -> throw new EtcdException(EtcdErrors.of(why));
     };

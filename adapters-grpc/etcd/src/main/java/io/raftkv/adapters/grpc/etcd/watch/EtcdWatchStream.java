@@ -55,7 +55,15 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   private final AtomicInteger collectedBytes = new AtomicInteger();
   private volatile boolean maySendAhead; // written under the lock of this
 
+  /**
+   * The id of the watch that has sent a fragment, but not the last one. etcd's client joins the
+   * fragments of a stream in one place, so all other responses wait. Written under the lock of
+   * this.
+   */
+  private volatile @Nullable Long fragmenting;
+
   // Guarded by this.
+  private final List<WatchResponse> afterFragments = new ArrayList<>();
   private final Map<Long, KeyWatch> watches = new HashMap<>();
   private final Queue<Reply> replies = new ArrayDeque<>();
   private final StreamProgress progress = new StreamProgress(watches.values(), this::send);
@@ -118,14 +126,17 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     if (ended) {
       return;
     }
-    if (client.isReady()) {
+    if (client.isReady() && fragmenting == null) {
       unreadReplies = 0;
       progress.begin();
     }
     // One at a time: all at once would find the client busy again, and cost their number squared.
     if (resumed == null && !waiting.isEmpty() && hasRoom()) {
-      resumed = waiting.removeFirst();
-      resumed.ready();
+      KeyWatch next = fragmenting == null ? waiting.getFirst() : watches.get(fragmenting);
+      if (next != null && waiting.remove(next)) {
+        resumed = next;
+        next.ready();
+      }
     }
     readRequest();
     if (halfClosed && !ended && watches.isEmpty() && replies.isEmpty()) {
@@ -263,8 +274,16 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     }
   }
 
+  private boolean awaitsFragments(long id) {
+    Long other = fragmenting;
+    return other != null && other != id;
+  }
+
   private void send(WatchResponse response) {
-    if (!ended) {
+    if (awaitsFragments(response.getWatchId())) {
+      afterFragments.add(response);
+    } else if (!ended) {
+      fragmenting = response.getFragment() ? response.getWatchId() : null;
       progress.sent(ResponseHeaders.fromEtcd(response.getHeader().getRevision()));
       if (client.isReady()) {
         maySendAhead = response.getEventsCount() > 0 && watches.size() >= MANY_WATCHES;
@@ -272,17 +291,22 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
         maySendAhead = buffer.sentAhead(response.getSerializedSize());
       }
       client.onNext(response);
+      if (fragmenting == null && !afterFragments.isEmpty()) {
+        List<WatchResponse> due = List.copyOf(afterFragments);
+        afterFragments.clear();
+        due.forEach(this::send);
+      }
     }
   }
 
   /** Returns whether the watch may send events. If not, it is notified when it may. */
   boolean isReady(KeyWatch watch) {
-    return (watch.reply().isSent && hasRoom()) || !holdBack(watch);
+    return (watch.reply().isSent && hasRoom() && !awaitsFragments(watch.id())) || !holdBack(watch);
   }
 
   private synchronized boolean holdBack(KeyWatch watch) {
     if (watch.reply().isSent) {
-      if (client.isReady()) {
+      if (client.isReady() && !awaitsFragments(watch.id())) {
         return false;
       }
       if (isOpen(watch)) {

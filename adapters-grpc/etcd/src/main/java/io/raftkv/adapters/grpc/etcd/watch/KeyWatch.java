@@ -10,6 +10,7 @@ import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.adapters.grpc.etcd.kv.RangeReads;
 import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.raftkv.adapters.grpc.server.InternalErrors;
+import io.raftkv.adapters.grpc.server.JoinedEvents;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.CallerShards;
 import io.raftkv.application.api.Refusal;
@@ -81,6 +82,8 @@ final class KeyWatch implements Watcher {
   private final List<Event> collected = new ArrayList<>();
   private int collectedBytes;
   private long collectedTo; // the revision of the last collected event
+  private boolean isWithinRevision; // whether more events of that revision follow
+  private @Nullable JoinedEvents<Event> joined;
   private boolean opened;
   private long withoutPrevious;
 
@@ -259,9 +262,9 @@ final class KeyWatch implements Watcher {
     switch (signal) {
       case WatchSignal.Opened(long revision) ->
           created(inPast ? responseHeaders().now() : responseHeaders().at(revision), revision);
-      case WatchSignal.Changed(Changes changes, var shown) -> {
+      case WatchSignal.Changed(Changes changes, var shown, _, boolean hasMore) -> {
         if (!silent) { // no kind at all stands for every kind in the query
-          collect(changes.revision(), shown);
+          take(changes.revision(), shown, hasMore);
         }
       }
       case WatchSignal.Progress(long revision) -> {
@@ -271,6 +274,7 @@ final class KeyWatch implements Watcher {
       case WatchSignal.Initial _ -> throw new IllegalStateException("nobody asked for the keys");
       case WatchSignal.Ended why -> {
         flush();
+        joined = null;
         ended(why);
         stream.remove(this);
       }
@@ -286,10 +290,48 @@ final class KeyWatch implements Watcher {
     stream.send(this, response(header).setCreated(true).build(), revision);
   }
 
+  @Override
+  public boolean joinsParts() {
+    return !request.getFragment();
+  }
+
+  @Override
+  public long joinedBytes() {
+    return joined == null ? 0 : joined.bytes();
+  }
+
+  private void take(long revision, List<KeyChange> shown, boolean hasMore) {
+    if (!hasMore && !isWithinRevision) {
+      collect(revision, shown);
+      return;
+    }
+    flush(); // whole revisions arrive even if the watch ends within this one
+    isWithinRevision = hasMore;
+    if (request.getFragment()) {
+      collect(revision, shown);
+      flush();
+      return;
+    }
+    JoinedEvents<Event> all = joined == null ? new JoinedEvents<>() : joined;
+    shown.forEach(change -> all.add(event(change, revision)));
+    joined = hasMore ? all : null;
+    if (!hasMore) {
+      WatchResponse.Builder whole =
+          response(responseHeaders().at(revision))
+              .addAllEvents(all.first())
+              .setUnknownFields(all.rest(WatchResponse.EVENTS_FIELD_NUMBER));
+      stream.send(this, whole.build(), revision);
+    }
+  }
+
+  private Event event(KeyChange change, long revision) {
+    return events.of(change, revision, request.getPrevKv() && revision != withoutPrevious);
+  }
+
   private void collect(long revision, List<KeyChange> shown) {
     int bytes = 0;
     for (KeyChange change : shown) {
-      Event event = events.of(change, revision, request.getPrevKv() && revision != withoutPrevious);
+      Event event = event(change, revision);
       collected.add(event);
       bytes += event.getSerializedSize();
     }
@@ -337,7 +379,7 @@ final class KeyWatch implements Watcher {
   private void sendEvents(int from, int to) {
     WatchResponse.Builder response =
         response(responseHeaders().at(collectedTo))
-            .setFragment(to < collected.size())
+            .setFragment(to < collected.size() || isWithinRevision)
             .addAllEvents(collected.subList(from, to));
     stream.send(this, response.build(), collectedTo);
   }
@@ -358,6 +400,8 @@ final class KeyWatch implements Watcher {
                 .setCompactRevision(ResponseHeaders.toEtcd(compacted.oldestRevision()))
                 .build());
       }
+      case WatchSignal.Damaged(long from, long to) ->
+          refused(EtcdErrors.of(new ReadFailure.Damaged(from, to)));
       case WatchSignal.Denied(Denial denial) -> refused(EtcdErrors.of(denial));
       // The client opens a new stream, with a new token.
       case WatchSignal.TokenExpired _ -> stream.fail(EtcdErrors.STOPPED);

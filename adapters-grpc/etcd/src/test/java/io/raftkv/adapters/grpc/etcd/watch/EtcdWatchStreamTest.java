@@ -314,4 +314,30 @@ final class EtcdWatchStreamTest {
     assertTrue(client.unreadRequests() >= 1_000, "the server has read too many");
     client.await("all answers", ALL, () -> client.responses().size() == 3_000);
   }
+
+  @Test
+  void nothingComesBetweenTheFragmentsOfALargeRevision() throws IOException {
+    served.live.writeLargeDeletion();
+    for (long id = 1; id <= 4; id++) {
+      create(
+          watch(id, "k")
+              .setRangeEnd(ByteString.copyFromUtf8("l"))
+              .setStartRevision(5)
+              .setFragment(id > 1));
+    }
+    client.await(
+        "all events", 1, () -> count(one -> one.getEventsCount() > 0 && !one.getFragment()) == 4);
+    WatchResponse last = WatchResponse.getDefaultInstance();
+    int events = 0;
+    for (WatchResponse sent : client.responses()) {
+      assertTrue(!last.getFragment() || last.getWatchId() == sent.getWatchId());
+      last = WatchResponse.parseFrom(sent.toByteString());
+      for (Event event : last.getEventsList()) {
+        assertEquals("k%04d".formatted(events++ % 3_000), event.getKv().getKey().toStringUtf8());
+      }
+      assertEquals(events % 3_000 > 0, last.getFragment());
+    }
+    assertEquals(12_000, events);
+    assertEquals(6, count(WatchResponse::getFragment));
+  }
 }

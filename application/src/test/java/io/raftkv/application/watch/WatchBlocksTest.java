@@ -1,0 +1,218 @@
+package io.raftkv.application.watch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.application.api.watch.WatchQuery;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.dedup.RequestLimits;
+import io.raftkv.domain.history.HistoryRecord;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.state.StateMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Watches whose changes have left the heap. */
+final class WatchBlocksTest extends WatchLoopTestCase {
+  private static final int KEYS = 3_000;
+
+  private final CountedBlocks blocks;
+  private final List<String> written = new ArrayList<>();
+  private final Recorder watcher = new Recorder();
+
+  WatchBlocksTest() {
+    CountedBlocks store = new CountedBlocks();
+    super(
+        new StateMachine(
+            new Retention(1 << 20, 64 << 10, 1 << 20, 1 << 30),
+            RequestLimits.STANDARD,
+            store,
+            ChangeListener.NONE));
+    blocks = store;
+  }
+
+  private void writeAll() {
+    for (int i = 0; i < KEYS; i++) {
+      String key = "k%04d".formatted(i);
+      apply(put(key, "v"));
+      written.add(machine.view().revision() + " PUT " + key);
+    }
+  }
+
+  private void deleteAll() {
+    apply(new Command.DeleteRange(List.of(KeyRange.ALL), KEYS, Long.MAX_VALUE, true, 0));
+    for (int i = 0; i < KEYS; i++) {
+      written.add("%d DELETE k%04d".formatted(machine.view().revision(), i));
+    }
+  }
+
+  private void finishReads() {
+    run();
+    while (!disk.isEmpty()) {
+      assertTrue(disk.size() <= WatchReads.READS_MAX);
+      disk.remove().run();
+      int before = blocks.reads;
+      run();
+      assertEquals(before, blocks.reads, "the thread of the watches has read a block");
+      assertTrue(reads.bytes() <= WatchReads.BYTES_MAX);
+    }
+  }
+
+  private Recorder watchFrom(String prefix, long revision) {
+    Recorder recorder = new Recorder();
+    begin(query(prefix, revision, false), recorder);
+    finishReads();
+    return recorder;
+  }
+
+  @Test
+  void aWatchFromThePastAndOneThatTheHeapHasPassedGetEverything() {
+    Subscription live = begin(query("", 0, false), watcher);
+    writeAll();
+    deleteAll();
+    writeAll();
+    assertTrue(machine.history().cachedAfter() > KEYS + 1);
+    assertEquals(written, watchFrom("", 1).changes());
+    assertEquals(written, watcher.changes());
+    assertEquals(Subscription.State.SYNCED, live.state());
+    assertEquals(0, reads.bytes());
+  }
+
+  @Test
+  void aNarrowWatchReadsOnlyItsBlocksAndLearnsWhereARevisionEnds() {
+    writeAll();
+    deleteAll();
+    writeAll();
+    Recorder narrow = watchFrom("k1500", 1);
+    assertEquals(
+        List.of("1501 PUT k1500", "3001 DELETE k1500", "4502 PUT k1500"), narrow.changes());
+    assertEquals(3, blocks.reads);
+    WatchSignal.Changed end = (WatchSignal.Changed) narrow.delivered.get(3);
+    assertEquals(3001, end.of().revision());
+    assertFalse(end.hasMore());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1024, 2999, KEYS, 999_999})
+  void resumesWithinALargeRevision(int delivered) {
+    writeAll();
+    deleteAll();
+    writeAll();
+    begin(
+        new WatchQuery(KeyRange.ALL, Set.of(), KEYS + 1, delivered, false, Duration.ZERO), watcher);
+    finishReads();
+    assertEquals(written.subList(KEYS + Math.min(delivered, KEYS), 3 * KEYS), watcher.changes());
+  }
+
+  @Test
+  void aLiveWatchFinishesALargeRevisionFromBlocks() {
+    writeAll();
+    written.clear();
+    begin(query("", 0, false), watcher);
+    deleteAll();
+    loop.dispatch();
+    assertEquals(HistoryRecord.PIECE_CHANGES, watcher.changes().size());
+    writeAll();
+    finishReads();
+    assertEquals(written, watcher.changes());
+  }
+
+  @Test
+  void stalledWatchesShareBoundedMemoryAndLoseNothing() {
+    writeAll();
+    Map<Recorder, Subscription> stalled = new LinkedHashMap<>();
+    for (int i = 0; i < 400; i++) {
+      Recorder one = new Recorder();
+      stalled.put(one, begin(query("", 1, false), one));
+      one.ready = false;
+    }
+    assertEquals(written, watchFrom("", 1).changes());
+    assertTrue(reads.bytes() > WatchReads.BYTES_MAX / 2);
+    stalled.values().stream().skip(1).forEach(loop::cancel);
+    assertEquals(0, reads.bytes(), "the oldest result has made room");
+    Recorder first = stalled.keySet().iterator().next();
+    first.ready = true;
+    stalled.values().forEach(loop::ready);
+    finishReads();
+    assertEquals(written, first.changes());
+  }
+
+  @Test
+  void damageEndsOnlyTheWatchesThatNeedTheBlock() {
+    writeAll();
+    blocks.damagedRevision = 1_000;
+    Recorder all = watchFrom("", 1);
+    WatchSignal.Damaged damaged = assertInstanceOf(WatchSignal.Damaged.class, all.last());
+    assertEquals(written.subList(0, (int) damaged.firstRevision() - 1), all.changes());
+    assertEquals(
+        written.subList((int) damaged.lastRevision(), KEYS),
+        watchFrom("", damaged.lastRevision() + 1).changes());
+    assertEquals(written.subList(2_000, KEYS), watchFrom("k2", 1).changes());
+  }
+
+  @Test
+  void aCompactionEndsAWatchAlthoughTheBlocksStay() {
+    writeAll();
+    begin(query("", 1, false), watcher);
+    apply(new Command.Compact(2_000));
+    finishReads();
+    assertEquals(
+        List.of(new WatchSignal.Opened(0), new WatchSignal.Compacted(1, 2_000)), watcher.delivered);
+  }
+
+  @Test
+  void whatWasReadAheadIsNotShownAfterItsRightsAreGone() {
+    writeAll();
+    List<KeyRange> visible = new ArrayList<>(List.of(KeyRange.ALL));
+    WatchPermit permit =
+        new WatchPermit() {
+          @Override
+          public boolean isCurrent() {
+            return false;
+          }
+
+          @Override
+          public Verdict authorize(KeyRange asked) {
+            return new Verdict.Visible(visible);
+          }
+        };
+    begin(query("", 1, false), permit, watcher);
+    visible.set(0, KeyRange.of(Key.of("k0007")));
+    finishReads();
+    assertEquals(List.of("8 PUT k0007"), watcher.changes());
+  }
+
+  @Test
+  void initialKeysComeFromTheHistoryOnceTheKeySpaceLacksThem() {
+    writeAll();
+    watcher.ready = false;
+    Subscription watch = begin(query("", 0, true), watcher);
+    writeAll();
+    assertTrue(machine.keySpace().floor() > KEYS);
+    watcher.ready = true;
+    loop.ready(watch);
+    finishReads();
+    List<String> seen = new ArrayList<>();
+    for (WatchSignal signal : watcher.delivered) {
+      if (signal instanceof WatchSignal.Initial part) {
+        part.entries()
+            .forEach(one -> seen.add(one.versioned().modRevision() + " PUT " + one.key().utf8()));
+      }
+    }
+    seen.addAll(watcher.changes());
+    assertEquals(written, seen);
+  }
+}
