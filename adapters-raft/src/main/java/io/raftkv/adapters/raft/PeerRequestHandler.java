@@ -218,6 +218,6 @@ final class PeerRequestHandler implements PeerHandler {
     if (newest == null || newest.appliedIndex() < request.leastIndex()) {
       throw new IOException("this node has no snapshot of entry " + request.leastIndex());
     }
-    return snapshots.read(request.withHistory());
+    return snapshots.read(false); // a node that cannot resume cannot read blocks either
   }
 }

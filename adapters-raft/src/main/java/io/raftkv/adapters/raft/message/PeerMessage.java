@@ -153,7 +153,8 @@ public sealed interface PeerMessage {
    * Asks for the newest snapshot, as a stream.
    *
    * @param leastIndex the entry that the snapshot must cover
-   * @param withHistory whether the history is wanted, too. Nodes of earlier versions refuse that
+   * @param withHistory whether the history is wanted, too. This version sends it only in a {@link
+   *     TransferSnapshot}, which shows that the receiver can read it
    */
   record FetchSnapshot(UUID clusterId, long leastIndex, boolean withHistory)
       implements FetchMessage {

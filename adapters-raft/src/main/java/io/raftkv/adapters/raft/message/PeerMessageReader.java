@@ -93,7 +93,8 @@ final class PeerMessageReader {
               uuid(), in.getLong(), tag == PeerMessageWriter.FETCH_HISTORY);
       case PeerMessageWriter.TRANSFER_SNAPSHOT ->
           new PeerMessage.TransferSnapshot(
-              new PeerMessage.FetchSnapshot(uuid(), in.getLong(), in.get() != 0),
+              new PeerMessage.FetchSnapshot(
+                  uuid(), in.getLong(), in.get() >= PeerMessageWriter.WITH_BLOCKS),
               uuid(),
               in.getLong());
       case PeerMessageWriter.FETCH_VALUE ->

@@ -55,6 +55,12 @@ final class PeerMessageWriter {
   static final int CHANGE_UNAVAILABLE = 4;
   static final int CHANGE_UNKNOWN = 5;
 
+  /**
+   * Asks a transfer for a history that may have blocks. Earlier versions take any number but 0 as a
+   * request for their history. They send 1, and cannot read blocks.
+   */
+  static final int WITH_BLOCKS = 2;
+
   /** The size of a request's trace whose id is a UUID. */
   private static final int TRACE_BYTES = 64;
 
@@ -232,7 +238,7 @@ final class PeerMessageWriter {
         out.writeByte(TRANSFER_SNAPSHOT);
         uuid(fetch.clusterId());
         out.writeLong(fetch.leastIndex());
-        out.writeBoolean(fetch.withHistory());
+        out.writeByte(fetch.withHistory() ? WITH_BLOCKS : 0);
         uuid(transfer);
         out.writeLong(offset);
       }

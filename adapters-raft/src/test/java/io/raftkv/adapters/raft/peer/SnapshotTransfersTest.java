@@ -178,9 +178,17 @@ final class SnapshotTransfersTest {
   }
 
   @Test
+  void aNodeThatCannotReadBlocksGetsNoHistory() throws Exception {
+    when(store.read(false)).thenReturn(new ByteArrayInputStream(new byte[] {7}));
+    String earlier = "011c" + "%016x%016x%016x01%016x%016x%016x".formatted(1, 2, 3, 4, 5, 0);
+    var request = (PeerMessage.TransferSnapshot) PeerMessage.of(HexFormat.of().parseHex(earlier));
+    assertArrayEquals(new byte[] {7}, transfers.open(request).readAllBytes());
+  }
+
+  @Test
   void requestKeepsItsBytes() {
     assertEquals(
-        "011c" + "%016x%016x%016x01%016x%016x%016x".formatted(1, 2, 3, 4, 5, 6),
+        "011c" + "%016x%016x%016x02%016x%016x%016x".formatted(1, 2, 3, 4, 5, 6),
         HexFormat.of().formatHex(request(6).toBytes()));
   }
 }

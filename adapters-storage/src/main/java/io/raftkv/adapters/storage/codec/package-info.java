@@ -169,6 +169,28 @@
  *           | 8 transaction:u128 count:u32 group:u64* (committed)
  *           | 9 transaction:u128 prepared:u64 (resolved)
  *           | 10 range quotaBytes:u64 (kept together) | 11 range (split allowed)   (format 8)
+ *
+ * historyBlock := sealed(historyRecord*)      indexPage := sealed(indexEntry*)
+ * sealed(x) := 1 length:u32 x | 2 length:u32 (of x) and x as one Zstandard frame
+ * historyRecord := kind:u8 (0 keys, 1 events, 2 moved)  revision:d  index:d  term:d  atMillis:d
+ *             (0 | 1 author:u128 | 2 (the last author))  left:n (changes in later records)
+ *             count:n event*  count:n keyChange*
+ * keyChange := kind:u8 (0 put, 1 delete, 2 expire, 3 ttl)  flags:u8 (1 conditional, 2 has a version
+ *             before, 4 that version has the same value)  key  (content numbers)? (unless the kind
+ *             removes the key)  (content? numbers)? (the version before)
+ * content  := length:n bytes | (-1 - length):n (the value lies outside the block)
+ * numbers  := version:n createRevision:n modRevision:n deadlineMillis:n leaseId:n, as differences:
+ *             the first of a change to 0 0 revision 0 0, and the second to the first
+ * indexEntry := shared:n (bytes of the previous key)  length:n bytes
+ *             (2 * (position - the previous position) + existedBefore):n
+ * historyPart := 1 mark floor:u64 readFloor:u64 forgottenTransfers:u64 (beginning)
+ *           | 2 shard:u64 back:u8 range incoming:u8 revision:u64 (transfer)
+ *           | 3 offset:u32 (attachment: the value that this change of the next block has replaced)
+ *           | 4 mark leastPrepared:u64 (block, with its end)
+ *           | 5 key position:u64 existedBefore:u8 (page, with its first entry)
+ *           | 6 endPosition:u64 weight:u64 level:u8 (segment; 0 of a block, 1 merged, 2 closed)
+ * mark     := position:u64 revision:u64 revisions:u64 millis:i64 offset:u64 left:u32 index:u64
+ *             ordinal:u32
  * </pre>
  *
  * <p>A batch has format 2 only if it uses what version 0.1.0 does not know: a command with a tag
@@ -177,7 +199,7 @@
  * or of an intent. The grammar marks what needs the formats 5 to 8.
  *
  * <p>All numbers are big-endian. A reader trusts no length: it never allocates more than the bytes
- * that are left to read.
+ * that are left to read, or 32 MiB for compressed bytes.
  */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.storage.codec;

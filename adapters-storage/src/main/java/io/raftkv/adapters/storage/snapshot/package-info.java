@@ -4,14 +4,14 @@
  * <pre>
  * folder   := snapshot-(applied index, 20 digits).rkv ...
  * snapshot := header block* end
- * header   := "RKVSNP"  version:u16 (3 to 13)  appliedIndex:u64  revision:u64  keys:u64
+ * header   := "RKVSNP"  version:u16 (3 to 14)  appliedIndex:u64  revision:u64  keys:u64
  *             clockMillis:i64  stateHash:u128  createdAtMillis:i64  appliedTerm:u64
  *             crc32c:u32 (over the 72 bytes before)
  * block    := type:u8  length:u32  payloadCrc32c:u32  crc32c:u32 (over the 9 bytes before)  payload
  * payload  := storeId:u64     (type 4: the first block of version 4)
  *           | storeId:u64 restored:u8     (type 4: the first block since version 6)
  *           | wholeVersion:u16 extent+    (type 19: the second block of version 11)
- *           | wholeVersion:u16 historyFloor:u64 extent*    (type 19: that of version 12)
+ *           | wholeVersion:u16 historyFloor:u64 extent*    (type 19: that of versions 12 and 14)
  *           | revision:u64    (type 8, before the keys: the floor that a compaction set; only
  *             since version 6)
  *           | shardEntry*     (type 9, before the keys; only since version 8)
@@ -25,6 +25,7 @@
  *           | authEntry*      (type 3, after all keys)
  *           | client*         (type 2, after the auth state)
  *           | (revision | change)*    (type 20, after all other blocks; only in version 12)
+ *           | part*           (type 22, after all other blocks; only in version 14)
  * entry    := key, as in a batch  (valueLength:u32 value | reference)  version:u64
  *             createRevision:u64  modRevision:u64  deadlineMillis:i64
  * reference := (2^31 + valueLength):u32  fileNumber:u64  offset:u32  entryDigest:u128
@@ -38,8 +39,9 @@
  *             (0:u8 | 1:u8 authorId:u128)
  * change   := kind:u8 (1 put, 2 delete, 3 expire, 4 ttl)  flags:u8 (1 conditional, 2 has a version
  *             before, 4 that version has the same value, which is left empty)  key  before?
- * before   := (valueLength:u32 value | (2^31 + valueLength):u32 fileNumber:u64 offset:u32)
- *             version:u64  createRevision:u64  modRevision:u64  deadlineMillis:i64  leaseId:u64
+ * before   := stored version:u64 createRevision:u64 modRevision:u64 deadlineMillis:i64 leaseId:u64
+ * stored   := valueLength:u32 value | (2^31 + valueLength):u32 fileNumber:u64 offset:u32
+ * part     := historyPart, as in the codec package; for an attachment, block or page also: stored
  * end      := type:u8=255  length:u32=32  payloadCrc32c:u32  crc32c:u32  sha256 (over all before
  *             this block)
  * </pre>
@@ -61,9 +63,15 @@
  * if that is 3 and the store has an identity.
  *
  * <p>Version 12 also has the history, as an undo log from the snapshot's revision down to the one
- * after {@code historyFloor}. Each revision is followed by its changes. Backups leave the history
- * out. A node that asks for it gets version 12 with all values and no files. That history may end
- * early, even within a revision.
+ * after {@code historyFloor}. Each revision is followed by its changes. That history may end early,
+ * even within a revision.
+ *
+ * <p>Version 14 lists the blocks and index pages of the history instead. The beginning comes first,
+ * and the parts of each type ascend. Attachments precede their block. Blocks and pages precede
+ * their segment. An empty value stands for one that was damaged at the node that sent the snapshot.
+ *
+ * <p>Backups leave the history out. A node that asks for it gets version 12 or 14 with all values
+ * and no files.
  *
  * <p>A reader checks a block header's checksum before it allocates memory for the payload. In the
  * end it compares the state hash in the header with the hash of the loaded state. So it finds both

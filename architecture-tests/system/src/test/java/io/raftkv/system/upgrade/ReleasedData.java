@@ -89,6 +89,11 @@ record ReleasedData(Path folder) {
     return "revision " + view.revision() + ", " + view.keys() + " keys, " + view.hash().hex();
   }
 
+  /** Returns whether the snapshots of this version hold the history. */
+  boolean hasHistory() {
+    return version().compareTo("1.0.0-timelines") >= 0;
+  }
+
   boolean has(String part) {
     return Files.exists(folder.resolve(part + ".zip"));
   }

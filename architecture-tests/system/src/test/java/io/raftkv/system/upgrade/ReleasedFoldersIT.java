@@ -50,6 +50,9 @@ final class ReleasedFoldersIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+  /** The recorded history is older than the default retention. */
+  private static final String[] FLAGS = ReleaseRecorder.withAuth("--storage.history-retention=0");
+
   @TempDir Path folder;
 
   @BeforeAll
@@ -83,6 +86,15 @@ final class ReleasedFoldersIT {
     Matcher content = CONTENT.matcher(stats);
     assertTrue(content.find(), stats);
     return "revision " + content.group(2) + ", " + content.group(1) + " keys, " + content.group(3);
+  }
+
+  /** Reads the value that the key had before the newest snapshot, if the release stored history. */
+  private static void assertHistory(ReleasedData release, ServerClient client, String key)
+      throws IOException {
+    if (release.hasHistory()) {
+      assertEquals(
+          "hello", client.call("GET", "/keys/plain?revision=3", "", "X-API-Key", key).text());
+    }
   }
 
   /**
@@ -119,12 +131,23 @@ final class ReleasedFoldersIT {
       assertNotEquals(Command.NO_STORE_ID, state.storeId());
 
       data = release.unpack(ReleasedData.STANDALONE, work.resolve("served"));
+      String key = expected.getProperty(ReleasedData.API_KEY);
       String content;
-      try (InProcessServer server = InProcessServer.start(data, ReleaseRecorder.withAuth());
+      try (InProcessServer server = InProcessServer.start(data, FLAGS);
           ServerClient client = new ServerClient(server.awaitReady())) {
-        content = use(client, expected.getProperty(ReleasedData.API_KEY));
+        content = use(client, key);
+        assertHistory(release, client, key);
+        if (release.hasHistory()) {
+          assertEquals(200, client.call("POST", "/admin/snapshot", "", "X-API-Key", key).status());
+        }
       }
       assertEquals(content, ReleasedData.summary(ReleasedData.replay(data)));
+      if (release.hasHistory()) { // which this version's snapshot has now
+        try (InProcessServer server = InProcessServer.start(data, FLAGS);
+            ServerClient client = new ServerClient(server.awaitReady())) {
+          assertHistory(release, client, key);
+        }
+      }
     }
   }
 
@@ -163,11 +186,10 @@ final class ReleasedFoldersIT {
 
       String content;
       try (LocalCluster cluster = LocalCluster.inProcess(work)) {
-        LocalCluster.Node node = cluster.start(ReleasedData.MEMBER, ReleaseRecorder.withAuth());
-        content =
-            use(
-                node.client(),
-                expected.getProperty(ReleasedData.MEMBER + "." + ReleasedData.API_KEY));
+        LocalCluster.Node node = cluster.start(ReleasedData.MEMBER, FLAGS);
+        String key = expected.getProperty(ReleasedData.MEMBER + "." + ReleasedData.API_KEY);
+        content = use(node.client(), key);
+        assertHistory(release, node.client(), key);
       }
       assertEquals(content, ReleasedData.summary(ReleasedData.replayMember(data)));
     }
