@@ -65,6 +65,11 @@ final class LogLimiter {
     return isWriting || index.share.isExceeded() || files.share.isExceeded();
   }
 
+  /** Returns whether the log may keep so many entries for its followers. */
+  boolean hasRoomFor(long entries) {
+    return !isExceeded() && entries * INDEX_BYTES <= index.limit.equalBytes();
+  }
+
   synchronized void close() {
     closed = true;
     index.set(0);

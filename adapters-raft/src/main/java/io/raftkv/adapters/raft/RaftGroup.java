@@ -87,6 +87,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final PeerNetwork network;
   private final SnapshotStore snapshots;
   private final SnapshotTransfers transfers;
+  private final LaggingFollowers lagging = new LaggingFollowers(System::nanoTime);
   private final BatchCodec codec;
   private final AppliedIndex applied = new AppliedIndex();
   private final RaftThreads threads;
@@ -117,6 +118,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final RegisteredNodes registered;
   private final PreferenceHandover preference;
   private final RaftClusterAdmin cluster;
+  private volatile long releasedIndex = -1;
 
   /**
    * Creates a group. Nothing is changed on disk before {@link #start}.
@@ -386,14 +388,26 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     }
   }
 
-  /** Returns the last entry that neither a snapshot nor the receiver of one needs. */
+  /**
+   * Returns the last entry that neither a snapshot, nor the receiver of one, nor a lagging follower
+   * needs.
+   */
   private long purgeLimit(long oldest) {
     Replica replica = current.get();
-    long replicated =
-        replica == null
-            ? oldest
-            : replica.followerIndexes().values().stream().reduce(oldest, Math::min);
-    return transfers.purgeLimit(oldest, replicated, metricsPoller.logBytes());
+    Map<String, Long> followers = replica == null ? Map.of() : replica.followerIndexes();
+    long replicated = followers.values().stream().reduce(oldest, Math::min);
+    long unneeded =
+        Math.min(
+            transfers.purgeLimit(oldest, replicated, metricsPoller.logBytes()),
+            lagging.purgeLimit(oldest, followers, hasRoomForFollowers()));
+    return Math.max(unneeded, Math.min(oldest, releasedIndex));
+  }
+
+  private boolean hasRoomForFollowers() {
+    ReplicaInfo info = current.info();
+    return info != null
+        && logLimiter.hasRoomFor(info.lastIndex() - info.firstIndex())
+        && LaggingFollowers.isWorthKeeping(metricsPoller.logBytes(), snapshots.valueFileBytes());
   }
 
   private void runDiskTasks() {
@@ -444,6 +458,11 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   @Override
   public Tail tail() {
     return new Tail(options.segmentBytes(), RaftOptions.KEPT_ENTRIES);
+  }
+
+  @Override
+  public void releaseEntries() {
+    releasedIndex = applied.get();
   }
 
   @Override

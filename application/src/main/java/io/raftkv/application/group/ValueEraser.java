@@ -164,7 +164,10 @@ public final class ValueEraser {
     // One more, since a segment ends only where the next entry does not fit.
     long largeEntries =
         tail.bytes() == 0 ? 0 : Math.ceilDiv(tail.bytes(), PADDING_KEYS * PADDING_KEY_BYTES) + 1;
-    return append(large, largeEntries) && append(small, Math.min(tail.entries(), ENTRIES_MAX));
+    boolean isPadded =
+        append(large, largeEntries) && append(small, Math.min(tail.entries(), ENTRIES_MAX));
+    group.replication().log().releaseEntries();
+    return isPadded;
   }
 
   private boolean append(Command command, long entries) {

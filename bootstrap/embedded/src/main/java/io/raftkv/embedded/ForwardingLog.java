@@ -49,6 +49,11 @@ public class ForwardingLog implements ReplicatedLog {
   }
 
   @Override
+  public void releaseEntries() {
+    delegate.releaseEntries();
+  }
+
+  @Override
   public @Nullable Refusal unavailableReason() {
     return delegate.unavailableReason();
   }

@@ -69,6 +69,11 @@ public class ForwardingSnapshotStore implements SnapshotStore {
   }
 
   @Override
+  public long valueFileBytes() {
+    return delegate.valueFileBytes();
+  }
+
+  @Override
   public boolean keepsHistory() {
     return delegate.keepsHistory();
   }

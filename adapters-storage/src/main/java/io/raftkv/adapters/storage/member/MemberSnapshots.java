@@ -345,6 +345,11 @@ public final class MemberSnapshots implements SnapshotStore {
   }
 
   @Override
+  public long valueFileBytes() {
+    return values.bytesInUse();
+  }
+
+  @Override
   public boolean keepsHistory() {
     return values.keepsHistory();
   }

@@ -275,6 +275,11 @@ public final class GroupValues implements ValueLog {
     return parts().files().listing;
   }
 
+  /** Returns the size of the files that the next snapshot lists. */
+  public long bytesInUse() {
+    return parts().files().inUse().stream().mapToLong(FileExtent::bytes).sum();
+  }
+
   /** Returns whether some files wait for their removal. */
   public boolean hasUnused() {
     return parts().files().hasRetired();

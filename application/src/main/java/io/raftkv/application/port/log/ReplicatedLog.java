@@ -66,6 +66,12 @@ public interface ReplicatedLog {
     return new Tail(0, 0);
   }
 
+  /**
+   * Lets later snapshots remove the entries that are applied by now, except for the {@link #tail},
+   * even if other nodes still lack them. An erasure calls this. Does not block.
+   */
+  default void releaseEntries() {}
+
   /** Returns why the log would refuse an append now, or null if it would not. */
   @Nullable Refusal unavailableReason();
 

@@ -96,6 +96,13 @@ public interface SnapshotStore {
     return null;
   }
 
+  /**
+   * Returns the size of the value files in use, from which {@link #read} takes values and history.
+   */
+  default long valueFileBytes() {
+    return 0;
+  }
+
   /** Returns whether these snapshots hold the history, and so should one from elsewhere. */
   boolean keepsHistory();
 
