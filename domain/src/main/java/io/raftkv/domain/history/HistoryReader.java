@@ -12,6 +12,7 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.NoSuchElementException;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +119,14 @@ public final class HistoryReader {
       return null;
     }
     HistoryRecord piece = records.get(at).slice(position, position + 1);
+    if (piece.changes().changes().isEmpty()) {
+      long revision = piece.to().revision();
+      throw new DamagedHistoryException(
+          revision,
+          revision,
+          new UnreadableValueException(
+              "the index names a change that the block lacks", new NoSuchElementException()));
+    }
     return block == null ? piece : withValues(piece, block);
   }
 
