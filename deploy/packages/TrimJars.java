@@ -8,9 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Removes Netty's native libraries for other systems and processors from the jars in a folder, and
- * the messages of Google's own APIs, of which gRPC needs only its errors. The jars then fit only
- * Linux on processors like this one.
+ * Removes unused native libraries from the jars in a folder, and the messages of Google's own APIs,
+ * of which gRPC needs only its errors. The jars then fit only Linux on processors like this one.
  *
  * <p>Usage: {@code java TrimJars.java FOLDER}
  */
@@ -27,21 +26,28 @@ final class TrimJars {
       for (Path jar : jars) {
         try (FileSystem content = FileSystems.newFileSystem(jar)) {
           removeForeign(content.getPath("META-INF/native"));
+          removeAllButZstd(content.getPath("aircompressor"));
           if (jar.getFileName().toString().startsWith("proto-google-common-protos-")) {
-            removeAllButErrors(content.getPath("com/google"));
+            removeAllBut(content.getPath("com/google"), "rpc");
           }
         }
       }
     }
   }
 
-  private static void removeAllButErrors(Path folder) throws IOException {
+  private static void removeAllBut(Path folder, String kept) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        if (!file.startsWith(folder.resolve("rpc"))) {
+        if (!file.startsWith(folder.resolve(kept))) {
           Files.delete(file);
         }
       }
+    }
+  }
+
+  private static void removeAllButZstd(Path folder) throws IOException {
+    if (Files.isDirectory(folder)) {
+      removeAllBut(folder, "linux-" + System.getProperty("os.arch") + "/libzstd.so");
     }
   }
 

@@ -15,9 +15,9 @@ public final class LayerLauncher {
   private static final String MODULE = "io.raftkv.bootstrap";
   private static final String PACKAGE = "io.raftkv.bootstrap";
 
-  /** The modules with native code: each contains a shaded Netty. */
+  /** The modules that call native code. */
   private static final Set<String> NATIVE =
-      Set.of("org.apache.ratis", "io.grpc.netty.shaded", "io.raftkv.bootstrap");
+      Set.of("aircompressor.v3", "org.apache.ratis", "io.grpc.netty.shaded", "io.raftkv.bootstrap");
 
   private LayerLauncher() {}
 
