@@ -4,17 +4,22 @@ import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder.Stored;
 import io.raftkv.adapters.storage.value.FileExtent;
 import io.raftkv.adapters.storage.value.GroupValues;
+import io.raftkv.adapters.storage.value.KeyText;
 import io.raftkv.adapters.storage.value.ValueFormat;
+import io.raftkv.adapters.storage.value.ValuePlace;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.domain.history.HistoryPart;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.snapshot.StateCheck;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 
 /**
  * The value files in a folder of snapshots: finds those that the snapshots list, checks their
@@ -34,16 +39,13 @@ public final class SnapshotValues {
   /** A receiver of values that cannot be read. */
   @FunctionalInterface
   public interface Damage {
-    /**
-     * Takes the key of a value, and the reason.
-     *
-     * @param isOld whether only the history has the value
-     */
-    void found(Key key, boolean isOld, String why);
+    /** Takes a phrase with the value's key or revisions, and the reason. */
+    void found(String what, String why);
   }
 
   /**
-   * Reads the values to which a sound snapshot refers, which a load does not.
+   * Reads the values to which a sound snapshot refers, and decodes its history. A load does
+   * neither.
    *
    * @param isNew takes the number of a file and an offset, and returns whether to read that value
    */
@@ -53,7 +55,20 @@ public final class SnapshotValues {
       return;
     }
     long keys = snapshots.beginning(stored).header().view().keys();
-    StateCheck state = new StateCheck();
+    StateCheck state =
+        new HistoryCheck() {
+          @Override
+          protected boolean isWanted(HistoryPart part) {
+            return !(part.value() instanceof StoredValue value
+                    && value.location() instanceof ValuePlace place)
+                || isNew.test(place.file(), place.offset());
+          }
+
+          @Override
+          protected void damaged(String what, String why) {
+            damage.found(what, why);
+          }
+        };
     var _ =
         snapshots.load(
             stored,
@@ -62,17 +77,34 @@ public final class SnapshotValues {
               EntryCodec.Values listed = snapshots.valuesIn(files);
               return (key, file, offset, size) -> {
                 StoredValue value = listed.at(key, file, offset, size);
-                try {
-                  var _ = isNew.test(file, offset) ? value.inMemory() : value;
-                } catch (UnreadableValueException e) {
-                  damage.found(
-                      key == null ? Key.of("(history)") : key,
-                      state.keys() == keys,
-                      String.valueOf(e.getMessage()));
+                if (key != null && isNew.test(file, offset)) {
+                  try {
+                    var _ = value.inMemory();
+                  } catch (UnreadableValueException e) {
+                    damage.found(
+                        describe(key, state.keys() == keys), String.valueOf(e.getMessage()));
+                  }
                 }
                 return value;
               };
             });
+  }
+
+  static String describe(Key key, boolean isOld) {
+    return (isOld ? "an old value" : "the value") + " of the key " + KeyText.escaped(key);
+  }
+
+  /** Passes a snapshot of any name to the check. Returns false if its history has no blocks. */
+  public boolean readHistory(String name, Consumer<SnapshotHeader> begun, HistoryCheck check)
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
+    try (InputStream in = snapshots.read(name)) {
+      SnapshotReader reader = new SnapshotReader(in);
+      if (reader.contents().hasBlocks()) {
+        begun.accept(reader.header());
+        var _ = reader.open(snapshots::valuesIn).load(check);
+      }
+      return reader.contents().hasBlocks();
+    }
   }
 
   /**

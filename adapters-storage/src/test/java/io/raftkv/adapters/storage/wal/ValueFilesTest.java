@@ -20,6 +20,7 @@ import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.adapters.storage.snapshot.SnapshotRewrite;
 import io.raftkv.adapters.storage.snapshot.SnapshotValues;
 import io.raftkv.adapters.storage.value.GroupValues;
+import io.raftkv.adapters.storage.value.KeyText;
 import io.raftkv.adapters.storage.value.ValueEnvironment;
 import io.raftkv.adapters.storage.value.ValueFormat;
 import io.raftkv.adapters.storage.value.ValueOptions;
@@ -385,11 +386,8 @@ final class ValueFilesTest {
     SnapshotFolder folder = new SnapshotFolder(disk.folder("snapshots"));
     List<String> damaged = new ArrayList<>();
     new SnapshotValues(folder)
-        .check(
-            folder.newestFirst().getFirst(),
-            (_, _) -> true,
-            (key, isOld, _) -> damaged.add(key.utf8() + " " + isOld));
-    assertEquals(List.of("k true"), damaged);
+        .check(folder.newestFirst().getFirst(), (_, _) -> true, (what, _) -> damaged.add(what));
+    assertEquals(List.of("an old value of the key " + KeyText.escaped(Key.of("k"))), damaged);
   }
 
   /** Returns the state of another node that has fetched the newest snapshot with its history. */

@@ -3,9 +3,7 @@ package io.raftkv.adapters.storage.offline.inspect;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotValues;
-import io.raftkv.adapters.storage.value.KeyText;
 import io.raftkv.application.port.UnreadableBytesException;
-import io.raftkv.domain.key.Key;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -13,7 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads all values in the value files of a data folder, and names the keys of damaged ones. */
+/**
+ * Reads all values in the value files of a data folder, and names the keys or revisions of damaged
+ * ones.
+ */
 final class DamagedValues {
   private static final int NAMED_MAX = 100;
 
@@ -38,10 +39,7 @@ final class DamagedValues {
       try {
         if (reports.get(i) instanceof FileReport.Snapshot) {
           new SnapshotValues(snapshots)
-              .check(
-                  stored.get(i),
-                  found::isNew,
-                  (key, isOld, why) -> found.add(key, isOld, index, why));
+              .check(stored.get(i), found::isNew, (what, why) -> found.add(what, index, why));
         }
       } catch (MalformedSnapshotException e) {
         found.lines.add(snapshots.describe(stored.get(i)) + " is corrupt " + e.getMessage());
@@ -61,17 +59,9 @@ final class DamagedValues {
     return isNew;
   }
 
-  private void add(Key key, boolean isOld, long index, String why) {
+  private void add(String what, long index, String why) {
     if (++count <= NAMED_MAX) {
-      String which = isOld ? "an old value" : "the value";
-      lines.add(
-          why
-              + "; it is "
-              + which
-              + " of the key "
-              + KeyText.escaped(key)
-              + " as of entry "
-              + index);
+      lines.add(why + "; it is " + what + " as of entry " + index);
     }
   }
 }

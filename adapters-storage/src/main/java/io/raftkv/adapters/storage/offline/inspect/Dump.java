@@ -44,10 +44,16 @@ public final class Dump {
    *
    * @param fromIndex the index of the first log entry to show
    * @param limit the largest number of records, or of keys in a snapshot
+   * @param isHistory whether to show a snapshot's history instead of its keys
    */
-  public record Range(long fromIndex, long limit) {
+  public record Range(long fromIndex, long limit, boolean isHistory) {
     /** A range without limits. */
     public static final Range ALL = new Range(0, Long.MAX_VALUE);
+
+    /** Creates a range of log entries or keys. */
+    public Range(long fromIndex, long limit) {
+      this(fromIndex, limit, false);
+    }
   }
 
   public sealed interface Result {
@@ -187,6 +193,13 @@ public final class Dump {
     try (DiskFile file = folder.openToRead(name)) {
       file.read(beginning, 0);
     }
+    boolean isSnapshot =
+        SnapshotFolder.isSnapshot(name) || SnapshotReader.isBeginning(beginning.duplicate().flip());
+    if (range.isHistory()) {
+      return isSnapshot
+          ? HistoryDump.of(folder, name, range, sink)
+          : new Result.Unusable(folder.describe(name) + " is no snapshot: leave out --history");
+    }
     Dump dump = new Dump(range, sink, progress);
     List<SegmentFile> segments = SegmentFile.list(folder);
     SegmentFile segment =
@@ -200,7 +213,7 @@ public final class Dump {
       Result result = resultAfter(folder, segment, dump.segment(folder, segment, last, 0));
       return result == null || dump.shown >= range.limit() ? new Result.Whole(dump.shown) : result;
     }
-    if (SnapshotFolder.isSnapshot(name) || SnapshotReader.isBeginning(beginning)) {
+    if (isSnapshot) {
       if (range.fromIndex() > 0) {
         return new Result.Unusable(
             folder.describe(name) + " is a snapshot, which has no entries: leave out --from-index");

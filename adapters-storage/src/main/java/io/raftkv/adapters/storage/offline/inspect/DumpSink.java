@@ -2,9 +2,11 @@ package io.raftkv.adapters.storage.offline.inspect;
 
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
 import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.VersionedValue;
+import java.util.List;
 
 /**
  * The receiver of a dump, which gets records and keys in the order in which the files hold them.
@@ -37,4 +39,12 @@ public interface DumpSink {
 
   /** Receives a key. */
   void key(Key key, VersionedValue versioned);
+
+  /**
+   * Receives a block of the history, with those of its records that are in the range. Their stored
+   * values cannot be read.
+   *
+   * @param bytes the size in which the block is stored
+   */
+  void block(long firstRevision, long lastRevision, int bytes, List<HistoryRecord> records);
 }

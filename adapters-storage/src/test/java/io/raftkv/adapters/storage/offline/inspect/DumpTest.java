@@ -14,6 +14,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
@@ -52,6 +53,11 @@ final class DumpTest {
     final List<Long> offsets = new ArrayList<>();
     final List<Long> durable = new ArrayList<>();
     final List<String> keys = new ArrayList<>();
+
+    @Override
+    public void block(long first, long last, int bytes, List<HistoryRecord> records) {
+      throw new AssertionError("nobody has asked for the history");
+    }
 
     @Override
     public void segment(String file) {

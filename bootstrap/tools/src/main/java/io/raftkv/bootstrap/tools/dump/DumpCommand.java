@@ -62,6 +62,9 @@ public final class DumpCommand implements Callable<Integer> {
       description = "the largest number of records, or of a snapshot's keys, to print")
   private long limit = Long.MAX_VALUE;
 
+  @Option(names = "--history", description = "print a snapshot's history instead of its keys")
+  private boolean history;
+
   @Option(names = "--values", description = "print values, not only their sizes")
   private boolean values;
 
@@ -99,6 +102,10 @@ public final class DumpCommand implements Callable<Integer> {
           "--from-index must be at least 0, and --limit at least 1; see raftkv dump --help");
     }
     Path file = location.file;
+    if (history && file == null) {
+      throw new ToolException(
+          ToolException.USAGE, "--history needs a snapshot, by --from; see raftkv dump --help");
+    }
     if (file != null
         && Files.exists(file)
         && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
@@ -109,12 +116,12 @@ public final class DumpCommand implements Callable<Integer> {
     DataKeys keys = file == null ? key.ofFolder(dataDir()).keys() : key.ofFile(file);
     Dump.Result result;
     try (TerminalProgress progress = tools.progressBesideOutput("Dumping")) {
-      result = dump(new Dump.Range(fromIndex, limit), keys, tools.out(), progress);
+      result = dump(new Dump.Range(fromIndex, limit, history), keys, tools.out(), progress);
       tools.flush();
     }
     return switch (result) {
       case Dump.Result.Whole _ -> {
-        if (file != null && StoredShards.isPartial(file, keys)) {
+        if (file != null && !history && StoredShards.isPartial(file, keys)) {
           tools.say(
               "raftkv dump",
               file

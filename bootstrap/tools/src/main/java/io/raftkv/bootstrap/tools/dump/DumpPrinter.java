@@ -16,10 +16,13 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.standby.StandbyCommand;
@@ -137,6 +140,46 @@ final class DumpPrinter implements DumpSink {
           deadline(versioned.deadlineMillis());
           leaseId(versioned.lease());
         });
+  }
+
+  @Override
+  public void block(long firstRevision, long lastRevision, int bytes, List<HistoryRecord> records) {
+    line(
+        () -> {
+          type("block").field("first_revision", firstRevision);
+          out.field("last_revision", lastRevision);
+          out.field("bytes", bytes);
+        });
+    records.forEach(record -> line(() -> history(record)));
+  }
+
+  private void history(HistoryRecord record) throws IOException {
+    Changes changes = record.changes();
+    type(record.kind().name().toLowerCase(Locale.ROOT)).field("revision", changes.revision());
+    out.field("index", changes.index());
+    time("at", changes.atMillis());
+    if (changes.author() != null) {
+      out.field("user_id", changes.author().toString());
+    }
+    if (!record.events().isEmpty()) { // they may have hashes of passwords
+      out.field("events", record.events().size());
+    }
+    out.list("changes", changes.changes(), this::change);
+  }
+
+  private void change(KeyChange change) throws IOException {
+    type(change.kind().name().toLowerCase(Locale.ROOT)).key(change.key());
+    pastValue("value", change.now());
+    pastValue("previous", change.before());
+  }
+
+  private void pastValue(String name, @Nullable VersionedValue version) throws IOException {
+    if (version != null && !version.isTombstone()) {
+      if (values && !(version instanceof VersionedValue.Stored)) {
+        out.bytes(name, version.value().asReadOnlyBuffer());
+      }
+      out.field(name + "_bytes", version.value().size());
+    }
   }
 
   private void command(Command command) throws IOException {
