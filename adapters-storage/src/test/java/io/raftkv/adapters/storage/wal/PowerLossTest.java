@@ -17,15 +17,23 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.dedup.RequestLimits;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.UnreadableValueException;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.ValueStore;
+import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -40,7 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * prefix may be there. Without syncs, a power loss leaves a prefix of the writes, which includes at
  * least the ones made durable in another way.
  *
- * <p>In histories with an odd seed, most processes keep their values in value files.
+ * <p>In histories with an odd seed, most processes keep their values and history in value files.
  *
  * <p>To repeat a history, use {@code -Draftkv.seed=N}. To run more, use {@code
  * -Draftkv.histories=N}.
@@ -55,6 +63,9 @@ final class PowerLossTest {
 
   /** Encrypted histories take longer, so there are this many times fewer. */
   private static final int ENCRYPTED_SHARE = 4;
+
+  /** So little memory that the applying thread packs a block every few writes. */
+  private static final Retention WITH_BLOCKS = new Retention(20, 4_000, 1 << 30, 1 << 30);
 
   private static final int LIVES = 4;
   private static final int STEPS = 25;
@@ -84,6 +95,7 @@ final class PowerLossTest {
     Long only = Long.getLong("raftkv.seed");
     long first = only == null ? System.nanoTime() : only;
     int losses = 0;
+    boolean hasReadBlocks = false;
     for (int i = 0; i < (only == null ? histories : 1); i++) {
       long seed = first + i;
       History history = new History(seed, syncOnWrite, encrypted);
@@ -93,8 +105,10 @@ final class PowerLossTest {
         fail("with -Draftkv.seed=" + seed, e);
       }
       losses += history.losses;
+      hasReadBlocks |= history.hasReadBlocks;
     }
     if (only == null && histories >= UNSYNCED_HISTORIES) {
+      assertTrue(hasReadBlocks);
       assertEquals(syncOnWrite, losses == 0, losses + " losses of what was acknowledged");
     }
   }
@@ -113,6 +127,8 @@ final class PowerLossTest {
     private int durable;
 
     private boolean lostPower;
+    private boolean keptHistory = true; // in all processes so far
+    private boolean hasReadBlocks;
 
     /** The number of starts after which acknowledged batches were missing. */
     private int losses;
@@ -171,7 +187,11 @@ final class PowerLossTest {
                       new ValueOptions(100, random.nextInt(500, 5_000), 1, 1 << 20, 0),
                       Runnable::run))
               : GroupValues.off();
-      StateMachine machine = Batches.machine(values, hasValueFiles ? 5 : 100);
+      StateMachine machine =
+          hasValueFiles
+              ? new StateMachine(WITH_BLOCKS, RequestLimits.STANDARD, values, ChangeListener.NONE)
+              : Batches.machine(values, 100);
+      keptHistory &= values.keepsHistory();
       OpenedLog.Result result;
       try {
         result =
@@ -227,9 +247,32 @@ final class PowerLossTest {
         for (long revision : List.of(machine.keySpace().floor(), machine.view().revision())) {
           assertEquals(Batches.contents(model, revision), Batches.contents(machine, revision));
         }
+        if (machine.history().hasBlocks()) {
+          checkHistory(model, machine);
+        }
       } catch (UnreadableValueException e) {
         assertTrue(disk.isOff(), e::toString);
       }
+    }
+
+    private void checkHistory(StateMachine model, StateMachine machine) {
+      long newest = machine.view().revision();
+      long floor = machine.past().floor(List.of(KeyRange.ALL));
+      if (keptHistory) {
+        assertEquals(Math.max(0, newest - WITH_BLOCKS.revisions()), floor);
+      }
+      for (long revision : List.of(floor, (floor + newest) / 2)) {
+        Map<Key, Value> found = new TreeMap<>();
+        machine
+            .past()
+            .scan(
+                KeyRange.ALL,
+                revision,
+                false,
+                entry -> found.put(entry.key(), entry.versioned().value().inMemory()) == null);
+        assertEquals(Batches.contents(model, revision), found);
+      }
+      hasReadBlocks |= floor < machine.history().cachedAfter();
     }
 
     private static StateMachine modelOf(List<CommandBatch> batches) {

@@ -1,12 +1,14 @@
 package io.raftkv.system.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.ClusterProcesses;
 import io.raftkv.system.harness.Clusters;
+import io.raftkv.system.harness.FileSearch;
 import io.raftkv.system.harness.ShardAdmin;
 import io.raftkv.system.monitoring.Exposition;
 import io.raftkv.system.network.Loopback;
@@ -121,6 +123,7 @@ final class ClusterValuesIT {
   private static void assertErases(ClusterNode node) throws IOException {
     String secret = "a leaked secret";
     assertEquals(201, node.client().put("kept", VALUE).status());
+    String packed = leakIntoABlock(node);
     assertEquals(201, node.client().put("large", secret + VALUE).status());
     assertEquals(201, node.client().put("small", "only " + secret).status());
     assertEquals(200, node.client().post("/admin/snapshot", "").status());
@@ -130,15 +133,36 @@ final class ClusterValuesIT {
     assertTrue(filesWith(node, secret).size() >= 3, "the log, a snapshot and a value file");
     List<Path> withSmall = filesWith(node, "only " + secret);
     assertTrue(withSmall.size() >= 2, "the log and a snapshot");
-    assertTrue(withSmall.stream().noneMatch(files(node, ".val")::contains));
     String erased = "raftkv_value_erasure_timestamp_seconds";
     assertEquals(0, metrics(node).sum(erased));
 
     assertEquals(202, node.client().post("/admin/erase", "").status());
     Await.until(ClusterProcesses.START, "a complete erasure", () -> metrics(node).sum(erased) > 0);
     Await.until(
-        ClusterProcesses.START, "no file has the secret", () -> filesWith(node, secret).isEmpty());
+        ClusterProcesses.START,
+        "no file has the secret",
+        () -> filesWith(node, secret).isEmpty() && filesWith(node, packed).isEmpty());
     assertEquals(VALUE, node.client().readStale("kept").body());
+  }
+
+  /** Returns an overwritten value that the value files have only in compressed form. */
+  private static String leakIntoABlock(ClusterNode node) throws IOException {
+    String secret = "a packed secret ".repeat(60);
+    for (int i = 0; i < 150; i++) {
+      assertEquals(201, node.client().put("packed", secret).status());
+    }
+    Await.until(
+        ClusterProcesses.AGREEMENT,
+        "a block has the secret",
+        () -> {
+          assertEquals(201, node.client().put("packed", "new").status());
+          assertEquals(200, node.client().post("/admin/snapshot", "").status());
+          return filesWith(node, secret).stream().anyMatch(files(node, ".val")::contains);
+        });
+    for (Path file : files(node, ".val")) {
+      assertFalse(Files.readString(file, StandardCharsets.ISO_8859_1).contains(secret));
+    }
+    return secret;
   }
 
   private static List<Path> filesWith(ClusterNode node, String text) throws IOException {
@@ -149,7 +173,7 @@ final class ClusterValuesIT {
       try {
         if (Files.isRegularFile(file)
             && !name.endsWith("lock")
-            && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+            && FileSearch.contains(file, text)) {
           found.add(file);
         }
       } catch (NoSuchFileException removedMeanwhile) {
@@ -163,7 +187,7 @@ final class ClusterValuesIT {
     return Exposition.of(node.client().get("/metrics").body());
   }
 
-  private static List<Path> files(ClusterNode node, String suffix) {
+  static List<Path> files(ClusterNode node, String suffix) {
     return Await.value(
         ClusterProcesses.AGREEMENT,
         "a listing",

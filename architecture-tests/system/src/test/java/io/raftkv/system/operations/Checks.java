@@ -51,6 +51,22 @@ record Checks(Deployment deployment) {
     }
   }
 
+  /**
+   * Checks that the primary's nodes have the values of an earlier moment that were replaced since.
+   */
+  void history(Instant moment) {
+    Model model = deployment.model();
+    Map<String, String> then = model.at(moment);
+    then.keySet().retainAll(model.differingKeys(then, model.now()));
+    for (ClusterNode node : deployment.primary().running()) {
+      Map<String, String> served = new TreeMap<>();
+      for (String key : then.keySet()) {
+        served.put(key, Site.call(node, "GET", "/keys/" + key + "?at=" + moment, "").body());
+      }
+      model.check(then, served, "the history of " + node);
+    }
+  }
+
   void onePrimary() throws IOException {
     for (ClusterNode node : deployment.standby().running()) {
       require(!deployment.clients().tryWrite(node), node + " takes writes beside the primary");

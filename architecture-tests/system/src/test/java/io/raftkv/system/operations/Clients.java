@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The store's clients. They tell the {@link Model} about each write. */
@@ -52,6 +53,15 @@ record Clients(Deployment deployment) {
     for (int i = 0; i < 12; i++) {
       String key = pick(random, PREFIXES) + random.nextInt(15);
       write(List.of(key), random.nextInt(5) == 0 ? null : value());
+    }
+  }
+
+  /** Writes enough that the earlier changes in each shard go into blocks of the history. */
+  void fillBlocks() throws IOException {
+    for (String prefix : PREFIXES) {
+      write(
+          IntStream.range(0, 10).mapToObj(i -> prefix + "filler/" + i).toList(),
+          UUID.randomUUID().toString().repeat(25));
     }
   }
 

@@ -73,7 +73,13 @@ record DataSteps(Deployment deployment, Mistake mistake) {
     String secret = clients.value();
     clients.write(List.of(key), secret);
     Instant leaked = Model.moment();
+    clients.fillBlocks();
     deployment.primary().call("POST", "/admin/snapshot", "");
+    deployment.checks().primaryNodes();
+    Checks.require(
+        deployment.features().encryption()
+            == filesWith(secret, deployment.primary().leader()).isEmpty(),
+        "the search must find the secret unless it is encrypted");
     boolean moves = deployment.primary().hasShards() && !key.startsWith(Clients.SHARDED);
     if (moves) {
       new ShardAdmin(deployment.primary().leader()).split(key);
@@ -94,17 +100,18 @@ record DataSteps(Deployment deployment, Mistake mistake) {
     }
     eraseAllNodes();
     for (ClusterNode node : deployment.running()) {
-      List<Path> files =
-          Await.value(
-              Site.TIMEOUT,
-              "a search",
-              () -> Folders.containing(node.folder(), secret.substring(0, 32)));
+      List<Path> files = filesWith(secret, node);
       Checks.require(files.isEmpty(), "a complete erasure has left the secret in " + files);
       // Only this check sees a secret in encrypted files.
       Checks.require(
           !node.client().get("/keys/" + key + "?at=" + leaked).body().equals(secret),
           node + " serves the secret after a complete erasure");
     }
+  }
+
+  private static List<Path> filesWith(String secret, ClusterNode node) {
+    return Await.value(
+        Site.TIMEOUT, "a search", () -> Folders.containing(node.folder(), secret.substring(0, 32)));
   }
 
   private static void compact(Site site) {

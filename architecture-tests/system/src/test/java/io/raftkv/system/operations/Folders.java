@@ -4,9 +4,9 @@ import static io.raftkv.system.operations.Features.pick;
 
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
+import io.raftkv.system.harness.FileSearch;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -90,7 +90,7 @@ final class Folders {
   static List<Path> containing(Path folder, String text) throws IOException {
     List<Path> found = new ArrayList<>();
     for (Path file : files(folder)) {
-      if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+      if (FileSearch.contains(file, text)) {
         found.add(file);
       }
     }

@@ -12,6 +12,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -127,9 +128,12 @@ final class OperationsIT {
             .computeIfAbsent(step, _ -> new EnumMap<>(Mistake.class))
             .merge(mistake, 1, Integer::sum);
       }
-      useStore(deployment);
+      Instant past = useStore(deployment);
       step.take(deployment, mistake);
       deployment.checks().allNodes();
+      if (step.keepsHistory(mistake)) {
+        deployment.checks().history(past);
+      }
       if (minutes > 0 && System.nanoTime() > end) {
         break;
       }
@@ -146,18 +150,24 @@ final class OperationsIT {
     return mistakes.stream().filter(mistake -> step.isPossible(deployment, mistake)).toList();
   }
 
-  /** Does the everyday work between two steps, so that both snapshots and logs have data. */
-  private static void useStore(Deployment deployment) throws IOException {
+  /**
+   * Does the everyday work between two steps, so that both snapshots and logs have data. Returns a
+   * moment in that work.
+   */
+  private static Instant useStore(Deployment deployment) throws IOException {
     Site primary = deployment.primary();
     if (deployment.features().shards() && primary.isCluster() && !primary.hasShards()) {
       new ShardAdmin(primary.leader()).split(Clients.SHARDED);
     }
     deployment.clients().write();
+    Instant moment = Model.moment();
+    deployment.clients().fillBlocks();
     for (ClusterNode node : deployment.running()) {
       if (deployment.random().nextBoolean()) {
         Site.call(node, "POST", "/admin/snapshot", "");
       }
     }
     deployment.clients().write();
+    return moment;
   }
 }

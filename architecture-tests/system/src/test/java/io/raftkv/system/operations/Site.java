@@ -81,6 +81,7 @@ final class Site {
     List<String> flags = new ArrayList<>();
     flags.add("--wal.segment-size=1048576");
     flags.add("--storage.disk-quota-bytes=128000000");
+    flags.add("--storage.history-bytes=250000"); // so that a few writes fill a block
     flags.add("--backup.to=" + backups);
     flags.add("--backup.continuous=true");
     flags.addAll(deployment.keyFlags());

@@ -55,6 +55,15 @@ enum Step {
         };
   }
 
+  /** Returns whether the primary's nodes can still read what was written before the step. */
+  boolean keepsHistory(Mistake mistake) {
+    return switch (this) {
+      case BACK_UP, MOVE_NODE, REPLACE_MEMBER, REPLACE_DISK, REBUILD_STANDBY, ROTATE_KEY -> true;
+      case REVERT -> mistake != KILL;
+      case RESTORE, RECOVER, CONVERT, MIGRATE, PROMOTE, FAIL_OVER_AND_BACK, ERASE -> false;
+    };
+  }
+
   void take(Deployment deployment, Mistake mistake) throws IOException {
     switch (this) {
       case BACK_UP -> new BackupSteps(deployment, mistake).backUp();

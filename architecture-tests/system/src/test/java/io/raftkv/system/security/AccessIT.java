@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.system.harness.FileSearch;
 import io.raftkv.system.harness.ServerClient;
 import io.raftkv.system.harness.ServerClient.Reply;
 import io.raftkv.system.harness.ServerProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -231,8 +231,7 @@ final class AccessIT {
     for (String secret : secrets) {
       assertFalse(log.contains(secret), secret + " is in the log: " + log);
       for (Path file : files) {
-        String bytes = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
-        assertFalse(bytes.contains(secret), secret + " is in " + file);
+        assertFalse(FileSearch.contains(file, secret), secret + " is in " + file);
       }
     }
   }

@@ -9,12 +9,12 @@ import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.ClusterProcesses;
 import io.raftkv.system.harness.Clusters;
 import io.raftkv.system.harness.Distribution;
+import io.raftkv.system.harness.FileSearch;
 import io.raftkv.system.harness.ShardAdmin;
 import io.raftkv.system.harness.Shell;
 import io.raftkv.system.load.SteadyWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -178,7 +178,7 @@ final class EncryptionIT {
           List<Path> found = new ArrayList<>();
           try (Stream<Path> files = Files.walk(tree)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-              if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(SECRET)) {
+              if (FileSearch.contains(file, SECRET)) {
                 found.add(file);
               }
             }

@@ -56,6 +56,9 @@ final class SimulatedNode {
   private static final int WRITES_BETWEEN_SNAPSHOTS = 100;
   private static final int VALUE_FILE_BYTES = 20_000;
 
+  /** So little memory that the applying thread packs a block every few writes. */
+  private static final Retention WITH_BLOCKS = new Retention(300, 8_000, 1 << 30, 1 << 30);
+
   private final String name;
   private final Path folder;
   private final Trace trace;
@@ -178,9 +181,7 @@ final class SimulatedNode {
             new StorageBatchCodec(),
             RaftObserver.NONE,
             InstantSource.system());
-    var state =
-        new StateMachine(
-            new Retention(10, 1 << 20), RequestLimits.STANDARD, values, ChangeListener.NONE);
+    var state = new StateMachine(WITH_BLOCKS, RequestLimits.STANDARD, values, ChangeListener.NONE);
     LogStart start = group.start(RecordingState.of(state, entry -> history.applied(name, entry)));
     if (start instanceof LogStart.Refused(String reason)) {
       trace.fail(name + " refuses to start: " + reason);

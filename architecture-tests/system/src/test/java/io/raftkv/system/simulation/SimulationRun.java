@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.domain.history.HistoryCursor;
+import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.system.harness.Await;
 import java.io.IOException;
@@ -94,6 +97,20 @@ final class SimulationRun implements AutoCloseable {
     }
     await("all nodes have all writes", this::isSettled);
     running().forEach(node -> readAllValues(node.state()));
+    running().forEach(node -> readHistory(node.state()));
+  }
+
+  /** Each revision has created one key. */
+  private static void readHistory(StateMachine state) {
+    long revision = state.history().floor();
+    assertEquals(revision, state.past().count(KeyRange.ALL, revision));
+    HistoryCursor cursor = state.past().reader().cursorAfter(revision);
+    for (HistoryRecord next = cursor.next(); next != null; next = cursor.next()) {
+      assertEquals(++revision, next.changes().revision());
+      KeyChange change = next.changes().changes().getFirst();
+      assertEquals(change.key().asReadOnlyBuffer(), change.now().value().asReadOnlyBuffer());
+    }
+    assertEquals(state.view().revision(), revision);
   }
 
   /** Lets a follower prefer the leadership after further faults, while clients write. */
