@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * stalled client delays nobody. Only the thread of the watches uses this class.
  */
 public final class WatchReads {
-  /** The memory for results that watchers have not taken. */
+  /** The most memory for results that watchers have not taken. */
   static final long BYTES_MAX = 8 << 20;
 
   /** The most reads at a time. The disk's other threads stay free for requests. */
@@ -29,13 +29,20 @@ public final class WatchReads {
   private static final long READ_BYTES_MAX = 1 << 20;
 
   private final Executor disk;
+  private final long bytesMax;
   private final SequencedMap<Buffer, LongFunction<List<Step>>> waiting = new LinkedHashMap<>();
   private final SequencedSet<Buffer> filled = new LinkedHashSet<>();
   private long bytes;
   private int running;
 
   public WatchReads(Executor disk) {
+    this(disk, BYTES_MAX);
+  }
+
+  /** Creates the reads of a node whose heap may allow less than the usual memory. */
+  public WatchReads(Executor disk, long bytesMax) {
     this.disk = disk;
+    this.bytesMax = Math.min(bytesMax, BYTES_MAX);
   }
 
   long bytes() {
@@ -45,7 +52,7 @@ public final class WatchReads {
   /** Returns the size of a read, of which each watch can hold two. */
   private long share() {
     return Math.clamp(
-        BYTES_MAX / 2 / (1 + filled.size() + waiting.size()), READ_BYTES_MIN, READ_BYTES_MAX);
+        bytesMax / 2 / (1 + filled.size() + waiting.size()), READ_BYTES_MIN, READ_BYTES_MAX);
   }
 
   private void startReads() {
@@ -121,7 +128,7 @@ public final class WatchReads {
       }
       startReads();
       resume.run();
-      while (bytes > BYTES_MAX && filled.size() > 1) {
+      while (bytes > bytesMax && filled.size() > 1) {
         filled.getFirst().clear();
       }
     }

@@ -144,7 +144,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.inCluster = configuration.value(Settings.RAFT_ENABLED);
     this.keys = keys;
     this.heap = heap;
-    this.watchReads = new WatchReads(environment.scheduler().disk());
+    this.watchReads =
+        new WatchReads(environment.scheduler().disk(), heap.limit(Buffer.WATCH_READS));
     this.queues = new SharedLimit(limitOf(Buffer.WRITES));
     this.registry = registry;
     this.log = log;

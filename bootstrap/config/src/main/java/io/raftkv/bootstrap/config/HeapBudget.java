@@ -54,7 +54,10 @@ public record HeapBudget(long maxBytes, long heapBytes, Configuration configurat
     /** The values that wait for their files. Each young collection may have to copy them. */
     UNWRITTEN_VALUES(3, 32 << 20),
     /** The cache of values on disk. */
-    CACHED_VALUES(3, 32 << 20),
+    CACHED_VALUES(2, 32 << 20),
+
+    /** The changes that are read ahead from the history, for watches that are behind. */
+    WATCH_READS(1, 8 << 20),
     /** The values that are read ahead from their files. */
     READ_AHEAD(1, 16 << 20),
     /** The changes that watches have fetched from other nodes. Only clusters have the rest. */
