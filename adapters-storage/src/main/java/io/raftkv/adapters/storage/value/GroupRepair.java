@@ -117,6 +117,24 @@ final class GroupRepair {
     return isSaved;
   }
 
+  /**
+   * Repairs the blocks and pages that came empty with a snapshot, because they were damaged at its
+   * sender. No scrub finds them, since they are in no file. Returns how many.
+   */
+  int repairEmptyParts() {
+    HistoryRepair history = state.historyRepair();
+    Predicate<Value> isEmpty = value -> value.size() == 0;
+    int repaired = 0;
+    try {
+      for (HistoryRepair.Damage block : history.blocks(isEmpty)) {
+        repaired += replace(block) ? 1 : 0;
+      }
+    } catch (IOException e) {
+      LOG.warn("a missing part of the history cannot be fetched now: {}", e.getMessage());
+    }
+    return repaired + history.repairPages(isEmpty).size();
+  }
+
   /** Repairs blocks, and then the index pages, which are made from them. Returns how many. */
   private int repairHistory(Predicate<Value> isDamaged, Set<ValueFile.Address> later) {
     HistoryRepair history = state.historyRepair();
@@ -127,9 +145,7 @@ final class GroupRepair {
       try {
         if (isSound(place)) {
           place.isReported = false;
-        } else if (replicas.fetch(block.name(), HistoryRepair.OF_BLOCK, block::fits)
-            instanceof Value copy) {
-          block.replace(copy);
+        } else if (replace(block)) {
           replaced.add(block.value());
         } else if (!place.isNamed && ++lost <= NAMED_MAX) {
           place.isNamed = true;
@@ -165,6 +181,14 @@ final class GroupRepair {
       }
       return false;
     }
+  }
+
+  private boolean replace(HistoryRepair.Damage block) throws IOException {
+    Value copy = replicas.fetch(block.name(), HistoryRepair.OF_BLOCK, block::fits);
+    if (copy != null) {
+      block.replace(copy);
+    }
+    return copy != null;
   }
 
   private boolean replace(Owner owner, ValuePlace place) throws IOException {

@@ -18,12 +18,15 @@ public final class ValueRepairer {
   /** The pause while other replicas do not answer. Each attempt walks through the states. */
   private static final Duration PAUSE = Duration.ofSeconds(30);
 
+  private static final Duration EMPTY_PARTS_EVERY = Duration.ofMinutes(5);
+
   private final Set<GroupRepair> groups = new CopyOnWriteArraySet<>();
   private final Set<ValueFile.Address> waiting = ConcurrentHashMap.newKeySet();
   private final LongAdder repaired = new LongAdder();
   private boolean isPaused;
   private boolean awaitsReplicas;
   private long pausedUntilNanos;
+  private long emptyPartsPeriod;
 
   ValueRepairer() {}
 
@@ -51,6 +54,11 @@ public final class ValueRepairer {
    * @param nowNanos the time of a monotonic clock
    */
   public void tick(long nowNanos) {
+    long period = nowNanos / EMPTY_PARTS_EVERY.toNanos();
+    if (period != emptyPartsPeriod) {
+      emptyPartsPeriod = period;
+      groups.forEach(group -> repaired.add(group.repairEmptyParts()));
+    }
     // A failed snapshot delays no repair: a replica that waits for a value takes no snapshot.
     boolean isRetryDue = isPaused && nowNanos - pausedUntilNanos >= 0;
     if (!isRetryDue && (waiting.isEmpty() || awaitsReplicas)) {

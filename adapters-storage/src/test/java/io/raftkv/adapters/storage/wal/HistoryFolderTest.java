@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.cipher.DataKey;
@@ -28,6 +29,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.dedup.RequestLimits;
+import io.raftkv.domain.history.DamagedHistoryException;
 import io.raftkv.domain.history.HistoryPart;
 import io.raftkv.domain.history.PastKeys;
 import io.raftkv.domain.key.Key;
@@ -43,6 +45,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -239,6 +242,20 @@ final class HistoryFolderTest {
     }
     assertFalse(Files.exists(file));
     assertStartsWithHistory(DataKeys.none());
+  }
+
+  @Test
+  void aBlockThatCameEmptyIsFetchedLater(@TempDir Path other) throws IOException {
+    try (Node peer = new Node(other, DataKeys.none(), 170_000).fill();
+        Node node = new Node(folder, DataKeys.none()).fill()) {
+      node.peer = peer;
+      node.state.historyRepair().blocks(any -> true).getFirst().replace(Value.EMPTY);
+      assertThrows(DamagedHistoryException.class, () -> assertHasHistory(node.state));
+
+      node.environment.repairer().tick(Duration.ofHours(1).toNanos());
+
+      assertHasHistory(node.state);
+    }
   }
 
   @ParameterizedTest
