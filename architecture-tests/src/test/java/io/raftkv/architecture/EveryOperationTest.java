@@ -36,14 +36,14 @@ final class EveryOperationTest {
   void grpcServesEveryRequest() {
     // A batch is a transaction there. Only HTTP has the others.
     assertEquals(
-        Set.of("Batch", "BumpRevision", "CompactAll", "History"),
+        Set.of("Batch", "BumpRevision", "CompactAll", "History", "ListChanges"),
         requestsNotMadeIn(House.classes("adapters-grpc")));
   }
 
   @Test
   void theSimulationSendsEveryRequest() {
     assertEquals(
-        Set.of("BumpRevision", "CompactAll"),
+        Set.of("BumpRevision"),
         requestsNotMadeIn(House.ROOT.resolve("architecture-tests/simulation/target/test-classes")));
   }
 

@@ -1,9 +1,11 @@
 package io.raftkv.simulation.clients;
 
 import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.undo.Diff;
 import io.raftkv.application.undo.Revert;
 import io.raftkv.domain.access.Action;
@@ -41,6 +43,7 @@ record UndoClient(Workload workload) implements Client {
             .mapToObj(user::key)
             .toList();
     long millis = workload.simulator.millis() - workload.random.between(100, 5_000);
+    listChanges(user, keys.getFirst());
     UndoRules rules = workload.judge.undo(user);
     List<Diff.Difference> plan =
         diff(user, new KeyRange(keys.getFirst(), true, keys.getLast(), true), millis);
@@ -53,6 +56,27 @@ record UndoClient(Workload workload) implements Client {
     for (int attempts = workload.random.between(1, 2); attempts > 0; attempts--) {
       workload.think(1, 1_000);
       revert(user, changes, rules);
+    }
+  }
+
+  private void listChanges(SimulatedUser user, Key key) {
+    long sentNanos = workload.simulator.nanos();
+    var request =
+        new KvRequest.ListChanges(
+            List.of(KeyRange.of(key)),
+            ChangesReply.Position.after(Long.MAX_VALUE),
+            0,
+            1,
+            10,
+            ReadConsistency.LINEARIZABLE);
+    Optional<ChangesReply> reply =
+        workload.call(
+            user,
+            Action.READ_KEYS,
+            "a list of changes",
+            (server, caller) -> caller.store().execute(request));
+    if (reply.orElse(null) instanceof ChangesReply.Rows rows) {
+      workload.judge.past().changes(user, key, sentNanos, rows);
     }
   }
 

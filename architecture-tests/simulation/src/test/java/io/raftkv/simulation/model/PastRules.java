@@ -1,5 +1,6 @@
 package io.raftkv.simulation.model;
 
+import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.mvcc.Changes;
@@ -140,6 +141,28 @@ public final class PastRules {
       simulator.check(
           !user.isTenant() || event.author() == null || user.userName().equals(event.author()),
           () -> user + " learns a foreign name from " + event);
+    }
+  }
+
+  /** Checks that a page of a key's recent changes has true rows, and no gap in any group. */
+  public void changes(SimulatedUser user, Key key, long sentNanos, ChangesReply.Rows found) {
+    KeyHistory history = timeline.of(user.toStore(key));
+    List<Long> shown = found.rows().stream().map(row -> row.position().revision()).toList();
+    for (ChangesReply.Row row : found.rows()) {
+      ChangesReply.Position at = row.position();
+      Changes changes = history.revisions.get(at.revision());
+      simulator.check(
+          changes != null
+              && changes.atMillis() == at.millis()
+              && row.key().equals(key)
+              && (!user.isTenant() || row.author() == null || user.userName().equals(row.author())),
+          () -> user + " gets a wrong row for " + key.utf8() + ": " + row);
+      simulator.check(
+          history.changes.stream()
+              .filter(change -> change.group() == at.group() && change.nanos() < sentNanos)
+              .allMatch(
+                  change -> change.revision() < at.revision() || shown.contains(change.revision())),
+          () -> "the recent changes of " + key.utf8() + " have a gap: " + shown);
     }
   }
 }
