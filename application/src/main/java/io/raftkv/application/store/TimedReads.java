@@ -32,6 +32,7 @@ record TimedReads(
   private static final int PROPOSALS_MAX = 3;
 
   /** Finds the revision of the request's time, and passes it to the read. */
+  @SuppressWarnings("FutureReturnValueIgnored") // thenCompose takes the inner future
   <R> CompletableFuture<R> read(
       KvRequest.Read<R> request, PastReads reads, LongFunction<CompletableFuture<R>> read) {
     Function<ReadFailure, CompletableFuture<R>> failed =

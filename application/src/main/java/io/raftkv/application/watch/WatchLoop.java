@@ -179,7 +179,7 @@ final class WatchLoop {
     List<KeyChange> each = changes.changes();
     if (each.size() > 1) {
       Map<Subscription, WatchSignal.Changed> shown = synced.shown(changes);
-      batcher.add(changes, shown.keySet(), shown::get);
+      batcher.add(changes, shown.keySet(), watch -> Objects.requireNonNull(shown.get(watch)));
       return;
     }
     KeyChange change = each.getFirst();

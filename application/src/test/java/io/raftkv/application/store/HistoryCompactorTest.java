@@ -145,7 +145,7 @@ final class HistoryCompactorTest {
       apply(new Command.ShardOp(new ShardCommand.Release(i, new RangeTransfer(i, false), moved)));
     }
     for (int second = 1; second <= 30; second++) {
-      assertEquals(2 * second, machine.past().revisionAt(second * 1_000L));
+      assertEquals(2L * second, machine.past().revisionAt(second * 1_000L));
     }
     assertEquals(0, machine.past().revisionAt(999));
   }

@@ -52,7 +52,12 @@ final class Zstd {
         out,
         headBytes
             + compressor.compress(
-                plain.array(), plain.position(), plain.remaining(), out, headBytes, room));
+                plain.array(),
+                plain.arrayOffset() + plain.position(),
+                plain.remaining(),
+                out,
+                headBytes,
+                room));
   }
 
   /**
@@ -66,7 +71,13 @@ final class Zstd {
     try {
       written =
           ZstdDecompressor.create()
-              .decompress(packed.array(), packed.position(), packed.remaining(), out, 0, size);
+              .decompress(
+                  packed.array(),
+                  packed.arrayOffset() + packed.position(),
+                  packed.remaining(),
+                  out,
+                  0,
+                  size);
     } catch (RuntimeException e) { // the two implementations throw different ones
       throw new IllegalArgumentException("the bytes cannot be decompressed", e);
     }

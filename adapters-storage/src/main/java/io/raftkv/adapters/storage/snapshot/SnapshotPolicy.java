@@ -7,7 +7,7 @@ final class SnapshotPolicy {
   private static final int LOG_SHARE = 4;
   private static final long LONG_LOG_BYTES = 256L << 20;
 
-  /** With values on disk, the log may grow as large as the snapshot, up to this size. */
+  /** The size up to which the log may grow as large as the snapshot, with values on disk. */
   private static final long SHORT_LOG_BYTES = 64L << 20;
 
   /** Values that go to files pay for a snapshot once they are this many times its size. */

@@ -4,7 +4,7 @@
  * <pre>
  * folder   := snapshot-(applied index, 20 digits).rkv ...
  * snapshot := header block* end
- * header   := "RKVSNP"  version:u16 (3 to 14)  appliedIndex:u64  revision:u64  keys:u64
+ * header   := "RKVSNP"  version:u16 (3 to 15)  appliedIndex:u64  revision:u64  keys:u64
  *             clockMillis:i64  stateHash:u128  createdAtMillis:i64  appliedTerm:u64
  *             crc32c:u32 (over the 72 bytes before)
  * block    := type:u8  length:u32  payloadCrc32c:u32  crc32c:u32 (over the 9 bytes before)  payload

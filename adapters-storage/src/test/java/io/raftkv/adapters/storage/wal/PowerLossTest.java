@@ -64,7 +64,7 @@ final class PowerLossTest {
   /** Encrypted histories take longer, so there are this many times fewer. */
   private static final int ENCRYPTED_SHARE = 4;
 
-  /** So little memory that the applying thread packs a block every few writes. */
+  /** A budget so small that the applying thread packs a block every few writes. */
   private static final Retention WITH_BLOCKS = new Retention(20, 4_000, 1 << 30, 1 << 30);
 
   private static final int LIVES = 4;

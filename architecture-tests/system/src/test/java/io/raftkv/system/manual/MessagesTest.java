@@ -128,7 +128,7 @@ final class MessagesTest {
   void commandsOfKvcliExistWithTheirOptions() {
 
     assertAllExist(
-        "(?<=kvcli )(?!(and|dies|end|is|more|reads|without)\\b)[a-z]+( (?!for )[a-z][a-z-]+)?( [A-Z]+| --[a-z-]+)*",
+        "(?<=kvcli )(?!(and|dies|end|is|more|reads|without)\\b)[a-z]+( (?!for )[a-z][a-z-]+)?( [A-Z]+| --[a-z0-9-]+)*",
         line -> {
           CommandLine command = KVCLI;
           for (String word : line.split(" ", -1)) {
@@ -153,7 +153,7 @@ final class MessagesTest {
         Set.of("--data-dir", "--auto-compaction-retention", "--max-request-bytes");
     assertAllExist(
         OF_KVCLI,
-        "--[a-z-]++(?!…|\\.[a-z])",
+        "--[a-z0-9-]++(?!…|\\.[a-z])",
         option -> ofOtherPrograms.contains(option) || hasOption(KVCLI, option));
   }
 
@@ -165,7 +165,7 @@ final class MessagesTest {
   @Test
   void offlineToolsExistWithTheirOptions() {
     assertAllExist(
-        "(?<= raftkv )[a-z]+( [A-Z]+| --[a-z-]+)*",
+        "(?<= raftkv )[a-z]+( [A-Z]+| --[a-z0-9-]+)*",
         line -> {
           List<String> words = List.of(line.split(" ", -1));
           String help = ToolRun.of(words.getFirst(), "--help").out();

@@ -56,7 +56,7 @@ final class SimulatedNode {
   private static final int WRITES_BETWEEN_SNAPSHOTS = 100;
   private static final int VALUE_FILE_BYTES = 20_000;
 
-  /** So little memory that the applying thread packs a block every few writes. */
+  /** A budget so small that the applying thread packs a block every few writes. */
   private static final Retention WITH_BLOCKS = new Retention(300, 8_000, 1 << 30, 1 << 30);
 
   private final String name;

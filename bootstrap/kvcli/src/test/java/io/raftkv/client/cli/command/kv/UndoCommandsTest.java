@@ -113,7 +113,7 @@ final class UndoCommandsTest {
   }
 
   private static String change(int second, String author, int deleted) {
-    return ("{'time':'%s','author':'%s','deleted':%s,'bulk_delete':%s,'key':'k','before':'%s'}")
+    return "{'time':'%s','author':'%s','deleted':%s,'bulk_delete':%s,'key':'k','before':'%s'}"
         .formatted(Instant.ofEpochSecond(second), author, deleted, deleted > 1, second)
         .replace('\'', '"');
   }
