@@ -43,7 +43,9 @@ final class RaftKvChanges implements ChangeStream {
           new CliException(
               CliException.REFUSED,
               "RaftKV no longer has all changes that were not copied yet; delete the copied keys,"
-                  + " let RaftKV keep more history (storage.history_bytes), and start again."
+                  + " let RaftKV keep more history (storage.history_retention,"
+                  + " storage.history_revisions, storage.history_bytes or storage.disk_quota_bytes,"
+                  + " whichever ends it), and start again. Do not compact during the copy."
                   + " Keys in several shards cannot be followed: copy one shard's prefix at a time");
       events.accept(new Ended(this, why));
     } catch (CliException why) {
