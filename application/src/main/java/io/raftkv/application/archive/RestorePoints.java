@@ -249,7 +249,9 @@ public final class RestorePoints {
         for (BackupName name : backups) {
           // The time in a name may be that of a wrong clock, so a position or a lower revision
           // outweighs it.
-          if (name.takenAt().toEpochMilli() > millis
+          // A name has whole seconds, so within the last second only a higher revision counts.
+          boolean isAhead = name.revision() > Math.max(base.revision(), end.revision());
+          if (name.takenAt().plusSeconds(isAhead ? 1 : 0).toEpochMilli() > millis
               && name.revision() >= end.revision()
               && bases().stream().noneMatch(known -> known.name().equals(name))) {
             throw new IOException(

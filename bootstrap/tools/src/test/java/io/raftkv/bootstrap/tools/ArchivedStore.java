@@ -86,7 +86,12 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
 
   /** Returns a store on a copy of this one's data folder. It has not run yet. */
   ArchivedStore copy(Path folder) {
-    ArchivedStore copy = new ArchivedStore(catalog.backupStore(), folder, 4);
+    return copy(catalog.backupStore(), folder);
+  }
+
+  ArchivedStore copy(BackupStore place, Path folder) {
+    ArchivedStore copy = new ArchivedStore(place, folder, 4);
+    copy.entries.addAll(entries);
     copy.now = now;
     entries.forEach(copy.machine::apply);
     return copy;

@@ -225,13 +225,14 @@ final class ContinuousBackupTest {
   }
 
   @Test
-  void aTimeThatTheClockHasPassedTwiceIsRefused() {
+  void aTimeThatTheClockHasPassedTwiceIsRefused() throws IOException {
     store.now += 3_600_000;
     store.pass(10);
     store.now -= 3_600_000;
     store.pass(60);
     long time = putAndStore();
     assertFails("clock was set back", () -> points().toTime(time));
+    assertEquals(1, revision(points().toRevision(1)));
   }
 
   @Test
@@ -426,6 +427,9 @@ final class ContinuousBackupTest {
       place.remove(name);
     }
     assertNotNull(points().brokenEnd());
+    var _ = store.takeNow();
+    assertNull(points().brokenEnd());
+    assertEquals(2, revision(points().toLatest()));
   }
 
   @Test
@@ -565,7 +569,11 @@ final class ContinuousBackupTest {
 
   /** Returns the last state of each branch that the refusal of a restore offers. */
   private Set<StateDigest> branches() throws Exception {
-    String refusal = String.valueOf(assertThrows(IOException.class, this::points).getMessage());
+    return branches(this::points);
+  }
+
+  private Set<StateDigest> branches(Executable restore) throws Exception {
+    String refusal = String.valueOf(assertThrows(IOException.class, restore).getMessage());
     Archive archive = Archive.of(place, ArchivedStore.CODEC, ArchivedStore.ID);
     Set<StateDigest> states = new HashSet<>();
     for (MatchResult offer :
@@ -657,6 +665,7 @@ final class ContinuousBackupTest {
   @Test
   void twoCopiesThatWriteToOneChainAreNotMixed() throws Exception {
     putAndStore();
+    String common = files().getLast().replaceAll(".*/\\d+-(\\w+)-.*", "$1");
     ArchivedStore copy = store.copy(folder);
     copy.pass(1);
     for (int i = 0; i < 30; i++) {
@@ -674,6 +683,22 @@ final class ContinuousBackupTest {
     store.pass(3);
     putAndStore();
     assertTrue(branches().contains(store.machine.view().hash()));
+
+    Executable outdated =
+        () ->
+            new RestorePoints(
+                Archive.of(place, ArchivedStore.CODEC, ArchivedStore.ID), PLAIN, common);
+    assertFails("has split; choose again", outdated);
+    assertEquals(branches(), branches(outdated));
+
+    for (ArchivedStore one : List.of(store, copy)) {
+      assertTrue(String.valueOf(one.archiver.progress().failure()).endsWith("a new backup.to"));
+      ArchivedStore moved = one.copy(new MemoryBackupStore(), folder);
+      moved.pass(3);
+      moved.put("k", "v");
+      moved.pass(2);
+      assertEquals(new Backups.Continuous(true, moved.now, 0, null), moved.archiver.progress());
+    }
   }
 
   @Test
@@ -719,5 +744,54 @@ final class ContinuousBackupTest {
     assertEquals(1, store.backupsTaken);
     assertEquals(3, revision(points().toLatest()));
     assertEquals(3, follow(position).revision());
+  }
+
+  @Test
+  void theBackupOfACopyIsMovedAway() throws Exception {
+    ArchivedStore copy = store.copy(folder);
+    putAndStore();
+    copy.now = store.now;
+    copy.put("other", "v");
+    var _ = copy.takeNow();
+    putAndStore();
+    assertFails("or move it away", () -> hash(points().toLatest()));
+    place.remove(nameWith("-r1-.*rkv"));
+    assertEquals(store.machine.view().hash(), hash(points().toLatest()));
+  }
+
+  @Test
+  void theChangesOfAFormerStoreAreMovedAway() throws IOException {
+    String former = files().getLast().replaceFirst("changes-\\w+", "changes-11111111");
+    place.plant(former);
+    assertFails("of former stores away", () -> source.base(0));
+    place.remove(former);
+    assertEquals(ArchivedStore.ID, source.base(0).storeId());
+  }
+
+  /** Takes a backup as a server without backup.continuous does. */
+  private void backUpWithoutPosition() throws IOException {
+    Set<String> before = place.names();
+    var _ = store.takeNow();
+    for (String name : place.names()) {
+      if (name.endsWith("position") && !before.contains(name)) {
+        place.remove(name);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1_000})
+  void theLatestStateIsRefusedIfAFullBackupIsNewer(int millisLater) throws IOException {
+    long time = putAndStore();
+    store.put("k", "archived");
+    store.archiver.flush();
+    backUpWithoutPosition();
+    assertEquals(2, revision(points().toLatest()));
+
+    store.now += millisLater;
+    store.put("k", "only in the full backup");
+    backUpWithoutPosition();
+    assertFails(nameWith("-r3-.*rkv") + " is newer", () -> points().toLatest());
+    assertEquals(1, revision(points().toTime(time)));
   }
 }
