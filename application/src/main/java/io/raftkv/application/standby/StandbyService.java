@@ -144,7 +144,10 @@ public final class StandbyService implements Standby {
             + status().revision()
             + ", ahead of the other site's backup at "
             + base.position().revision()
-            + "; take a newer backup there (POST /admin/backups), or start this cluster with empty folders";
+            + (follower.source().isArchive()
+                ? "; take a newer backup there (POST /admin/backups), or"
+                : ";")
+            + " start this cluster with empty folders";
       }
       if (group.stateMachine().view().keys() > 0 && lastWrites().refusesWrites(base)) {
         return "the other site is a standby or demoted, so this cluster may have the newer keys; run this at the other site";

@@ -220,7 +220,8 @@ public final class ClusterBootstrap {
       }
       LOG.warn(
           "waiting for {}, which may also have data; to create the cluster without them, start"
-              + " this node once with --raft.initial-cluster= --raft.join-addr= --raft.bootstrap",
+              + " this node once with --raft.initial-cluster= --raft.join-addr= --raft.bootstrap"
+              + " in place of its own flags of these names",
           String.join(", ", others.silent()));
       pause();
     }

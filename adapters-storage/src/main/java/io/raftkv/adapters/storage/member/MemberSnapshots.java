@@ -179,7 +179,7 @@ public final class MemberSnapshots implements SnapshotStore {
       return folder.describe(stored.getFirst())
           + " is corrupt "
           + e.getMessage()
-          + "; nothing was changed: restore the folder again, from another backup";
+          + "; nothing was changed: restore another backup into a new folder";
     }
   }
 

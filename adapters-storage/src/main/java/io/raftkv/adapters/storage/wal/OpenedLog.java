@@ -165,7 +165,8 @@ final class OpenedLog {
     if (loaded.appliedIndex() > 0 && !loaded.restored() && SegmentFile.list(log).isEmpty()) {
       LOG.warn(
           "{} has no log, so the store goes on from a snapshot of revision {}, without any later"
-              + " writes. If the copy of this folder is unfinished, stop now and copy it again",
+              + " writes. If the copy of this folder is unfinished, stop now and copy it again,"
+              + " into an empty folder",
           log.describe(""),
           loaded.revision());
     }

@@ -105,7 +105,8 @@ public final class MergedChangeLog implements ChangeLog {
           "the store there is "
               + StoreIdentity.name(state.view().storeId()).orElse("new")
               + ", not "
-              + StoreIdentity.name(storeId).orElse("new"));
+              + StoreIdentity.name(storeId).orElse("new")
+              + "; if it has replaced the primary, keep the standby's keys by kvcli standby promote --force, or replace them by kvcli standby follow --discard");
     }
     StandbyState role = state.role().state();
     long askedMillis =

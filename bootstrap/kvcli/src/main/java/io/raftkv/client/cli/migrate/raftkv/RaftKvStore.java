@@ -269,7 +269,7 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
     }
     throw new CliException(
         CliException.REFUSED,
-        "the lease %016x belongs to another user of RaftKV; let it end, or import as an admin"
+        "the lease %016x belongs to another user of RaftKV; let it end, or import as an admin if the keys need no root"
             .formatted(lease));
   }
 
