@@ -78,6 +78,10 @@ final class ConvertedStartTest {
     assertEquals(
         new StartMode.CreateTogether(members, false, "1f,2e"),
         ConvertedStart.mode(data, configured));
+    assertEquals(
+        ConvertedStart.mode(data, configured),
+        ConvertedStart.mode(data, new StartMode.CreateTogether(members, true)),
+        "a node that rejoins would wait, and advise flags that do nothing here");
     assertNull(ConvertedStart.rejectionReason(node("a")));
     assertTrue(
         String.valueOf(ConvertedStart.rejectionReason(node("b")))

@@ -297,4 +297,15 @@ final class AuthStateTest {
     empty.load(new AuthRevision(4));
     assertThrows(IllegalArgumentException.class, () -> empty.load(new AuthRevision(5)));
   }
+
+  @Test
+  void aDeletionMakesRoomForAnotherUser() {
+    for (int i = 3; i <= AuthState.USERS_MAX; i++) {
+      assertApplied(new AccessChange.AddUser(user(i, "u" + i, Role.READ)));
+    }
+    AccessChange more = new AccessChange.AddUser(user(AuthState.USERS_MAX + 1, "more", Role.READ));
+    assertEquals(AccessRefusal.TOO_MANY_USERS, authState.apply(more, true));
+    assertApplied(new AccessChange.DeleteUser(writer.id()));
+    assertApplied(more);
+  }
 }

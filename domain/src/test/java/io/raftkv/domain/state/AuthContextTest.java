@@ -3,6 +3,7 @@ package io.raftkv.domain.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.raftkv.domain.access.Access;
@@ -14,6 +15,7 @@ import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
@@ -220,5 +222,16 @@ final class AuthContextTest {
     Command conditional =
         new Command.Delete(Key.of("secret"), new Precondition.VersionIs(1)); // reveals the version
     assertEquals(new Outcome.Denied(Denial.SCOPE), apply(by(BY_WRITER, before, conditional)));
+  }
+
+  @Test
+  void aHigherRoleEndsADenial() {
+    Command addUser =
+        new Command.ChangeAccess(new AccessChange.AddUser(Access.user(77, "new", Role.READ)));
+    assertEquals(new Outcome.Denied(Denial.ROLE), apply(now(BY_WRITER, addUser)));
+    apply(new Command.ChangeAccess(new AccessChange.SetScope(WRITER.id(), Scope.ALL, 9)));
+    apply(new Command.ChangeAccess(new AccessChange.SetRole(WRITER.id(), Role.ADMIN, 9)));
+    apply(now(BY_WRITER, addUser));
+    assertNotNull(machine.authState().user("new"));
   }
 }

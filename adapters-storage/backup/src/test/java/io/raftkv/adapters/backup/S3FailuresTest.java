@@ -167,6 +167,11 @@ final class S3FailuresTest {
             .endpointOverride(url)
             .httpClientBuilder(AwsCaBundle.httpClient(bundle))
             .build()) {
+      BackupStore distrusting =
+          BackupLocation.parse("s3://backups")
+              .open(S3Access.of(url.toString(), "us-east-1", access.key()));
+      String refusal = assertThrows(IOException.class, () -> distrusting.remove("a")).toString();
+      assertTrue(refusal.contains("set AWS_CA_BUNDLE"), refusal);
       assertThrows(
           NoSuchKeyException.class,
           () -> s3.deleteObject(delete -> delete.bucket("backups").key("a")));

@@ -18,10 +18,14 @@ import io.raftkv.adapters.storage.segment.SegmentRewrite;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.wal.SampleLog;
 import io.raftkv.application.port.MasterKeys;
+import io.raftkv.application.port.MissingKeyException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.testkit.keys.MemoryMasterKeys;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -238,16 +242,28 @@ final class FolderEncryptionTest {
   }
 
   @Test
-  void aKeyThatIsReplacedUnderItsNameIsReportedAndWrapsAllDataKeysAgain() throws IOException {
+  void aKeyThatIsReplacedUnderItsNameIsReportedAndWrapsAllDataKeysAgain() throws Exception {
     FolderEncryption running = started(masters, true);
     masters.rotate();
     running.followMasterKey();
+    InputStream earlier = backup(running);
     masters.replaceCurrentKey();
     String report = assertThrows(IOException.class, running::followMasterKey).toString();
     assertTrue(report.contains("another key has taken the name " + masters.currentName()), report);
     running.followMasterKey();
     assertEquals(2, dataKeys());
     var _ = started(masters, true);
+    assertThrows(
+        MissingKeyException.class, () -> new DataKeys(masters).decrypt(earlier, "earlier"));
+    assertEquals(7, new DataKeys(masters).decrypt(backup(running), "new").read());
+  }
+
+  private static InputStream backup(FolderEncryption of) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (OutputStream out = of.keys().encryptBackup(bytes)) {
+      out.write(7);
+    }
+    return new ByteArrayInputStream(bytes.toByteArray());
   }
 
   /** A change of the encryption. */

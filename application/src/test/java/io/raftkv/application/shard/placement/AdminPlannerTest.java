@@ -12,12 +12,17 @@ import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Shards.Reply;
 import io.raftkv.application.shard.rpc.StatsResponse.ShardStats;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.ShardMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -211,5 +216,35 @@ final class AdminPlannerTest {
     assertEquals(50, cluster.planner().percentToSplit(0));
     cluster.bytes[0] = 24_000 * MIB;
     assertEquals(12, cluster.planner().percentToSplit(0));
+  }
+
+  @Test
+  void aReplicaMovesToANodeOnceThatHasJoined() {
+    Shards.MoveReplica move = new Shards.MoveReplica(1, "n1", "n5");
+    assertInstanceOf(
+        ChangeReply.NotMember.class,
+        assertInstanceOf(Reply.Failed.class, cluster.planner().move(move).reply()).why());
+    cluster.join(1, 0);
+    cluster.execute(planner -> planner.move(move));
+    assertTrue(cluster.nodesOf(1).contains("n5"));
+  }
+
+  @Test
+  void aRemovedRangeMakesRoomForAnother() {
+    List<ShardEntry.NoSplitRange> most =
+        IntStream.range(0, 10_000)
+            .mapToObj(
+                i ->
+                    new ShardEntry.NoSplitRange(
+                        KeyRanges.of(List.of(KeyRange.of(Key.of("k" + i)))).parts().getFirst(), 0))
+            .toList();
+    ShardMap full = new ShardMap(List.of(), most, List.of());
+    Function<ShardMap, AdminPlanner.AdminPlan> keepAnother =
+        map ->
+            new AdminPlanner(new ClusterView(List.of(), map, Map.of()), options(3, 0, 0), List.of())
+                .keepTogether(new Shards.KeepTogether(range(1, 2), 0, false));
+    assertRefused("too_many_ranges", _ -> keepAnother.apply(full));
+    assertEquals(
+        new Reply.Begun(0), keepAnother.apply(full.allowingSplit(most.getFirst().range())).reply());
   }
 }

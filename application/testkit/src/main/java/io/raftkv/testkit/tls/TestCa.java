@@ -56,15 +56,20 @@ public final class TestCa {
 
   /** Creates a root CA that is valid for a year. */
   public static TestCa named(String commonName) {
-    return under(null, commonName);
+    return named(commonName, 365);
+  }
+
+  /** Creates a root CA that is valid for so many days. */
+  public static TestCa named(String commonName, int days) {
+    return under(null, commonName, days);
   }
 
   /** Creates an intermediate CA whose certificate this CA signs. */
   public TestCa intermediate(String commonName) {
-    return under(this, commonName);
+    return under(this, commonName, 365);
   }
 
-  private static TestCa under(@Nullable TestCa parent, String commonName) {
+  private static TestCa under(@Nullable TestCa parent, String commonName, int days) {
     X500Name name = new X500Name("CN=" + commonName);
     KeyPair pair = pair("EC");
     Instant now = Instant.now();
@@ -75,7 +80,7 @@ public final class TestCa {
               name,
               pair,
               now.minus(Duration.ofHours(2)),
-              now.plus(Duration.ofDays(365)));
+              now.plus(Duration.ofDays(days)));
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
       builder.addExtension(
           Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));

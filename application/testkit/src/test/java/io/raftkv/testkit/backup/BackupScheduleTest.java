@@ -1,6 +1,7 @@
 package io.raftkv.testkit.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -353,7 +354,7 @@ final class BackupScheduleTest {
    * new backup would be removed at once.
    */
   @Test
-  void keepsNewBackupsAfterTheStoreWentBack() {
+  void keepsNewBackupsAfterTheStoreWentBack() throws IOException {
     Node node = new Node(backupStore, true);
     revision = 1_000;
     pass(HOUR.multipliedBy(3), node);
@@ -365,6 +366,14 @@ final class BackupScheduleTest {
     assertEquals(6, backupStore.names().size());
     assertTrue(backupStore.names().containsAll(old));
     assertTrue(reported.contains("spared 3"), reported.toString());
+
+    for (String name : old) {
+      backupStore.remove(name);
+    }
+    reported.clear();
+    pass(HOUR, node);
+    assertEquals(6, revision);
+    assertFalse(reported.toString().contains("spared"), reported.toString());
   }
 
   /** The last backup may be hours old when the quorum is lost, and these writes are elsewhere. */

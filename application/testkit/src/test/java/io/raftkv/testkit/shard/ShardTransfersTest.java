@@ -398,4 +398,23 @@ final class ShardTransfersTest extends ShardsTestCase {
     assertEquals(300, state(id).authState().users().size());
     assertEquals(state(0).authState().entries(), state(id).authState().entries());
   }
+
+  @Test
+  void aTransferGoesOnOnceItsTargetAnswers() {
+    put(store(), "m1", "1");
+    long id = add(range("m", "n"));
+    // The target has formed, and is lost when the transfer begins.
+    groups.fail(
+        0,
+        batch -> {
+          if (has(batch, ShardCommand.SetStage.class) && logged.isEmpty()) {
+            groups.quorum(id, false);
+          }
+          return null;
+        });
+    transferUntil("the advice", () -> logged.toString().contains("start its nodes"));
+    groups.quorum(id, true);
+    finish(id);
+    assertEquals(Value.of("1"), get("m1"));
+  }
 }

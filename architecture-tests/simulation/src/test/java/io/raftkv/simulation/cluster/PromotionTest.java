@@ -2,6 +2,7 @@ package io.raftkv.simulation.cluster;
 
 import static io.raftkv.simulation.cluster.Sites.CALM;
 import static io.raftkv.simulation.cluster.Sites.RUN_MAX;
+import static io.raftkv.simulation.cluster.Sites.assertAdvises;
 import static io.raftkv.simulation.cluster.Sites.contents;
 import static io.raftkv.simulation.cluster.Sites.once;
 import static io.raftkv.simulation.cluster.Sites.put;
@@ -283,10 +284,14 @@ class PromotionTest {
               sites.west.nodes().forEach(Node::start);
               sites.rest();
 
-              assertInstanceOf(
-                  Standby.Reply.Rejected.class,
-                  once(sites.west, standby -> standby.promote(Standby.Promotion.PLANNED)));
+              assertAdvises(
+                  "check its continuous backup",
+                  assertInstanceOf(
+                      Standby.Reply.Rejected.class,
+                      once(sites.west, standby -> standby.promote(Standby.Promotion.PLANNED))));
               assertFalse(sites.east.first().role().refusesWrites());
+
+              assertPromotedOnceChangesArrive(sites);
             });
   }
 
@@ -313,6 +318,9 @@ class PromotionTest {
                   assertInstanceOf(Standby.Reply.Failed.class, reply)
                       .why()
                       .contains("its last writes have not arrived"));
+
+              assertAdvises("repeat this", reply);
+              assertPromotedOnceChangesArrive(sites);
             });
   }
 
@@ -381,6 +389,13 @@ class PromotionTest {
                   sites.replyMillis.values().stream()
                       .allMatch(millis -> millis <= done.completeMillis()));
               sites.checkWrites(sites.west, Long.MAX_VALUE);
+
+              sites.operator.sleep(CALM);
+              assertAdvises(
+                  "its backups; run kvcli standby demote there", sites.simulator.trace().whole());
+              var _ = once(sites.east, standby -> standby.demote(0, 0));
+              assertEquals(
+                  new WriteReply.Refused(Refusal.NOT_PRIMARY), submit(sites.east, put("late", 0)));
             });
   }
 
@@ -465,6 +480,33 @@ class PromotionTest {
 
               assertInstanceOf(Standby.Reply.Failed.class, planned.join());
               assertNull(sites.east.first().role().state());
+            });
+  }
+
+  private static void assertPromotedOnceChangesArrive(Sites sites) {
+    sites.repoint(sites.west, process -> new SimulatedPeerSite(process, sites.east));
+    sites.switchTo(sites.west);
+    sites.rest();
+    sites.checkWrites(sites.west, Long.MAX_VALUE);
+  }
+
+  @Test
+  void aPrimaryBehindABackupIsDemotedByHand() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.isWriting = false;
+              sites.repoint(
+                  sites.west,
+                  process ->
+                      new SlowArchive(
+                          new SimulatedPeerSite(process, sites.east), Duration.ofMillis(100)));
+              assertAdvises(
+                  "standby demote there first",
+                  once(sites.west, standby -> standby.promote(Standby.Promotion.PLANNED)));
+              var _ = once(sites.east, standby -> standby.demote(0, 0));
+              sites.switchTo(sites.west);
+              sites.checkWrites(sites.west, Long.MAX_VALUE);
             });
   }
 }

@@ -1,8 +1,10 @@
 package io.raftkv.simulation.cluster;
 
 import static io.raftkv.simulation.cluster.Sites.CALM;
+import static io.raftkv.simulation.cluster.Sites.assertAdvises;
 import static io.raftkv.simulation.cluster.Sites.contents;
 import static io.raftkv.simulation.cluster.Sites.once;
+import static io.raftkv.simulation.cluster.Sites.problems;
 import static io.raftkv.simulation.cluster.Sites.put;
 import static io.raftkv.simulation.cluster.Sites.submit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -29,6 +31,8 @@ import io.raftkv.simulation.model.SimulatedUser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -327,6 +331,75 @@ class ReturningSiteTest {
           assertInstanceOf(
               Standby.Reply.Rejected.class,
               once(second, standby -> standby.promote(Standby.Promotion.PLANNED)));
+
+          sites.repoint(second, process -> new SimulatedPeerSite(process, sites.west));
+          discardAndFollow(second, sites.west);
+        });
+  }
+
+  private void discardAndFollow(SimulatedCluster site, SimulatedCluster primary) {
+    assertInstanceOf(Standby.Reply.Done.class, once(site, standby -> standby.follow(true)));
+    var _ = submit(primary, put("followed", 0));
+    sites.rest();
+    assertEquals(contents(primary), contents(site));
+    assertEquals(List.of(), problems(site));
+  }
+
+  @Test
+  void followIsRunAtTheDemotedSite() {
+    play(
+        () -> {
+          sites.switchTo(sites.west);
+          assertAdvises(
+              "run this at the other site", once(sites.west, standby -> standby.follow(true)));
+          discardAndFollow(sites.east, sites.west);
+        });
+  }
+
+  @Test
+  void aSiteThatIsAheadOfItsPeerNeedsEmptyFolders() {
+    play(
+        () -> {
+          sites.cut();
+          force(sites.west);
+          var _ = once(sites.west, standby -> standby.demote(0, 0));
+          settle();
+          sites.east.network().reconnect();
+          assertAdvises(
+              "; start this cluster with empty folders",
+              once(sites.west, standby -> standby.follow(true)));
+          SimulatedCluster empty = emptySite(sites.east);
+          settle();
+          discardAndFollow(empty, sites.east);
+        });
+  }
+
+  @Test
+  void aCopyOfAReplacedStoreBeginsAnew() {
+    play(
+        () -> {
+          var _ = submit(sites.west, new Command.StandbyOp(new StandbyCommand.Follow(5, 1, true)));
+          settle();
+          assertAdvises("another store now; replace", problems(sites.west));
+          discardAndFollow(sites.west, sites.east);
+        });
+  }
+
+  @Test
+  void aFullStandbyGoesOnWithTheQuotaOfItsPrimary() {
+    play(
+        () -> {
+          for (Server server : sites.west.servers()) {
+            server.process().every(Duration.ofMillis(1), () -> server.first().store().limit(1));
+          }
+          var _ = submit(sites.east, put("more", 0));
+          sites.operator.sleep(Duration.ofSeconds(2));
+          assertAdvises("the quotas of its primary", problems(sites.west));
+
+          sites.west.nodes().forEach(Node::crash); // ends the low quota
+          sites.west.nodes().forEach(Node::start);
+          settle();
+          assertEquals(contents(sites.east), contents(sites.west));
         });
   }
 }

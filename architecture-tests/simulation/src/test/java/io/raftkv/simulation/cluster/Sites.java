@@ -8,6 +8,7 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.LogEntry;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Two sites in one run, and a client that writes to both. Each write puts two new keys, which lie
@@ -216,5 +218,23 @@ final class Sites implements CommitObserver {
 
   static List<TransferredKey.Content> contents(SimulatedCluster site) {
     return site.keys().values().stream().map(VersionedValue::content).toList();
+  }
+
+  /** Restarts a site with another source. */
+  void repoint(SimulatedCluster site, Function<SimulatedProcess, ChangeSource> source) {
+    site.connectTo(source);
+    site.nodes().forEach(Node::crash);
+    site.nodes().forEach(Node::start);
+    operator.sleep(CALM);
+  }
+
+  static void assertAdvises(String advice, Object reply) {
+    assertTrue(reply.toString().contains(advice), reply::toString);
+  }
+
+  static List<String> problems(SimulatedCluster site) {
+    return site.servers().stream()
+        .flatMap(server -> Stream.ofNullable(server.standby().status().problem()))
+        .toList();
   }
 }

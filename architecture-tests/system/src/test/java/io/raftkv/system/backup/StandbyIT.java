@@ -228,6 +228,10 @@ final class StandbyIT {
     var _ = start(eastPort, LoopbackPort.next());
     expect(201, east.put("k", "new"));
     await(west, "/admin/standby", "the store there is");
+    await(
+        west,
+        "/admin/standby",
+        "promote --force, or replace them by kvcli standby follow --discard");
     expect(503, west.post("/admin/standby/promote", ""));
     expect(409, west.post("/admin/standby/follow", ""));
     expect(200, west.post("/admin/standby/" + cure, ""));
@@ -280,5 +284,30 @@ final class StandbyIT {
               assertEquals(
                   "standby", assertThrows(RaftKvException.class, () -> one.put("k", "v")).code()));
     }
+  }
+
+  @Test
+  void bothSitesNeedTheSameAuthSettings() throws IOException {
+    InProcessNode westNode = start(westPort, eastPort);
+    InProcessNode eastNode = start(eastPort, westPort, false);
+    expect(201, east.put("k", "copied"));
+    expect(200, west.post("/admin/standby/follow", ""));
+    await(west, "/admin/standby", "give both sites the same auth settings");
+    stop(westNode); // spares the pause after a failed copy
+    stop(eastNode);
+    var _ = start(eastPort, westPort);
+    westNode = start(westPort, eastPort);
+    await(west, "/keys/k", "copied");
+
+    stop(westNode);
+    Runnable warned = InProcessServer.expectLog("give it the auth settings of the primary");
+    westNode = start(westPort, eastPort, false);
+    warned.run();
+    stop(westNode);
+    var _ = start(westPort, eastPort);
+    expect(
+        200,
+        west.post(
+            "/auth/login", "{\"username\":\"admin\",\"password\":\"password-" + eastPort + "\"}"));
   }
 }

@@ -1,6 +1,8 @@
 package io.raftkv.system.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterProcesses;
@@ -9,6 +11,7 @@ import io.raftkv.system.harness.Fields;
 import io.raftkv.system.harness.NodeClient;
 import io.raftkv.system.harness.NodeResponse;
 import io.raftkv.system.harness.ServerProcess;
+import io.raftkv.system.harness.ToolRun;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
 import java.net.URI;
@@ -42,7 +45,7 @@ final class EtcdProgramIT {
     }
   }
 
-  private ServerProcess launch(Member member, String state) throws IOException {
+  private ServerProcess launch(Member member, String state, String... flags) throws IOException {
     List<String> command = Distribution.server();
     command.addAll(
         List.of(
@@ -54,6 +57,7 @@ final class EtcdProgramIT {
             "--initial-advertise-peer-urls=" + member.peerUrl(),
             "--peer-auto-tls",
             "--log-outputs=stderr," + log(member)));
+    command.addAll(List.of(flags));
     return ServerProcess.run(command, Map.of("ETCD_INITIAL_CLUSTER_STATE", state));
   }
 
@@ -99,6 +103,22 @@ final class EtcdProgramIT {
 
       assertEquals(1, first.call("cluster/member/remove", byId).objects("members").size());
       assertEquals(0, joining.exitCode());
+    }
+    assertRecoversAsAdvised(first);
+  }
+
+  private void assertRecoversAsAdvised(Member member) throws Exception {
+    try (ServerProcess refused = launch(member, "new", "--force-new-cluster")) {
+      assertNotEquals(0, refused.exitCode());
+      assertTrue(refused.err().contains("run raftkv recover --force-new-cluster"), refused::err);
+    }
+    ToolRun.of("recover", "--force-new-cluster", folder.resolve(member.name()).toString())
+        .assertSucceeded();
+    Files.delete(log(member));
+    try (ServerProcess _ =
+        launch(member, "new", "--initial-cluster=" + member.name() + "=" + member.peerUrl())) {
+      awaitReady(member);
+      assertEquals("1", member.call("kv/range", "{\"key\":\"aw==\"}").text("count"));
     }
   }
 }

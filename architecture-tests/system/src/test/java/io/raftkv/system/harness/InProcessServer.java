@@ -1,7 +1,9 @@
 package io.raftkv.system.harness;
 
 import io.raftkv.bootstrap.inprocess.InProcessNode;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,5 +97,13 @@ public final class InProcessServer implements AutoCloseable {
   @Override
   public void close() {
     node.close();
+  }
+
+  /** Returns a wait for the text in the lines that {@link #LOG} gets from now on. */
+  public static Runnable expectLog(String text) throws IOException {
+    int known = Files.readString(LOG).length();
+    return () ->
+        Await.until(
+            Duration.ofSeconds(30), text, () -> Files.readString(LOG).indexOf(text, known) >= 0);
   }
 }

@@ -153,7 +153,7 @@ final class MessagesTest {
         Set.of("--data-dir", "--auto-compaction-retention", "--max-request-bytes");
     assertAllExist(
         OF_KVCLI,
-        "--[a-z-]++(?!…|\\.[a-z])",
+        "--[a-z0-9-]++(?!…|\\.[a-z])",
         option -> ofOtherPrograms.contains(option) || hasOption(KVCLI, option));
   }
 

@@ -4,25 +4,32 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.client.cli.KvCli;
 import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.migrate.ChangeStream;
+import io.raftkv.client.cli.migrate.raftkv.RaftKvStore;
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.InProcessServer;
 import io.raftkv.system.harness.RaftFiles;
 import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.harness.ServerProcess;
 import io.raftkv.system.harness.ToolRun;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -94,6 +102,7 @@ final class CommandAdviceIT {
                     .replace("USER", "user add --password-stdin --role")
                     .replace("CONTINUOUS", "--backup.to=~/to --backup.continuous")
                     .replace("LATEST", "raftkv export --from ~/to --to latest")
+                    .replace("PASSWORD", KEY)
                     .replace("HEX", "12".repeat(32))
                     .replace("LARGE", LARGE)
                     .replace("HUGE", LARGE.repeat(14))
@@ -140,6 +149,14 @@ final class CommandAdviceIT {
       case "write" -> done(Files.writeString(Path.of(words.get(1)), words.get(2)));
       case "move" ->
           done(Files.move(Path.of(words.get(1)), Path.of(words.get(2)), REPLACE_EXISTING));
+      case "copy" -> {
+        RaftFiles.copy(Path.of(words.get(1)), Path.of(words.get(2)));
+        yield done("");
+      }
+      case "damage" -> {
+        RaftFiles.flipBit(RaftFiles.named(folder.resolve("d"), words.get(1)).getFirst(), 100);
+        yield done("");
+      }
       default -> kvcli(words);
     };
   }
@@ -173,8 +190,10 @@ final class CommandAdviceIT {
 
   /** The words are the method, the target, the body, and the names and values of headers. */
   private ToolRun http(List<String> words) throws IOException {
-    String[] headers =
-        Stream.concat(words.stream().skip(3), Stream.of("X-API-Key", KEY)).toArray(String[]::new);
+    String token = environment.get("RAFTKV_TOKEN");
+    Stream<String> credentials =
+        token == null ? Stream.of("X-API-Key", KEY) : Stream.of("Authorization", "Bearer " + token);
+    String[] headers = Stream.concat(words.stream().skip(3), credentials).toArray(String[]::new);
     try (var client = new ServerClient(URI.create("http://" + environment.get("RAFTKV_SERVER")))) {
       var reply =
           client.call(words.get(0), words.get(1), words.size() > 2 ? words.get(2) : "", headers);
@@ -328,6 +347,10 @@ final class CommandAdviceIT {
           write SNAPSHOT x; raftkv verify --data-dir ~/d | a backup into a new folder | raftkv restore --from ~/b --data-dir ~/e; kvstore ~/e
           serve ~/d; POST /admin/snapshot; stop; write SNAPSHOT x; raftkv verify --data-dir ~/d | start one, and take a backup | serve ~/d; backup ~/c; raftkv restore --from ~/c --data-dir ~/e; kvstore ~/e
           raftkv restore --from ~/b --data-dir ~/e --encryption.enabled=true | give --encryption.key | write ~/m HEX; ^ --encryption.key=file:~/m; kvstore ~/e --encryption.key=file:~/m
+          write SNAPSHOT x; kvstore ~/d NODE --raft.bootstrap | another backup into a new folder | raftkv restore --from ~/b --data-dir ~/e; kvstore ~/e NODE --raft.bootstrap
+          serve ~/d; put j v; POST /admin/snapshot; stop; damage .*val; raftkv migrate ~/d | overwrite or delete the keys | serve ~/d; put k LARGE; stop; ^; kvstore ~/d NODE --raft.bootstrap
+          serve ~/d NODE --raft.bootstrap; put j v; POST /admin/snapshot; stop; damage .*val; raftkv recover --force-new-cluster ~/d | of the cluster, or restore a backup | raftkv restore --from ~/b --data-dir ~/e; kvstore ~/e
+          serve ~/d NODE --raft.bootstrap; put j LARGE; put j v; stop; damage log_.*; raftkv recover --force-new-cluster ~/d | snapshot or backup into a new folder | raftkv restore --from SNAPSHOT --data-dir ~/e; kvstore ~/e
           """)
   void serverAndToolsSayHowToStart(String commands, String advice, String cure) {
     restore();
@@ -371,6 +394,9 @@ final class CommandAdviceIT {
           serve ~/e; user list | with an auth.jwt_secret | serve ~/e AUTH; ^
           serve ~/e --backup.to=~/to; put k v; POST /admin/backups; LATEST | with backup.continuous | serve ~/e CONTINUOUS; await ^
           serve ~/e --backup.to=~/to; put k v; POST /admin/backups; serve ~/f --standby.from=~/to; standby follow | set backup.continuous | serve ~/e CONTINUOUS; await LATEST; serve ~/f --standby.from=~/to; ^; await get k
+          kvstore ~/e; raftkv migrate ~/e | another, empty folder | serve ~/f NODE --raft.bootstrap; put k v
+          serve ~/f; put k 1; put k 2; serve ~/e CONTINUOUS; put j 1; await LATEST; put j 2; serve ~/f --standby.from=~/to; standby follow --discard --yes | take a newer backup there | serve ~/e CONTINUOUS; POST /admin/backups; serve ~/f --standby.from=~/to; ^; await get j
+          USER write w --scope w; USER write x --root x/; as x POST /leases {"ttl":"1h","id":"b"}; serve ~/e --etcd.addr=ADDR; POST /leases {"ttl":"1h","id":"b"}; PUT /keys/w?lease=b v; shared as w import --from-etcd ADDR --no-follow --prefix w | import as an admin | shared import --from-etcd ADDR --no-follow --prefix w; shared get w
           """)
   void aServerSaysHowToGetARequestThrough(String commands, String advice, String cure)
       throws IOException {
@@ -422,7 +448,12 @@ final class CommandAdviceIT {
         "write ~/e/shards/1/first-members x; raftkv verify --data-dir ~/e",
         "again, into a new folder",
         "raftkv restore --from ~/all --data-dir ~/e2 --node-id n1 --initial-cluster n1=ADDR; ^2");
-    assertEquals(LARGE, succeed("kvstore ~/e2 NODE --raft.initial-cluster=n1=ADDR"));
+    assertEquals(
+        LARGE,
+        follow(
+            "move ~/e2/snapshots ~/e2/restoring; kvstore ~/e2 NODE --raft.initial-cluster=n1=ADDR",
+            "run raftkv restore again",
+            "raftkv restore --from ~/all --data-dir ~/e2 --node-id n1 --initial-cluster n1=ADDR; ^"));
     RaftFiles.remove(folder.resolve("d/shards"));
     follow("raftkv recover ~/d --to-backup ~/rest", "with --accept-missing", "^ --accept-missing");
     assertEquals(LARGE, succeed("raftkv restore --from ~/rest --data-dir ~/f; kvstore ~/f"));
@@ -500,12 +531,13 @@ final class CommandAdviceIT {
           """
           kvstore ~/e --storage.disk-quota-bytes=0; serve ~/e | set storage.disk_quota_bytes to keep | serve ~/e --storage.disk-quota-bytes=90000000; POST /admin/erase
           backup ~/b; raftkv restore --from ~/b --data-dir ~/e; serve ~/e --auth --auth.jwt-secret=HEX --auth.admin-key=rftkv_HEX | by POST /auth/api-keys | as admin apikey create --role admin
+          serve ~/d; put k v; POST /admin/snapshot; put j v; stop; copy ~/d/snapshots ~/e/snapshots; serve ~/e | copy it again, into an empty folder | copy ~/d ~/f; serve ~/f; get j
+          serve ~/e AUTH; serve ~/e AUTH --auth.reset-admin | remove auth.reset_admin | as admin PUT /auth/password {"old_password":"PASSWORD","new_password":"HEX"}; serve ~/e AUTH; POST /auth/login {"username":"admin","password":"HEX"}
           """)
   void aWarningSaysWhatToDo(String commands, String advice, String cure) throws IOException {
-    int known = Files.readString(InProcessServer.LOG).length();
+    Runnable warned = InProcessServer.expectLog(advice);
     succeed(commands);
-    Await.until(
-        TIMEOUT, advice, () -> Files.readString(InProcessServer.LOG).indexOf(advice, known) >= 0);
+    warned.run();
     succeed(cure);
   }
 
@@ -550,5 +582,104 @@ final class CommandAdviceIT {
         plans.resolve(UUID.nameUUIDFromBytes((keySpace + "\nk").getBytes(UTF_8)).toString()), "x");
     follow(
         "put k v; revert k --to NOW --yes", "--abandon deletes it", "revert k --abandon --yes; ^");
+  }
+
+  @Test
+  void anAdminRevokesTheApiKeyOfAnotherUser() {
+    String id =
+        succeed("apikey create --role read --json").replaceAll("(?s).*\"id\": ?\"([^\"]*).*", "$1");
+    follow(
+        "USER write v; as v apikey revoke " + id,
+        "somebody else; ask an admin",
+        "apikey revoke " + id);
+  }
+
+  @Test
+  void aSecondRestoreNeedsAFolderOfItsOwn() throws IOException {
+    Path lock = Files.createDirectories(folder.resolve("e/wal")).resolve("LOCK");
+    try (FileChannel first = FileChannel.open(Files.createFile(lock), StandardOpenOption.WRITE);
+        var _ = first.lock()) {
+      follow(
+          "backup ~/b; raftkv restore --from ~/b --data-dir ~/e",
+          "another restore; restore into a new folder",
+          "^2");
+    }
+  }
+
+  @Test
+  void aRestoredNodeCreatesItsClusterWithoutASilentOne() throws IOException {
+    restore();
+    String silent = "127.0.0.1:" + LoopbackPort.next();
+    String flags =
+        "--raft.enabled --raft.node-id=n1 --raft.raft-addr=%1$s --raft.initial-cluster=n1=%1$s,n2=%2$s --raft.join-addr=http://%2$s"
+            .formatted("127.0.0.1:" + raftPort, silent);
+    String advice = " --raft.initial-cluster= --raft.join-addr= --raft.bootstrap";
+    try (var waiting = ServerProcess.launch(folder.resolve("d"), flags.split(" ", -1))) {
+      Await.until(TIMEOUT, advice, () -> (waiting.out() + waiting.err()).contains(advice));
+    }
+    assertEquals(LARGE, succeed("kvstore ~/d NODE" + advice));
+  }
+
+  /** Starts a further node, which causes a warning. The node must be ready after the cure. */
+  private void admit(
+      String data, String name, String address, String flag, String advice, String cure)
+      throws IOException {
+    Runnable warned = InProcessServer.expectLog(advice);
+    String flags =
+        "%s --raft.enabled --raft.node-id=%s --raft.raft-addr=%s %s"
+            .formatted(AUTH, name, address, flag);
+    try (var node = InProcessServer.start(folder.resolve(data), flags.split(" ", -1))) {
+      warned.run();
+      succeed(cure.replace("JOIN", "await cluster join --learner " + name + " " + address));
+      var _ = node.awaitReady();
+    }
+  }
+
+  @Test
+  void warningsSayHowANodeGetsIntoItsCluster() throws IOException {
+    succeed("serve ~/d NODE --raft.bootstrap AUTH");
+    String joins = "--raft.join-addr=http://" + environment.get("RAFTKV_SERVER");
+    String waits = "--raft.await-admission";
+    String second = "127.0.0.1:" + LoopbackPort.next();
+    String third = "127.0.0.1:" + LoopbackPort.next();
+
+    admit("e", "n2", second, joins, "a raft.cluster_token, or have an admin", "JOIN");
+    admit("empty", "n2", second, waits, "there, remove it first", "cluster remove n2; JOIN");
+    admit("f", "n3", third, waits, "waits until it is added", "JOIN");
+    admit(
+        "f",
+        "n3",
+        second,
+        waits,
+        "remove that one first; to try again: kvcli cluster join n3",
+        "await cluster remove n2; JOIN");
+  }
+
+  /** Returns the first message for an export to etcd that has copied only the first revision. */
+  private Object followAsExport() {
+    var cli =
+        new CliContext(
+            InputStream.nullInputStream(), System.out, System.err, _ -> null, environment);
+    CompletableFuture<Object> first = new CompletableFuture<>();
+    try (RaftKvStore store = new RaftKvStore(cli::connect)) {
+      ChangeStream changes = store.follow("", 2, first::complete);
+      Object message = first.join();
+      changes.close();
+      return message;
+    }
+  }
+
+  @Test
+  void anExportToEtcdNamesTheLimitOfTheHistory() {
+    String writes = "; PUT /keys/k v".repeat(9);
+    succeed("serve ~/e --storage.history-revisions=2" + writes);
+    Await.until(
+        TIMEOUT,
+        "the history ends",
+        () ->
+            followAsExport() instanceof ChangeStream.Ended(var _, var why)
+                && why.text().contains("storage.history_revisions"));
+    succeed("serve ~/f --storage.history-revisions=20" + writes);
+    assertInstanceOf(ChangeStream.Changes.class, followAsExport());
   }
 }

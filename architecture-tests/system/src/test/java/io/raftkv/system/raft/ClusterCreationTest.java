@@ -137,6 +137,14 @@ final class ClusterCreationTest {
         new ChangeReply.Done("n3"),
         nodes.get("n2").node().cluster().join(new JoinRequest("n3", nodes.address("n3"))).join());
     TestNodes.await("n3 has all writes", () -> nodes.get("n3").state().view().revision() == 2);
+
+    assertEquals(new ChangeReply.Done("n3"), nodes.get("n1").node().cluster().remove("n3").join());
+    TestNodes.await(
+        "n3 stops serving", () -> nodes.get("n3").node().unavailableReason() == Refusal.REMOVED);
+    ChangeReply again =
+        nodes.get("n1").node().cluster().join(new JoinRequest("n3", nodes.address("n3"))).join();
+    assertTrue(again.toString().contains("removed from this cluster; move its"), again::toString);
+    nodes.joinAgain("n3", "n1");
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.system.harness.RaftFiles;
+import io.raftkv.system.harness.ToolRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -389,5 +390,20 @@ final class DamagedMemberTest {
     }
     assertEquals(2, files("n1", SEGMENTS).size());
     return alone;
+  }
+
+  @Test
+  void aDamagedMemberKeepsItsFilesUntilTheOthersAreStarted() throws IOException {
+    formCluster();
+    String name = stopFollower();
+    String[] others = nodes.names().toArray(String[]::new);
+    var _ = stopFollower();
+    nodes.close();
+    damage(name, SEGMENTS);
+    ToolRun.of("verify", "--data-dir=" + nodes.data(name))
+        .assertFailed("Keep the files unless other members serve");
+    assertRefused(name, nodes.together(), "no other member answers; start the others");
+    start(others);
+    assertRepaired(name);
   }
 }

@@ -22,6 +22,9 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.system.harness.InProcessServer;
+import io.raftkv.system.harness.RaftFiles;
+import io.raftkv.system.harness.ToolRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -227,6 +230,7 @@ final class RejoinIT {
   /** No listed node has data, but later members do. Only they can continue the cluster. */
   @Test
   void firstMembersCreateNoClusterWhileLaterMembersExpectThem() throws IOException {
+    Runnable advised = InProcessServer.expectLog("lost their data, see raftkv recover");
     StartMode usualSettings = nodes.togetherOrRejoin();
     start(ALL, usualSettings);
     var _ = write("n1", "a");
@@ -247,6 +251,12 @@ final class RejoinIT {
     }
     assertNull(nodes.get("n4").node().participation().trouble(), "the member must not be removed");
     assertEquals(1, nodes.get("n5").state().view().revision());
+
+    advised.run();
+    nodes.stop("n4");
+    recover("n5");
+    awaitAll(write("n5", "b"), "n1");
+    assertEquals(2, nodes.get("n1").state().view().keys());
   }
 
   /** The list names machines that no longer exist. */
@@ -280,5 +290,45 @@ final class RejoinIT {
             .start());
     awaitAll(1, "n1");
     assertEquals(3, nodes.get("n4").node().cluster().members().join().size());
+  }
+
+  private void recover(String name) throws IOException {
+    nodes.stop(name);
+    ToolRun.of("recover", "--force-new-cluster", nodes.data(name).toString()).assertSucceeded();
+    nodes.start(name, new StartMode.CreateAlone());
+  }
+
+  /** Leaves only n3 running. Its log has the key a, and has lost its last entry. */
+  private void startWithALostEnd() throws IOException {
+    start(ALL, nodes.together());
+    var _ = write("n1", "a");
+    awaitAll(write("n1", "a"), "n1", "n2", "n3");
+    nodes.close();
+    RaftFiles.damageLastEntry(nodes.data("n3").resolve("raft"));
+    nodes.start("n3", nodes.together());
+  }
+
+  @Test
+  void theLastNodeIsRecoveredAlthoughItsLogHasLostItsEnd() throws IOException {
+    Runnable advised = InProcessServer.expectLog("lost for good, see raftkv recover");
+    startWithALostEnd();
+    advised.run();
+    recover("n3");
+    awaitAll(write("n3", "b"), "n3");
+    assertEquals(2, nodes.get("n3").state().view().keys());
+  }
+
+  /** The node reads its files again once it has its lost end back. */
+  @Test
+  void aRestartRepairsDamageThatARunningNodeHasFound() throws IOException {
+    Runnable advised = InProcessServer.expectLog("restart it, so that it is repaired");
+    startWithALostEnd();
+    Path segment = RaftFiles.named(nodes.data("n3"), "log_.*").getFirst();
+    Files.writeString(segment.resolveSibling("log_00-00"), "a segment that Ratis has not opened");
+    start(List.of("n1", "n2"), nodes.together());
+    advised.run();
+    nodes.stop("n3");
+    start(List.of("n3"), nodes.together());
+    awaitAll(write("n1", "b"), "n3");
   }
 }

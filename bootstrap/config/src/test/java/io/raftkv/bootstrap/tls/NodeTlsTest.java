@@ -358,4 +358,23 @@ final class NodeTlsTest {
     @Nullable String text = files(true).read().toString();
     assertEquals("Texts[]", text);
   }
+
+  @Test
+  void anExpiringAuthorityIsReportedUntilItIsRemoved() throws IOException {
+    write(
+        AUTHORITY.issue(
+            CertificateSpec.node("n1").valid(now.minusSeconds(60), now.plus(Duration.ofDays(90)))),
+        AUTHORITY);
+    Files.writeString(file("ca.pem"), AUTHORITY.text() + TestCa.named("old", 5).text());
+    try (LogLines log = new LogLines(NodeTls.class)) {
+      NodeTls tls = inCluster();
+      tls.reload();
+      Files.writeString(file("ca.pem"), AUTHORITY.text());
+      tls.reload();
+      now = now.plus(Duration.ofDays(2));
+      tls.reload();
+      assertEquals(
+          1, log.lines().stream().filter(line -> line.endsWith("renew or remove it")).count());
+    }
+  }
 }

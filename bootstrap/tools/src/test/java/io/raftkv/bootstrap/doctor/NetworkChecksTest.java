@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -149,5 +150,26 @@ final class NetworkChecksTest {
     ClockCheck inCluster = new ClockCheck(withPort(0, "--raft.enabled"), nobody);
     assertEquals(Finding.Level.WARN, inCluster.alone(false).level());
     assertEquals(Finding.Level.OK, inCluster.alone(true).level());
+  }
+
+  @Test
+  void aPortOfAnUnknownProcessIsFreeOnceThatStops() throws IOException {
+    PortsCheck check;
+    try (ServerSocket taken =
+        new ServerSocket(LoopbackPort.next(), 1, InetAddress.getLoopbackAddress())) {
+      check = ports(withPort(taken.getLocalPort()), false, _ -> Optional.empty());
+      assertTrue(check.check().toString().contains("stop the process that uses it"));
+    }
+    assertEquals("OK server.http_addr", Checked.brief(check.check()));
+  }
+
+  @Test
+  void theMemberToJoinIsAWarningUntilItRuns() {
+    Configuration joining = withPort(0, "--raft.enabled", "--raft.join-addr=http://127.0.0.1:1");
+    List<RunningNodes.Node> running = new ArrayList<>();
+    PeersCheck check = new PeersCheck(joining, new FixedRunningNodes(false, running));
+    assertTrue(check.check().toString().contains("start that node first"));
+    running.add(new RunningNodes.Node("127.0.0.1:1", Duration.ZERO, List.of()));
+    assertEquals("OK raft.join_addr", Checked.brief(check.check()));
   }
 }

@@ -3,11 +3,15 @@ package io.raftkv.bootstrap.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.backup.BackupLocation;
+import io.raftkv.adapters.backup.S3Access;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,5 +139,27 @@ final class ContinuousToolsTest {
     assertEnds(1, "move it away", "export", "--to=latest");
     Files.move(place.resolve(NEWER), folder.resolve("away"));
     assertEquals("s/b=3", keys("--to=latest"));
+  }
+
+  @Test
+  void aClusterIsRestoredToATimeAtWhichTheBackupNoLongerGrows() throws IOException {
+    Path growing = Files.createDirectory(folder.resolve("growing"));
+    ArchivedStore store =
+        new ArchivedStore(
+            new BackupLocation.Folder(growing).open(S3Access.of("", "", Optional.empty())), folder);
+    Instant earlier = Instant.ofEpochMilli(store.put("k", "v"));
+    store.pass(2);
+    store.now = System.currentTimeMillis();
+    store.put("later", "v");
+    store.archiver.flush();
+    options =
+        List.of(
+            "--from=" + growing,
+            "--data-dir=" + folder.resolve("data"),
+            "--node-id=n1",
+            "--initial-cluster=n1=127.0.0.1:1,n2=127.0.0.1:2");
+
+    assertEnds(1, "choose an earlier time", "restore", "--to=latest");
+    assertEnds(0, "Restored 1 key", "restore", "--to=" + earlier);
   }
 }

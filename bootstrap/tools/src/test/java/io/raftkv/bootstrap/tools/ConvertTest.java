@@ -312,4 +312,15 @@ final class ConvertTest {
     }
     assertEquals(0, run("3.7", "new").code());
   }
+
+  @Test
+  void aSnapshotWithHistoryIsRestoredByItsPath() throws IOException {
+    assertEquals(0, run("3.7", "new").code());
+    String to = "--data-dir=" + folder.resolve("restored");
+    try (Stream<Path> files = Files.list(folder.resolve("new/snapshots"))) {
+      Path file = files.findAny().orElseThrow();
+      assertRefused("by its path", Ended.of(Files.readAllBytes(file), "restore", "--from=-", to));
+      assertEquals(0, Ended.of(new byte[0], "restore", "--from=" + file, to).code());
+    }
+  }
 }

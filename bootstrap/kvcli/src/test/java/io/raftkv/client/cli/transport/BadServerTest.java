@@ -4,15 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.raftkv.client.cli.Ended;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.transport.CannedServer.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -155,6 +161,34 @@ final class BadServerTest {
       assertEquals(new Ended(0, "v\n", ""), cli(address(proxy), "get", "k"));
       assertEquals(0, cli(address(proxy), "delete", "k").code());
       assertFalse(cli(address(proxy), "put", "k", "v").out().isEmpty());
+    }
+  }
+
+  @Test
+  void aSlowBackupNeedsALongerTimeout(@TempDir Path to) throws IOException {
+    HttpServer slow =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    slow.setExecutor(CompletableFuture.delayedExecutor(800, TimeUnit.MILLISECONDS));
+    slow.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.getResponseHeaders().set("X-Request-ID", "r-1");
+            exchange.getResponseHeaders().set("X-Raft-State", "standalone");
+            exchange.getResponseHeaders().set("X-Raft-Revision", "1");
+            exchange.sendResponseHeaders(200, 1);
+            exchange.getResponseBody().write(7);
+          }
+        });
+    slow.start();
+    try {
+      Map<String, String> variables =
+          Map.of("RAFTKV_SERVER", "127.0.0.1:" + slow.getAddress().getPort());
+      String refusal = Ended.of(variables, "backup", to + "/b", "--timeout=300ms").err();
+      assertTrue(refusal.contains("allow more time with --timeout"), refusal);
+      assertEquals(0, Ended.of(variables, "backup", to + "/b", "--timeout=1m").code());
+    } finally {
+      slow.stop(0);
     }
   }
 }

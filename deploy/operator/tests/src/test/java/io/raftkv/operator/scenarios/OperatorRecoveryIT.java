@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.raftkv.operator.rig.Await;
@@ -217,5 +219,74 @@ final class OperatorRecoveryIT extends Scenarios {
     try (StoreClient admin = cluster.connectAsAdmin()) {
       assertEquals(cluster.podNames(), admin.members());
     }
+  }
+
+  @Test
+  void takenNamesAreFreedAsAdvised() throws IOException {
+    var map =
+        RIG.client()
+            .configMaps()
+            .inNamespace(cluster.namespace())
+            .resource(
+                new ConfigMapBuilder()
+                    .withNewMetadata()
+                    .withName("store-state")
+                    .endMetadata()
+                    .build());
+    var secrets = RIG.client().secrets().inNamespace(cluster.namespace());
+    map.create();
+    cluster.setSecret("store-tls", Map.of("a", "b"));
+    cluster.setSecret("store-ann", Map.of("a", "b"));
+    cluster.create(
+        "replicas: 1\ntls: {enabled: true}\nauth: {enabled: true}\nusers: [{name: ann}]");
+
+    cluster.resource().awaitCause("Degraded", true, "store-state exists.*delete it");
+    map.delete();
+    cluster.resource().awaitCause("Degraded", true, "store-tls exists.*delete it");
+    secrets.withName("store-tls").delete();
+    new Resource(RIG, "RaftKVUser", cluster.namespace(), "store-ann")
+        .awaitCause("Ready", false, "store-ann exists.*delete it");
+    secrets.withName("store-ann").delete();
+    cluster.awaitSettled(1);
+    assertEquals(200, status(cluster.secret("store-ann")));
+  }
+
+  @Test
+  void aStrayClaimAndAForgottenMemberAreRemovedAsAdvised() throws IOException {
+    cluster.create("replicas: 3");
+    cluster.awaitSettled(3);
+    cluster.edit("{paused: true, replicas: 2}");
+    cluster.resource().await("the pause", _ -> true);
+    var claims = RIG.client().persistentVolumeClaims().inNamespace(cluster.namespace());
+    var lost = claims.withName("data-store-2").get();
+    claims.resource(lost).delete();
+    RIG.client().resource(cluster.pod("store-2")).delete();
+    Await.until(
+        Rig.TIMEOUT,
+        "the end of store-2",
+        () -> cluster.claims().size() == 2 && cluster.pods().size() == 2);
+    claims
+        .resource(
+            new PersistentVolumeClaimBuilder(lost)
+                .withNewMetadata()
+                .withName("stray")
+                .addToLabels(lost.getMetadata().getLabels())
+                .addToLabels("raftkv.io/timeline", "9")
+                .endMetadata()
+                .editSpec()
+                .withVolumeName(null)
+                .endSpec()
+                .build())
+        .create();
+    RIG.client().configMaps().inNamespace(cluster.namespace()).withName("store-state").delete();
+    cluster.edit("paused: false");
+
+    cluster.resource().awaitCause("Degraded", true, "by the label raftkv.io/timeline");
+    claims.withLabel("raftkv.io/timeline", "9").delete();
+    cluster.resource().awaitCause("Degraded", true, "store-2 is a member.*cluster remove");
+    try (StoreClient client = cluster.connect("")) {
+      client.json("POST", "/cluster/remove", "{\"node_id\":\"store-2\"}");
+    }
+    cluster.awaitSettled(2);
   }
 }

@@ -130,5 +130,11 @@ final class InterruptedRevertTest {
     assertEquals(1, revert("--to 1970-01-01T00:00:01Z --yes").code());
     assertEquals("abc", sentKeys());
     assertTrue(Files.exists(plan));
+
+    assertTrue(revert("--to 1970-01-01T00:00:01Z --yes").err().contains("and then revert anew"));
+    compacted = false; // a new plan needs the history
+    assertEquals(0, revert("--abandon --yes").code());
+    assertEquals(0, revert("--to 10m --yes").code());
+    assertEquals("abcab", sentKeys());
   }
 }

@@ -252,4 +252,15 @@ final class WatchCommandTest {
       assertTrue(!Thread.currentThread().isInterrupted());
     }
   }
+
+  @Test
+  void aKeyThatNoVariableHoldsIsPassedAsJson() throws IOException {
+    try (EventServer server = new EventServer(stream(OPEN, put("5", "a\\u0000", "v", 5)))) {
+      assertTrue(
+          watch(server.address(), "--count=1", "--exec", "true").err().contains("use --json"));
+      assertEquals(
+          new Ended(0, "", ""),
+          watch(server.address(), "--json", "--count=1", "--exec", "grep", "-q", "u0000"));
+    }
+  }
 }
