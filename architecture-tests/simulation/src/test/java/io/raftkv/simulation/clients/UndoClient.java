@@ -114,10 +114,15 @@ record UndoClient(Workload workload) implements Client {
     int began = workload.judge.timeline().now();
     Server server = workload.anyServer();
     // A clock that is far off changes a deadline by some milliseconds. ScenarioTest has that case.
+    // With shards, any node may pass the write on.
     boolean isFarOff =
-        ClockCorrection.between(server.process().clock().millis(), workload.simulator.millis())
-                .millis()
-            != 0;
+        (workload.settings.hasShards() ? workload.cluster.servers() : List.of(server))
+            .stream()
+                .map(
+                    each ->
+                        ClockCorrection.between(
+                            each.process().clock().millis(), workload.simulator.millis()))
+                .anyMatch(correction -> correction.millis() != 0);
     List<Command.Change> changes =
         plan.stream()
             .filter(

@@ -2,17 +2,20 @@ package io.raftkv.simulation.cluster;
 
 import io.raftkv.adapters.raft.wire.RecordCodec;
 import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.shard.rpc.FeedResponse;
 import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.application.shard.rpc.ShardTransport;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.simulation.engine.Network;
 import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.engine.SimulatedProcess;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -58,15 +61,34 @@ record SimulatedShardTransport(SimulatedCluster cluster, SimulatedProcess proces
       Server other, ShardRequest request, Duration timeout) {
     return cluster
         .network()
-        .call(process, other.process(), timeout, () -> other.respond(copy(REQUESTS, request)))
+        .call(
+            process,
+            other.process(),
+            timeout,
+            () -> other.respond(copy(REQUESTS, request)).thenApply(this::encoded))
         .thenApply(
             response ->
                 switch (response) {
-                  case Network.Response.Received(ShardResponse received) ->
-                      copy(RESPONSES, received);
+                  case Network.Response.Received(ShardResponse received) -> received;
                   case Network.Response.Missing(boolean wasSent) ->
                       new ShardResponse.NoResponse(wasSent, "no response");
                 });
+  }
+
+  /**
+   * A slow watch's value may leave the history before it is sent. The real call fails then, too.
+   */
+  private ShardResponse encoded(ShardResponse response) {
+    if (response instanceof FeedResponse.Events) {
+      try {
+        var _ = RESPONSES.encode(response);
+      } catch (UnreadableValueException e) {
+        if (e.getCause() instanceof NoSuchElementException) {
+          return new ShardResponse.NoResponse(true, e.toString());
+        }
+      }
+    }
+    return copy(RESPONSES, response);
   }
 
   private <T> T copy(RecordCodec<T> codec, T message) {

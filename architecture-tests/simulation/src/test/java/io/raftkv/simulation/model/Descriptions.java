@@ -4,6 +4,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -63,7 +64,12 @@ public final class Descriptions {
 
   /** Returns the text that begins a value, and the number of zeros behind it. */
   private static String of(Value value) {
-    byte[] bytes = value.unsafeArray();
+    byte[] bytes;
+    try {
+      bytes = value.unsafeArray();
+    } catch (UnreadableValueException goneBeforeTheTraceIsWritten) {
+      return "(" + value.size() + " bytes)";
+    }
     int length = 0;
     while (length < bytes.length && bytes[length] != 0) {
       length++;
