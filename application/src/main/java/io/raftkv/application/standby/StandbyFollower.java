@@ -103,7 +103,8 @@ public final class StandbyFollower {
     if (state == null || !group.store().isOpen() || !group.replication().cluster().leads()) {
       problem = null;
       isPrimaryDemoted = false;
-    } else if (problem == null || groups.nanoTime() - retryNanos >= 0) {
+    } else if (group.stateMachine().role().isPublished(state) // a step may outlast its timeout
+        && (problem == null || groups.nanoTime() - retryNanos >= 0)) {
       pause = RETRY;
       try {
         switch (state.role()) {

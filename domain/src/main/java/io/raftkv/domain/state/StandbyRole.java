@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class StandbyRole {
   private volatile @Nullable StandbyState state;
 
+  private volatile @Nullable StandbyState published;
   private volatile long lastCopyIndex = -1;
   private volatile boolean renumbers;
   private volatile long promotions;
@@ -27,6 +28,15 @@ public final class StandbyRole {
   /** Returns the role; null for a plain primary. */
   public @Nullable StandbyState state() {
     return state;
+  }
+
+  /** Returns whether the entry that has set this role is applied. A role is visible earlier. */
+  public boolean isPublished(StandbyState seen) {
+    return seen.equals(published);
+  }
+
+  void publish() {
+    published = state;
   }
 
   public boolean is(StandbyState.Role role) {

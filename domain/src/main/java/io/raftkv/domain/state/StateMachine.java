@@ -395,6 +395,7 @@ public final class StateMachine {
             false);
     keys.journal().reached(next);
     view = next;
+    role.publish();
     ownership.intents().publish();
     keys.keySpace().compact(keys.revision());
     current = null;
@@ -507,6 +508,7 @@ public final class StateMachine {
     publishSizes();
     listener.replaced();
     view = at;
+    role.publish();
     listener.published(at);
   }
 

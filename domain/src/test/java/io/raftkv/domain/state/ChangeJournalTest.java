@@ -28,6 +28,7 @@ import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -328,5 +329,18 @@ final class ChangeJournalTest {
 
     assertEquals(
         List.of(new ChangeEvent.Compacted(-1)), read(START, 1 << 20).records().getLast().events());
+  }
+
+  @Test
+  void aPositionIsPublishedOnlyWithItsRevision() {
+    StandbyRole role = standby.machine.role();
+    List<Boolean> published = new ArrayList<>();
+    standby.duringPut = () -> published.add(role.isPublished(FOLLOWING));
+    primary.apply(put("a", 0));
+
+    replay(1, read(START, 1 << 20).records());
+
+    standby.duringPut.run();
+    assertEquals(List.of(false, true), published);
   }
 }

@@ -8,10 +8,13 @@ import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.snapshot.StateImage;
@@ -22,7 +25,18 @@ import java.util.Objects;
 
 /** A state machine with its log. */
 final class LoggedState {
-  final StateMachine machine = new StateMachine(new Retention(1_000, 1 << 20), ChangeListener.NONE);
+  Runnable duringPut = () -> {};
+  private final ValueStore values =
+      new ValueStore() {
+        @Override
+        public Value keep(Value value) {
+          duringPut.run();
+          return value.inMemory();
+        }
+      };
+  final StateMachine machine =
+      new StateMachine(
+          new Retention(1_000, 1 << 20), RequestLimits.STANDARD, values, ChangeListener.NONE);
   private long index;
 
   Outcome apply(Command command) {
