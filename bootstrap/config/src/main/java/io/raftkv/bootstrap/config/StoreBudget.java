@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The place of a node's large values, and the limits that follow from it, in bytes.
@@ -45,20 +46,19 @@ public record StoreBudget(
     Mode mode = mode(configuration, isNew, hadValuesOnDisk);
     long inHeap = heap.quotaBytes();
     long history = heap.historyBytes();
+    LongUnaryOperator historyOnDisk =
+        share ->
+            configuration.isSet(Settings.HISTORY_BYTES) ? history : Math.min(history, share / 2);
     return switch (mode) {
       case HEAP_BY_SETTING, HEAP_BY_FOLDER -> new StoreBudget(mode, inHeap, inHeap, 0, history);
       case DISK_BY_SETTING -> {
         long given = configuration.value(Settings.DISK_QUOTA_BYTES).orElseThrow();
-        yield new StoreBudget(mode, given, inHeap, given, history);
+        yield new StoreBudget(mode, given, inHeap, given, historyOnDisk.applyAsLong(given));
       }
       case DISK_BY_DEFAULT -> {
         long share = Math.min(AUTOMATIC_BYTES_MAX, roomBytes / DISK_PARTS);
         yield new StoreBudget(
-            mode,
-            Math.max(share, inHeap),
-            inHeap,
-            share,
-            configuration.isSet(Settings.HISTORY_BYTES) ? history : Math.min(history, share / 2));
+            mode, Math.max(share, inHeap), inHeap, share, historyOnDisk.applyAsLong(share));
       }
     };
   }

@@ -72,4 +72,12 @@ final class StoreBudgetTest {
     assertEquals(7, budget.heapQuotaBytes());
     assertFalse(budget(false, false, GIB, flags).isOnDisk());
   }
+
+  @Test
+  void historyTakesHalfOfEvenASmallQuota() {
+    for (long quota : new long[] {20 * MIB, 40 * GIB}) {
+      StoreBudget budget = budget(true, false, GIB, "--storage.disk-quota-bytes=" + quota);
+      assertEquals(quota / 2.0, budget.historyDivisor() * (double) budget.historyBytes(), 1);
+    }
+  }
 }
