@@ -106,6 +106,10 @@ public final class ErasureSchedule {
         if (!awaitsReaders()) {
           warnOfKeptValues();
           end(since);
+        } else if (readerRetries == 1) {
+          log.info(
+              getClass(),
+              "the erasure waits for files that a backup or another node may still read");
         }
       } else if (!groups.get().getFirst().eraser().isDiskLow()) {
         log.warn(

@@ -204,7 +204,10 @@ final class ErasureScheduleTest {
   void aRequestWaitsForTheReaderOfAFile() {
     shard.damagedFiles = 1;
     requestErasure();
-    assertErasuresAfter(MINUTE, 1, 1);
+    try (LogLines log = new LogLines(ErasureSchedule.class)) {
+      assertErasuresAfter(MINUTE, 1, 1);
+      assertTrue(log.lines().getLast().contains("waits for files"));
+    }
     Instant began = now;
     assertEquals(Instant.EPOCH, file.lastComplete());
     shard.damagedFiles = 0;
