@@ -34,7 +34,7 @@ final class StoreBudgetTest {
   void givenDiskQuotaCountsInEveryFolder() {
     assertFalse(budget(false, true, GIB, "--storage.disk-quota-bytes=0").isOnDisk());
     assertEquals(
-        new StoreBudget(Mode.DISK_BY_SETTING, 7, 2032 * MIB, 7, 256 * MIB),
+        new StoreBudget(Mode.DISK_BY_SETTING, 7, 2032 * MIB, 7, 3),
         budget(false, false, GIB, "--storage.disk-quota-bytes=7"));
   }
 
