@@ -198,6 +198,7 @@ final class ConsoleEditorIT {
     browser.press("Write the old values");
     browser.awaitText("Reverted 601 keys, skipped 0");
     assertEquals("old", user.value("lost/%3Ci%3E0"));
+    assertEquals(200, user.call("DELETE", "/keys?prefix=lost/", "").status()); // others list all
   }
 
   @Test
