@@ -115,12 +115,12 @@ final class FullHeapIT {
   }
 
   private void fillHistory() throws IOException {
-    // The history has an eighth of the heap. It drops the revisions of the first writes earlier.
+    // Old versions have an eighth of the heap. The others are only in blocks.
     for (int batch = 0; batch < (32 << 20) / BATCH_KEYS / SMALL.length(); batch++) {
       NodeResponse response = writeBatch(batch);
       assertEquals(200, response.status(), response::toString);
     }
-    assertTrue(metrics().sum("raftkv_history_evicted_revisions_total") > 0);
+    assertEquals(0, metrics().sum("raftkv_history_evicted_revisions_total"));
   }
 
   /** Reads keys twice, since only a repeated read enters the cache. */

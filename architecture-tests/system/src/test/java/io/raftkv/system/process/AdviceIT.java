@@ -194,12 +194,20 @@ final class AdviceIT {
 
   /** The retention tells this server's warning from those of others in the same log. */
   @ParameterizedTest
-  @CsvSource({"storage.history_revisions, 10, 4711", "storage.history_bytes, 100000, 4712"})
+  @CsvSource({
+    "storage.history_revisions, 10, 4711",
+    "storage.history_bytes, 100000, 4712",
+    "storage.disk_quota_bytes, 200000, 4713"
+  })
   void aFullHistoryNamesTheLimitToRaise(String setting, long limit, int seconds) throws Exception {
     String retention = flag("storage.history_retention", seconds + "s");
     assertFalse(keepsHistory(restart(retention, flag(setting, limit))));
-    String warning = seconds + " s of storage.history_retention; raise " + setting;
-    Await.until(TIMEOUT, warning, () -> Files.readString(InProcessServer.LOG).contains(warning));
+    Pattern warning =
+        Pattern.compile(seconds + " s of storage.history_retention;.* raise " + setting);
+    Await.until(
+        TIMEOUT,
+        warning.pattern(),
+        () -> warning.matcher(Files.readString(InProcessServer.LOG)).find());
     assertTrue(keepsHistory(restart(retention, flag(setting, 100 * limit))));
   }
 
