@@ -213,7 +213,10 @@ final class MemberSnapshotsTest {
     damage(newestFile());
     for (int i = 0; i < 2; i++) {
       String reason = assertInstanceOf(SnapshotStore.Opened.Refused.class, reopen()).reason();
-      assertTrue(reason.contains("is corrupt") && reason.contains("restore the folder"), reason);
+      assertTrue(
+          reason.contains("is corrupt")
+              && reason.contains("restore another backup into a new folder"),
+          reason);
     }
     assertEquals(0, machine.view().keys());
   }
