@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +20,7 @@ public final class ErasureState {
 
   private final Storage file;
   private final ServerLog log;
-  private final AtomicBoolean hasUnsavedRequest = new AtomicBoolean();
+  private final Queue<CompletableFuture<Boolean>> unsaved = new ConcurrentLinkedQueue<>();
   private volatile Instant last = Instant.EPOCH;
   private volatile Instant lastComplete = Instant.EPOCH;
 
@@ -68,20 +70,29 @@ public final class ErasureState {
     return lastComplete;
   }
 
-  /** Takes a request, which counts once {@link #saveRequest} has run. Does not block. */
-  public void request() {
-    hasUnsavedRequest.set(true);
+  /**
+   * Takes a request without blocking. The result is true once {@link #saveRequest} has synced it,
+   * and fails if the disk does.
+   */
+  public CompletableFuture<Boolean> request() {
+    CompletableFuture<Boolean> saved = new CompletableFuture<>();
+    unsaved.add(saved);
+    return saved;
   }
 
-  /** Saves the request that has come since the last call, if there is one. Blocks. */
+  /** Saves the requests that have come since the last call. Blocks. */
   public synchronized void saveRequest() {
-    if (!hasUnsavedRequest.getAndSet(false)) {
-      return;
-    }
-    boolean wasPending = requested > served;
-    requested++;
-    if (!wasPending) {
-      write();
+    for (int left = unsaved.size(); left > 0; left--) {
+      CompletableFuture<Boolean> saved = unsaved.remove();
+      requested++;
+      try {
+        file.write(text());
+        saved.complete(true);
+      } catch (IOException e) {
+        saved.completeExceptionally(
+            new IOException(
+                "the erasure begins, but a restart would end it: " + e.getMessage(), e));
+      }
     }
   }
 
@@ -104,9 +115,13 @@ public final class ErasureState {
     write();
   }
 
+  private String text() {
+    return last + "\n" + lastComplete + "\n" + (requested > served ? PENDING + "\n" : "");
+  }
+
   private void write() {
     try {
-      file.write(last + "\n" + lastComplete + "\n" + (requested > served ? PENDING + "\n" : ""));
+      file.write(text());
     } catch (IOException e) {
       log.warn(getClass(), "the state of the erasure could not be saved: " + e.getMessage());
     }

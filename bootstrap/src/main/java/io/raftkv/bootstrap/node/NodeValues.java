@@ -20,6 +20,7 @@ import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The place of this node's large values, as the settings and the data folder say. */
 @Singleton
@@ -90,8 +91,13 @@ public final class NodeValues implements StoredValues {
 
   @Override
   public boolean requestErasure() {
-    erasures.request();
+    var _ = requestDurableErasure();
     return hasFiles();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> requestDurableErasure() {
+    return hasFiles() ? erasures.request() : CompletableFuture.completedFuture(false);
   }
 
   public ErasureState erasures() {

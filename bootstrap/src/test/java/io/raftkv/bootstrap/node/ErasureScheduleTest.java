@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +60,7 @@ final class ErasureScheduleTest {
   }
 
   private void requestErasure() {
-    file.request();
+    var _ = file.request();
     file.saveRequest();
   }
 
@@ -95,6 +96,24 @@ final class ErasureScheduleTest {
     start();
     first.put();
     assertErasuresAfter(WEEK, 1, 1);
+  }
+
+  @Test
+  void aRequestIsConfirmedOnlyOnceItOutlastsACrash() {
+    CompletableFuture<?> crash = file.request().thenRun(this::start);
+    file.saveRequest();
+    assertTrue(crash.isDone());
+    assertErasuresAfter(MINUTE, 1, 1);
+  }
+
+  @Test
+  void aRequestThatCannotBeSavedFailsButIsServed() throws IOException {
+    Files.delete(folder.resolve(ErasureFile.NAME));
+    Files.createDirectory(folder.resolve(ErasureFile.NAME));
+    List<CompletableFuture<Boolean>> both = List.of(file.request(), file.request());
+    file.saveRequest();
+    assertTrue(both.stream().allMatch(CompletableFuture::isCompletedExceptionally));
+    assertErasuresAfter(MINUTE, 1, 1);
   }
 
   @Test

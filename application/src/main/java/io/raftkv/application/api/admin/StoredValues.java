@@ -2,6 +2,7 @@ package io.raftkv.application.api.admin;
 
 import io.raftkv.domain.key.StoredValue;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The values that a node keeps on disk, in all its groups. Thread-safe; no method blocks. */
 public interface StoredValues {
@@ -25,6 +26,11 @@ public interface StoredValues {
    * @return false if the node keeps no values on disk, and does nothing
    */
   boolean requestErasure();
+
+  /** Works as {@link #requestErasure}, but completes only once the request outlasts a crash. */
+  default CompletableFuture<Boolean> requestDurableErasure() {
+    return CompletableFuture.completedFuture(requestErasure());
+  }
 
   /** Keeps the values readable, even after the history has dropped them, until the result runs. */
   Runnable pin(List<StoredValue> values);

@@ -339,7 +339,7 @@ public final class Server implements ReplicaFactory {
 
   /** Asks for an erasure, as {@code POST /admin/erase} does. */
   public void requestErasure() {
-    erasures.request();
+    var _ = erasures.request();
   }
 
   CompletableFuture<ShardResponse> respond(ShardRequest request) {

@@ -67,7 +67,11 @@ public final class AdminRoutes {
 
   /** Begins an erasure, which may take longer than any client waits. */
   public void erase(HttpCall call) {
-    if (!storedValues.requestErasure()) {
+    call.await(storedValues.requestDurableErasure(), begins -> confirmErasure(call, begins));
+  }
+
+  private static void confirmErasure(HttpCall call, boolean begins) {
+    if (!begins) {
       throw RequestException.badRequest(
           "values_in_memory",
           "this node keeps its values in memory; set storage.disk_quota_bytes to erase values");

@@ -164,10 +164,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
             useCases
                 .snapshots()
                 .take()
-                .whenComplete(
-                    (_, _) -> {
-                      var _ = useCases.storedValues().requestErasure();
-                    })
+                .thenCompose(this::requestErasure)
                 .thenApply(
                     reply ->
                         switch (reply) {
@@ -178,6 +175,14 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
                               throw new EtcdException(
                                   EtcdErrors.of(Problems.snapshotFailed(reason)));
                         }));
+  }
+
+  /** Only a success waits until the request is on disk. */
+  private CompletableFuture<SnapshotReply> requestErasure(SnapshotReply reply) {
+    CompletableFuture<Boolean> saved = useCases.storedValues().requestDurableErasure();
+    return reply instanceof SnapshotReply.Taken
+        ? saved.thenApply(_ -> reply)
+        : CompletableFuture.completedFuture(reply);
   }
 
   @Override
