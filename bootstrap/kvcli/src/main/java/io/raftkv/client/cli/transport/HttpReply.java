@@ -9,6 +9,8 @@ import java.util.Set;
 
 /** An HTTP response of any status, with its whole body. */
 public record HttpReply(int status, HttpHeaders headers, Body body) {
+  private static final String HISTORY_DAMAGED = "history_damaged";
+
   /**
    * The codes of refusals that change nothing, and that another server may not share. {@code
    * outcome_unknown} is not among them: the write may have been made.
@@ -25,6 +27,7 @@ public record HttpReply(int status, HttpHeaders headers, Body body) {
           "log_stalled",
           "removed",
           "diverged",
+          HISTORY_DAMAGED,
           "standby",
           "setting_missing",
           "outdated");
@@ -53,7 +56,10 @@ public record HttpReply(int status, HttpHeaders headers, Body body) {
 
   /** Returns whether the same request may succeed later, without any change by the user. */
   public boolean isTemporaryFailure() {
-    return status == 408 || status == 429 || status == 503 || isProxyFailure();
+    return status == 408
+        || status == 429
+        || (status == 503 && !json().path("code").asText().equals(HISTORY_DAMAGED))
+        || isProxyFailure();
   }
 
   /**

@@ -71,6 +71,27 @@ final class UndoCommandsTest {
   }
 
   @Test
+  void aDamagedHistoryIsAskedOfOtherServersButNotRetried() throws IOException {
+    String first = "{\"next_cursor\":\"c\",\"changes\":[]}";
+    var damage =
+        new CannedServer.Reply(503, "{\"code\":\"history_damaged\",\"error\":\"5 is damaged\"}");
+    for (String line : List.of("changes", "diff --since 1")) {
+      try (CannedServer server =
+              CannedServer.responding(
+                  request -> request.contains("cursor=c") ? damage : CannedServer.Reply.ok(first));
+          CannedServer intact = CannedServer.http("127.0.0.1", "{\"changes\":[]}")) {
+        Ended ended = run(server, "", line);
+        assertEquals(1, ended.code());
+        assertTrue(ended.err().contains("5 is damaged"), ended.toString());
+        assertEquals(2, server.requests().size());
+
+        String both = " --server 127.0.0.1:" + server.port() + ",127.0.0.1:" + intact.port();
+        assertEquals(0, run(server, "", line + both).code());
+      }
+    }
+  }
+
+  @Test
   void anOlderServerOverwritesNoKeyThatMayBeNew() throws IOException {
     String page = PAGE.replace("deleted", "changed");
     try (CannedServer server =
