@@ -115,8 +115,10 @@ public final class StatusFilter {
   }
 
   /** Returns the reach of the history; unknown for a tenant. */
-  public HistoryReach historyReach(NodeStatusProvider node) {
-    return callerShards.isTenant() ? HistoryReach.UNKNOWN : node.historyReach();
+  public CompletableFuture<HistoryReach> historyReach(NodeStatusProvider node) {
+    return callerShards.isTenant()
+        ? CompletableFuture.completedFuture(HistoryReach.UNKNOWN)
+        : node.awaitHistoryReach();
   }
 
   /** Returns the load of the nodes; none for a tenant. */

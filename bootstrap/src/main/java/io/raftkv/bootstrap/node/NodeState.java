@@ -171,4 +171,9 @@ public final class NodeState implements NodeStatusProvider {
   public HistoryReach historyReach() {
     return ShardedStatistics.historyReach(shards);
   }
+
+  @Override
+  public CompletableFuture<HistoryReach> awaitHistoryReach() {
+    return ShardedStatistics.awaitHistoryReach(shards);
+  }
 }

@@ -54,4 +54,9 @@ public interface NodeStatusProvider {
   default HistoryReach historyReach() {
     return HistoryReach.UNKNOWN;
   }
+
+  /** Works as {@link #historyReach}, but waits for the first measurement after a start. */
+  default CompletableFuture<HistoryReach> awaitHistoryReach() {
+    return CompletableFuture.completedFuture(historyReach());
+  }
 }

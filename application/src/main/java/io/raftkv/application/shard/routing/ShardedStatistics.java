@@ -11,6 +11,7 @@ import io.raftkv.domain.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** Adds up the statistics of all groups to those of the whole store. */
@@ -55,14 +56,32 @@ public final class ShardedStatistics {
 
   /** Returns how far back the groups on this node reach. The figure is about a second old. */
   public static HistoryReach historyReach(LocalReplicas groups) {
-    List<HistoryReach> all = new ArrayList<>(List.of(groups.first().historyReach()));
+    return HistoryReach.ofAll(openGroups(groups).stream().map(Group::historyReach).toList());
+  }
+
+  /** Works as {@link #historyReach}, but measures now if there is no figure yet. */
+  public static CompletableFuture<HistoryReach> awaitHistoryReach(LocalReplicas groups) {
+    HistoryReach last = historyReach(groups);
+    if (last.isKnown() || !groups.first().store().isOpen()) {
+      return CompletableFuture.completedFuture(last);
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          openGroups(groups).forEach(Group::measureHistory);
+          return historyReach(groups);
+        },
+        groups.environment().scheduler().disk());
+  }
+
+  private static List<Group> openGroups(LocalReplicas groups) {
+    List<Group> all = new ArrayList<>(List.of(groups.first()));
     for (Shard shard : groups.map().all()) {
       Group group = groups.of(shard.id());
       if (group != null) {
-        all.add(group.historyReach());
+        all.add(group);
       }
     }
-    return HistoryReach.ofAll(all);
+    return all;
   }
 
   /** Returns the memory that a shard uses. The figure of another node is a second or two old. */

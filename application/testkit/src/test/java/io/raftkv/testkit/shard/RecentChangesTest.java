@@ -130,6 +130,13 @@ final class RecentChangesTest extends ShardsTestCase {
   }
 
   @Test
+  void theReachIsKnownBeforeItsFirstPeriodicMeasurement() {
+    write(new ArrayList<>());
+    long first = all(list(99, 1)).getLast().position().millis();
+    assertEquals(new HistoryReach(first, 0), ShardedStatistics.awaitHistoryReach(groups).join());
+  }
+
+  @Test
   void aYoungShardShortensTheReachOnlyIfItHasDroppedRevisions() {
     HistoryReach first = new HistoryReach(100, 0);
     assertEquals(

@@ -143,11 +143,13 @@ public final class NodeRoutes {
   }
 
   public void statistics(HttpCall call) {
+    var filter = call.admission().statusFilter();
     call.await(
-        call.admission().statusFilter().statistics(node, shards), all -> statistics(call, all));
+        filter.statistics(node, shards).thenCombine(filter.historyReach(node), Map::entry),
+        both -> statistics(call, both.getKey(), both.getValue()));
   }
 
-  private void statistics(HttpCall call, StoreStatistics statistics) {
+  private void statistics(HttpCall call, StoreStatistics statistics, HistoryReach reach) {
     StoreStatistics.Cache cache = statistics.cache();
     Leadership leadership = call.admission().statusFilter().of(cluster.leadership());
     call.json(
@@ -174,7 +176,7 @@ public final class NodeRoutes {
           if (call.reachesAllKeys()) { // it would help to guess hidden values
             json.writeStringField("state_hash", statistics.stateHash());
           }
-          writeHistory(json, call.admission().statusFilter().historyReach(node));
+          writeHistory(json, reach);
         });
   }
 
