@@ -6,28 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.watch.CountedBlocks;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.dedup.RequestLimits;
-import io.raftkv.domain.history.BlockStore;
 import io.raftkv.domain.history.DamagedHistoryException;
-import io.raftkv.domain.history.HistoryCodec;
-import io.raftkv.domain.history.HistoryRecord;
-import io.raftkv.domain.history.IndexEntry;
-import io.raftkv.domain.history.Mark;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
-import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,83 +29,13 @@ import org.junit.jupiter.api.Test;
 final class ChangesScanTest {
   private static final long NO_LIMIT = 1L << 40;
 
-  private final Blocks blocks = new Blocks();
+  private final CountedBlocks blocks = new CountedBlocks();
   private final StateMachine state =
       new StateMachine(
           new Retention(NO_LIMIT, 4_000, NO_LIMIT, NO_LIMIT),
           RequestLimits.STANDARD,
           blocks,
           ChangeListener.NONE);
-
-  /** Blocks and pages whose bytes are only their numbers. */
-  private static final class Blocks implements BlockStore, BlockStore.Source, HistoryCodec {
-    private final Map<Value, List<HistoryRecord>> records = new HashMap<>();
-    private final Map<Value, List<IndexEntry>> pages = new HashMap<>();
-    private long damagedPosition = -1;
-
-    @Override
-    public Value encodeRecords(List<HistoryRecord> all) {
-      Value name = Value.of("block " + records.size());
-      records.put(name, List.copyOf(all));
-      return name;
-    }
-
-    @Override
-    public List<HistoryRecord> records(Value block, Mark from, Mark to) {
-      if (from.position() <= damagedPosition && damagedPosition < to.position()) {
-        throw new UnreadableValueException("damaged", new IOException());
-      }
-      return Objects.requireNonNull(records.get(block));
-    }
-
-    @Override
-    public Value encodeEntries(List<IndexEntry> entries, boolean compresses) {
-      Value name = Value.of("page " + pages.size());
-      pages.put(name, List.copyOf(entries));
-      return name;
-    }
-
-    @Override
-    public List<IndexEntry> entries(Value page) {
-      return Objects.requireNonNull(pages.get(page));
-    }
-
-    @Override
-    public BlockStore blocks() {
-      return this;
-    }
-
-    @Override
-    public HistoryCodec codec() {
-      return this;
-    }
-
-    @Override
-    public int thresholdBytes() {
-      return Integer.MAX_VALUE;
-    }
-
-    @Override
-    public int attachedBytes() {
-      return Integer.MAX_VALUE;
-    }
-
-    @Override
-    public Value keep(Value value) {
-      return value;
-    }
-
-    @Override
-    public Value keepBlock(Value bytes) {
-      return bytes;
-    }
-
-    @Override
-    public void writeBlock(Value kept) {}
-
-    @Override
-    public void awaitRoom() {}
-  }
 
   private void apply(long index, Command command) {
     state.apply(new LogEntry(index, new CommandBatch(index, List.of(command))));

@@ -13,11 +13,12 @@ import java.util.List;
 import java.util.Objects;
 
 /** Blocks in memory, whose reads are counted and can fail. */
-final class CountedBlocks implements BlockStore, BlockStore.Source, HistoryCodec {
+public final class CountedBlocks implements BlockStore, BlockStore.Source, HistoryCodec {
   private final IdentityHashMap<Value, List<HistoryRecord>> records = new IdentityHashMap<>();
   private final IdentityHashMap<Value, List<IndexEntry>> pages = new IdentityHashMap<>();
   int reads;
   long damagedRevision = -1;
+  public long damagedPosition = -1;
 
   @Override
   public Value encodeRecords(List<HistoryRecord> all) {
@@ -29,7 +30,8 @@ final class CountedBlocks implements BlockStore, BlockStore.Source, HistoryCodec
   @Override
   public List<HistoryRecord> records(Value block, Mark from, Mark to) {
     reads++;
-    if (from.revision() < damagedRevision && damagedRevision <= to.revision()) {
+    if ((from.revision() < damagedRevision && damagedRevision <= to.revision())
+        || (from.position() <= damagedPosition && damagedPosition < to.position())) {
       throw new UnreadableValueException("damaged", new IOException());
     }
     return Objects.requireNonNull(records.get(block));

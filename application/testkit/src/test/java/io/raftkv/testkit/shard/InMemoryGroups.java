@@ -50,6 +50,9 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
   private final ScheduledExecutorService watching = thread("test-watches");
   private final ScheduledExecutorService ticks = thread("test-ticks");
 
+  /** Runs on the apply thread when a key changes, before its entry is published. */
+  volatile Runnable duringChange = () -> {};
+
   /** Creates a node that has all shards. */
   InMemoryGroups() {
     this("n1", new ConcurrentHashMap<>(), ShardTransport.NONE, LaggingLog.UP_TO_DATE);
@@ -211,14 +214,16 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
     watching.shutdownNow();
   }
 
-  private static final class Uncached implements PointReadCache {
+  private final class Uncached implements PointReadCache {
     @Override
     public @Nullable VersionedValue get(Key key, Function<Key, @Nullable VersionedValue> load) {
       return load.apply(key);
     }
 
     @Override
-    public void changed(Key key, VersionedValue newest) {}
+    public void changed(Key key, VersionedValue newest) {
+      duringChange.run();
+    }
 
     @Override
     public StoreStatistics.Cache statistics() {
