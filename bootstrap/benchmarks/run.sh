@@ -8,14 +8,14 @@
 #              SECTIONS   the parts to run; by default all of one node: machine jmh one-node;
 #                         "machine cluster" for three nodes, "machine grpc watchers" for gRPC,
 #                         "machine etcd" for etcd's own benchmark program,
-#                         "machine shards-growth shards-costs" for shards,
-#                         "machine kubernetes control-plane one-key shards-goals" for the goals,
+#                         "machine shards-growth shards-costs shards-nodes" for shards, "bare-grpc" for gRPC alone,
+#                         "machine kubernetes control-plane one-key check-perf shards-goals restart" for the goals,
 #                         "machine history history-watch history-cpu" for the history
 #              KEYS, FIRST, SECOND  the history's keys, and its two numbers of updates
 #              BASELINE, ROUNDS     the distribution with which history-cpu compares, and its rounds
 #              LOAD       the program in control-plane, if it is built already
 #              DOCS       a document in which the report replaces the text between two marks
-# A section that fails is marked in the report. The others still run, and the exit status is 1.
+# A section or row that fails is marked in the report. The others still run, and the exit status is 1.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 effort=${1:-full}
@@ -37,19 +37,27 @@ case $effort in full | quick) ;; *) fail "the effort is full or quick, not $effo
 case ${KEYS:-}${FIRST:-}${SECOND:-}${ROUNDS:-} in *[!0-9]*) fail "KEYS, FIRST, SECOND and ROUNDS take only digits" ;; esac
 [ -d "$dist/bin" ] || fail "there is no distribution in $dist: run make dist first"
 [ -d "$lib" ] || fail "the benchmarks are not built: run make dist first"
+[ ! -f "$dist/lib/raftkv.aot" ] || KVSTORE_OPTS=-XX:AOTMode=on "$dist/bin/kvstore" --version >/dev/null 2>&1 ||
+  echo "run.sh: the servers cannot use the AOT cache of $dist; it needs the same JVM, and a copy needs cp -a" >&2
 programs=
 for name in $sections; do
   case $name in
     history-cpu) [ -x "${BASELINE:-}/bin/kvstore" ] || fail "history-cpu needs another distribution in BASELINE" ;;
-    machine | history | history-watch) ;;
+    machine | history | history-watch | bare-grpc) ;;
     *) programs="etcd wrk" ;;
   esac
 done
+case " $sections " in *" check-perf "*) programs="$programs etcdctl" ;; esac
 case " $sections " in *" one-"* | *" cluster "* | *" grpc "* | *" etcd "* | *" encryption "*) programs="$programs h2load" ;; esac
 for program in $programs; do
-  command -v "$program" >/dev/null ||
-    fail "$program is not installed; on Debian: apt-get install etcd-server wrk nghttp2-client"
+  command -v "$program" >/dev/null || fail "$program is not in the PATH; see docs/benchmarks.md"
 done
+if [ -n "$programs" ]; then
+  # A Go program holds its build flags as text, which `go version -m` prints.
+  ! LC_ALL=C grep -aqE $'^build\t-gcflags=.*-[Nl]([ "]|$)' "$(command -v etcd)" ||
+    fail "$(command -v etcd) is built without optimisation; build one as in docs/benchmarks.md"
+  [[ $(etcd --version) = *$'Version: 3.7.4\n'* ]] || echo "run.sh: the goals are for etcd 3.7.4, not for this etcd" >&2
+fi
 case " $sections " in *" etcd "*)
   command -v benchmark >/dev/null ||
     fail "benchmark is not installed; in etcd's sources: go build -o /usr/local/bin/benchmark ./tools/benchmark" ;;
@@ -59,7 +67,7 @@ case " $sections " in *" kubernetes "*)
     command -v "$program" >/dev/null || fail "$program is not in the PATH; see docs/benchmarks.md"
   done ;;
 esac
-case " $sections " in *" control-plane "* | *" watchers "* | *" history"*)
+case " $sections " in *" control-plane "* | *" bare-grpc "* | *" restart "* | *" watchers "* | *" history"*)
   [ -n "${LOAD:-}" ] || go build -C bootstrap/benchmarks/control-plane -o "$load" . ||
     fail "cannot build the load of a control plane; install the Go that its go.mod names" ;;
 esac
@@ -67,13 +75,10 @@ if [ -n "${DOCS:-}" ]; then
   grep -qxF "$begin" "$DOCS" && grep -qxF "$end" "$DOCS" || fail "$DOCS lacks the marks $begin and $end"
 fi
 
-# Use the same Java and the same JVM flags as the distribution for measurements within one process.
+# Use the same Java as the distribution for measurements within one process.
 . "$dist/bin/find-java"
 export JAVA_HOME="${JAVA%/bin/java}"
-g1=$(sed -n 's/.*collector="\(-XX:G1.*\) $collector".*/\1/p' "$dist/bin/kvstore" | sed 's/\$region/8m/')
-flags=$(sed -n 's/^  $collector \(.*\) \\$/\1/p' "$dist/bin/kvstore" | sed 's/\$initial/96m/')
-[ -n "$g1" ] && [ -n "$flags" ] || fail "found no flags in $dist/bin/kvstore"
-flags="-XX:+UseG1GC $g1 $flags"
+flags="-XX:+UseG1GC -XX:MaxGCPauseMillis=25 -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError"
 
 measure() { # SECTION FLAGS...
   local section=$1
@@ -94,9 +99,9 @@ section() {
     # The prober's own optimizing compiler would take processor time from the servers.
     kubernetes) measure kubernetes -XX:TieredStopAtLevel=1 ;;
     # The bare gRPC server runs in this process, with the servers' settings of Netty.
-    control-plane)
+    bare-grpc)
       netty=-Dio.grpc.netty.shaded.io.netty
-      measure control-plane --sun-misc-unsafe-memory-access=allow "$netty.leakDetection.level=disabled" \
+      measure bare-grpc --sun-misc-unsafe-memory-access=allow "$netty.leakDetection.level=disabled" \
         "$netty.jfr.enabled=false" "$netty.eventLoopThreads=$(nproc)"
       ;;
     history*)
@@ -121,6 +126,8 @@ trap 'exit 130' INT # Ctrl-C ends the run, not only one section
     if ! text=$(section "$name"); then
       failed="$failed $name"
       text="**The section \`$name\` has failed.**"
+    elif [[ $text = *'**Failed: '* ]]; then
+      failed="$failed $name"
     fi
     printf '%s\n' "$text"
     printf '%s\n\n' "$text" >&2

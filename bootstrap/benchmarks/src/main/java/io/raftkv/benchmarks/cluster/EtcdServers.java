@@ -117,8 +117,10 @@ public final class EtcdServers extends Servers {
   public Shared counters() throws IOException, InterruptedException {
     Metrics metrics = metrics(leader());
     double failures = 0;
+    double allocated = 0;
     for (int node = 0; node < count(); node++) {
       Metrics all = metrics(node);
+      allocated += all.sum("go_memstats_alloc_bytes_total");
       for (String method : List.of("Put", "Range")) {
         String labels = "grpc_method=\"" + method + "\"";
         failures += all.sum(HANDLED, labels) - all.sum(HANDLED, "grpc_code=\"OK\"," + labels);
@@ -127,6 +129,8 @@ public final class EtcdServers extends Servers {
     return new Shared(
         metrics.sum("etcd_mvcc_put_total"),
         metrics.sum("etcd_disk_wal_fsync_duration_seconds_count"),
-        failures);
+        failures,
+        wakeUps(),
+        allocated);
   }
 }

@@ -33,7 +33,7 @@ final class ManyShards {
         }
         var _ = cluster.idleCores(Duration.ofSeconds(2));
         double idle = cluster.idleCores(Duration.ofSeconds(effort.choose(4, 1)));
-        steps.add(new Idle(shards, cluster.mean("jvm_threads_live_threads"), idle));
+        steps.add(new Idle(shards, cluster.threads(), idle));
       }
     }
     return steps;

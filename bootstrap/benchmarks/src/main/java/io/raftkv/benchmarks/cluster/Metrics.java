@@ -15,6 +15,14 @@ public record Metrics(String text) {
         .sum();
   }
 
+  /**
+   * Returns the bytes that a JVM has allocated, to a region of its heap. The counter grows only at
+   * a collection, so the eden is added.
+   */
+  double allocatedBytes() {
+    return sum("jvm_gc_memory_allocated_bytes_total") + sum("jvm_memory_used_bytes", "Eden Space");
+  }
+
   /** Returns the sum of all series of a metric. */
   public double sum(String name) {
     return sum(name, "");

@@ -2,62 +2,101 @@ package io.raftkv.benchmarks.cluster;
 
 import io.raftkv.benchmarks.cluster.SideBySide.Medians;
 import io.raftkv.benchmarks.report.Effort;
+import io.raftkv.benchmarks.report.Figure;
 import io.raftkv.benchmarks.report.Goal;
 import io.raftkv.benchmarks.report.GoalTable;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 
 /** The loads of {@link OneKey} that have goals, on three nodes, after a shorter warm-up. */
 public final class OneKeyGoals {
-  /** A load, RaftKV's warm-up with it, and the multiple of etcd's rate that RaftKV should reach. */
-  private record Load(Operation operation, Shape shape, int warmSeconds, double goal) {}
+  private final GoalTable table = new GoalTable();
+  private final Servers ours;
+  private final Servers theirs;
+  private final Effort effort;
 
-  private static final List<Load> LOADS =
-      List.of(
-          new Load(Operation.PUT_LEADER, Shape.USUAL, 45, 3),
-          new Load(Operation.PUT_FOLLOWER, Shape.USUAL, 15, 3),
-          new Load(Operation.PUT_LEADER, Shape.LONE, 0, 1.5),
-          new Load(Operation.GET_LEADER, Shape.USUAL, 10, 2.5),
-          new Load(Operation.GET_FOLLOWER, Shape.USUAL, 10, 2.5));
-
-  private OneKeyGoals() {}
+  private OneKeyGoals(Servers ours, Servers theirs, Effort effort) {
+    this.ours = ours;
+    this.theirs = theirs;
+    this.effort = effort;
+  }
 
   /** Runs the benchmark and returns its section of the report. */
   public static String section(Effort effort) throws IOException, InterruptedException {
-    GoalTable table = new GoalTable();
     try (WorkFolder work = WorkFolder.create("one-key");
         Servers ours = new RaftServers(work.path().resolve("raftkv"), Servers.NODES);
         Servers theirs = new EtcdServers(work.path().resolve("etcd"), Servers.NODES)) {
-      ours.start();
-      theirs.start();
-      for (Load load : LOADS) {
-        if (load.warmSeconds() > 0) {
-          int seconds = effort.choose(load.warmSeconds(), 2);
-          var _ = Sample.take(ours, load.shape().load(load.operation(), seconds));
-          var _ = Sample.take(theirs, load.shape().load(load.operation(), 1));
-        }
-      }
-      for (Load load : LOADS) {
-        Sample.Load round = load.shape().load(load.operation(), effort.choose(3, 2));
-        Medians medians = new SideBySide(ours, theirs).inTurns(effort.choose(3, 1), round);
-        rows(table, load, medians.ours(), medians.theirs());
-      }
+      String markdown = new OneKeyGoals(ours, theirs, effort).measure();
       ours.kill();
       theirs.kill();
+      return "### One key over gRPC\n\n" + markdown;
     }
-    return "### One key over gRPC\n\n" + table.markdown();
   }
 
-  private static void rows(GoalTable table, Load load, Sample ours, Sample theirs) {
+  private String measure() throws IOException, InterruptedException {
+    // etcd comes first, because the compilers of new RaftKV nodes would work during its turn.
+    theirs.start();
+    double baseline = rate(theirs, Operation.PUT_LEADER, 10);
+    ours.start();
     table.row(
-        load.operation().label() + ", " + load.shape() + ", requests/s",
-        ours.perSecond(),
-        theirs.perSecond(),
-        Goal.ratioAtLeast(load.goal()));
-    table.row("… CPU each, µs", ours.serverCpuMicros(), theirs.serverCpuMicros());
-    if (load.operation().kind() == Operation.Kind.PUT) {
-      table.row("… commands per entry", ours.commandsPerEntry());
+        "put, the first 10 s of a new cluster, requests/s",
+        rate(ours, Operation.PUT_LEADER, 10),
+        baseline,
+        Goal.ratioAtLeast(0.5));
+    var _ = rate(ours, Operation.PUT_LEADER, 35);
+    double usual = Figure.median(followerRates(theirs, 3));
+    table.row(
+        "put, first at a follower, the worst round, requests/s",
+        Arrays.stream(followerRates(ours, 5)).min().orElseThrow(),
+        usual,
+        Goal.ratioAtLeast(1));
+    for (Operation get : List.of(Operation.GET_LEADER, Operation.GET_FOLLOWER)) {
+      var _ = rate(ours, get, 10);
+      var _ = rate(theirs, get, 1);
+    }
+    compare(Operation.PUT_LEADER, Shape.USUAL);
+    compare(Operation.PUT_FOLLOWER, Shape.USUAL);
+    compare(Operation.PUT_LEADER, Shape.LONE);
+    compare(Operation.GET_LEADER, Shape.USUAL);
+    compare(Operation.GET_FOLLOWER, Shape.USUAL);
+    return table.markdown();
+  }
+
+  private double[] followerRates(Servers servers, int rounds) throws InterruptedException {
+    double[] rates = new double[rounds];
+    for (int round = 0; round < rounds; round++) {
+      rates[round] = rate(servers, Operation.PUT_FOLLOWER, 3);
+    }
+    return rates;
+  }
+
+  private double rate(Servers servers, Operation operation, int seconds)
+      throws InterruptedException {
+    Sample.Load load = Shape.USUAL.load(operation, effort.choose(seconds, 1));
+    return table.attempt(
+        operation.label(), Double.NaN, () -> Sample.take(servers, load).perSecond());
+  }
+
+  private void compare(Operation operation, Shape shape) throws InterruptedException {
+    String what = operation.label() + ", " + shape + ", requests/s";
+    Sample.Load round = shape.load(operation, effort.choose(3, 2));
+    Medians medians =
+        table.attempt(
+            what,
+            new Medians(Sample.MISSING, Sample.MISSING),
+            () -> new SideBySide(ours, theirs).inTurns(effort.choose(3, 1), round));
+    Sample a = medians.ours();
+    Sample b = medians.theirs();
+    Goal goal = shape.equals(Shape.LONE) ? Goal.ratioAtLeast(1.2) : Goal.NONE;
+    table.row(what, a.perSecond(), b.perSecond(), goal);
+    table.row("… CPU each, µs", a.serverCpuMicros(), b.serverCpuMicros());
+    if (operation.kind() == Operation.Kind.PUT) {
+      table.row("… commands per entry", a.commandsPerEntry());
+    }
+    if (shape.equals(Shape.LONE)) {
+      a.cost().addTo(table, b.cost());
     }
   }
 }

@@ -15,10 +15,15 @@ public final class Program {
    * @throws IllegalStateException if the program fails; the message holds its output
    */
   public static String output(List<String> command) throws InterruptedException {
+    return output(command, 0);
+  }
+
+  /** Works as {@link #output(List)}, but accepts any exit code up to this one. */
+  public static String output(List<String> command, int exitCodeMax) throws InterruptedException {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (process.waitFor() != 0) {
+      if (process.waitFor() > exitCodeMax) {
         throw new IllegalStateException(command.getFirst() + " failed: " + printed);
       }
       return printed;

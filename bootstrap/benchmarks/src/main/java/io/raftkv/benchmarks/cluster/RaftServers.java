@@ -157,8 +157,10 @@ public final class RaftServers extends Servers {
   public Shared counters() throws IOException, InterruptedException {
     Metrics leading = metrics(leader());
     double failures = 0;
+    double allocated = 0;
     for (int node = 0; node < count(); node++) {
       Metrics metrics = metrics(node);
+      allocated += metrics.allocatedBytes();
       failures +=
           metrics.sum(HANDLED)
               - metrics.sum(HANDLED, "code=\"OK\"")
@@ -167,6 +169,8 @@ public final class RaftServers extends Servers {
     return new Shared(
         leading.sum("raftkv_raft_batch_size_sum"),
         leading.sum("raftkv_raft_batch_size_count"),
-        failures); // of gRPC only: wrk sees the status of HTTP requests
+        failures, // of gRPC only: wrk sees the status of HTTP requests
+        wakeUps(),
+        allocated);
   }
 }

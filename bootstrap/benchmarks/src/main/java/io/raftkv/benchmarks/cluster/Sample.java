@@ -20,7 +20,11 @@ record Sample(
     double p50Micros,
     double p99Micros,
     double serverCpuMicros,
-    double commandsPerEntry) {
+    double commandsPerEntry,
+    RequestCost cost) {
+  static final Sample MISSING =
+      new Sample(Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN, RequestCost.MISSING);
+
   private static final double MICROS = 1e6;
   private static final double NANOS = 1e9;
 
@@ -54,7 +58,8 @@ record Sample(
         generated.p50Micros(),
         generated.p99Micros(),
         computed * MICROS / generated.requests(),
-        counted.commandsPerEntry());
+        counted.commandsPerEntry(),
+        counted.perRequest((double) generated.requests()));
   }
 
   /** Returns the median of each figure. */
@@ -64,7 +69,10 @@ record Sample(
         median(samples, Sample::p50Micros),
         median(samples, Sample::p99Micros),
         median(samples, Sample::serverCpuMicros),
-        median(samples, Sample::commandsPerEntry));
+        median(samples, Sample::commandsPerEntry),
+        new RequestCost(
+            median(samples, sample -> sample.cost.wakeUps()),
+            median(samples, sample -> sample.cost.allocatedKilobytes())));
   }
 
   private static double median(List<Sample> samples, ToDoubleFunction<Sample> figure) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -41,7 +42,8 @@ public abstract class Servers implements AutoCloseable {
   private final List<Process> processes = new ArrayList<>();
   private final @Nullable Certificates certificates;
   private final HttpClient http;
-  private final CompilerClock compilers = new CompilerClock();
+  private final ThreadCounter compilers = ThreadCounter.compilerMillis();
+  private final ThreadCounter wakeUps = ThreadCounter.wakeUps();
   private Map<String, String> variables = Map.of();
   private Duration cpuOfEnded = Duration.ZERO;
   private int leader;
@@ -186,13 +188,17 @@ public abstract class Servers implements AutoCloseable {
   }
 
   private void awaitHealthy() throws IOException, InterruptedException {
+    for (int node = 0; node < count(); node++) {
+      awaitSuccess(HttpRequest.newBuilder(etcdUri(node).resolve("/health")));
+    }
+  }
+
+  private void awaitSuccess(HttpRequest.Builder request) throws IOException, InterruptedException {
     long began = System.nanoTime();
-    int node = 0;
-    while (node < count()) {
+    while (true) {
       try {
-        URI health = etcdUri(node).resolve("/health");
-        var _ = send(HttpRequest.newBuilder(health).timeout(NODE_TIMEOUT).build());
-        node++;
+        var _ = send(request.timeout(NODE_TIMEOUT).build());
+        return;
       } catch (IOException notYet) {
         checkAlive();
         if (System.nanoTime() - began > NODE_TIMEOUT.toNanos()) {
@@ -210,12 +216,29 @@ public abstract class Servers implements AutoCloseable {
 
   /** Kills the current leader, waits for its end, and returns its number. */
   public int crashLeader() throws IOException, InterruptedException {
+    int node = currentLeader();
+    end(List.of(processes.get(node)), Process::destroyForcibly);
+    return node;
+  }
+
+  /** Kills a follower, and returns the time from its new start to its first linearizable read. */
+  public Duration crashAndRestartFollower() throws IOException, InterruptedException {
+    int node = (currentLeader() + 1) % count();
+    end(List.of(processes.get(node)), Process::destroyForcibly);
+    long began = System.nanoTime();
+    processes.set(node, launch(node, List.of(), variables));
+    awaitSuccess(
+        HttpRequest.newBuilder(etcdUri(node).resolve("/v3/kv/range"))
+            .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"AA==\"}")));
+    return Duration.ofNanos(System.nanoTime() - began);
+  }
+
+  private int currentLeader() throws IOException, InterruptedException {
     awaitHealthy();
     int node = leaderKnownTo(0);
     if (node < 0) {
       throw new IllegalStateException(name() + " has no leader");
     }
-    end(List.of(processes.get(node)), Process::destroyForcibly);
     return node;
   }
 
@@ -260,14 +283,16 @@ public abstract class Servers implements AutoCloseable {
     }
   }
 
-  /** Returns the node that led at the start. */
+  /** Returns the node that led at the start, or at the last {@link #checkLeader}. */
   int leader() {
     return leader;
   }
 
   /** Fails if another node leads by now: the figures would belong to the wrong node. */
   void checkLeader() throws IOException, InterruptedException {
-    if (leaderKnownTo(leader) != leader) {
+    int known = leaderKnownTo(leader);
+    if (known != leader) {
+      leader = Math.max(0, known); // so that later measurements can succeed
       throw new IllegalStateException("another node of " + name() + " has been elected");
     }
   }
@@ -298,21 +323,40 @@ public abstract class Servers implements AutoCloseable {
 
   /** Returns the part of {@link #cpu} that JIT compilers used. All nodes must be running. */
   public Duration compilerCpu() throws IOException {
-    return compilers.read(processes);
+    return Duration.ofMillis(compilers.read(processes));
+  }
+
+  /** Returns the voluntary context switches of all nodes, which must be running. */
+  double wakeUps() throws IOException {
+    return (double) wakeUps.read(processes);
   }
 
   /** Returns the resident memory of all nodes. */
   public long residentBytes() throws IOException {
-    long sum = 0;
+    return 1024 * status("VmRSS:").getSum();
+  }
+
+  /** Returns the most memory that any node has had resident since its start. */
+  public long peakResidentBytes() throws IOException {
+    return 1024 * status("VmHWM:").getMax();
+  }
+
+  /** Returns the mean number of a node's threads in the operating system. */
+  long threads() throws IOException {
+    return Math.round(status("Threads:").getAverage());
+  }
+
+  private LongSummaryStatistics status(String field) throws IOException {
+    LongSummaryStatistics nodes = new LongSummaryStatistics();
     for (Process process : processes) {
-      sum +=
+      nodes.accept(
           Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
-              .filter(line -> line.startsWith("VmRSS:"))
-              .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
+              .filter(line -> line.startsWith(field))
+              .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
               .findFirst()
-              .orElseThrow();
+              .orElseThrow());
     }
-    return sum;
+    return nodes;
   }
 
   /** Returns the size of the objects in a node's JVM after a full collection. */
@@ -376,6 +420,15 @@ public abstract class Servers implements AutoCloseable {
 
   public Metrics metrics(int node) throws IOException, InterruptedException {
     return new Metrics(send(HttpRequest.newBuilder(clientUri(node).resolve("/metrics")).build()));
+  }
+
+  /** Returns the mean of a metric over the nodes. */
+  public long mean(String metric) throws IOException, InterruptedException {
+    double sum = 0;
+    for (int node = 0; node < count(); node++) {
+      sum += metrics(node).sum(metric);
+    }
+    return Math.round(sum / count());
   }
 
   /** Ends all nodes at once, without the transfers of leadership that a stop tries. */

@@ -14,10 +14,7 @@ import java.util.Map;
 
 /** The costs of forwarding and of transactions over shards, on five nodes. */
 public final class ShardCosts {
-  static final int NODES = 5;
-  static final String ONE_SHARD = "transaction in one shard";
-  static final String TWO_SHARDS = "transaction over two shards";
-
+  private static final int NODES = 5;
   private static final int SLICES = 8;
   private static final int CONNECTIONS = 32;
 
@@ -29,7 +26,7 @@ public final class ShardCosts {
   }
 
   /** The middle rounds of one kind of request, with one client and with many. */
-  record Cost(String name, Result one, Result many) {}
+  private record Cost(String name, Result one, Result many) {}
 
   private ShardCosts() {}
 
@@ -41,7 +38,7 @@ public final class ShardCosts {
   }
 
   /** Starts the cluster with two shards, and measures each kind of request. */
-  static List<Cost> measure(ShardedServers cluster, Effort effort)
+  private static List<Cost> measure(ShardedServers cluster, Effort effort)
       throws IOException, InterruptedException {
     cluster.start(SLICES);
     cluster.split(0, 1);
@@ -56,8 +53,8 @@ public final class ShardCosts {
             new Side("put, forwarded", "PUT", remote, List.of(0)),
             new Side("get at the leader", "GET", leader, List.of(0)),
             new Side("get, forwarded", "GET", remote, List.of(0)),
-            new Side(ONE_SHARD, "TXN", leader, List.of(0)),
-            new Side(TWO_SHARDS, "TXN", leader, List.of(0, 1)));
+            new Side("transaction in one shard", "TXN", leader, List.of(0)),
+            new Side("transaction over two shards", "TXN", leader, List.of(0, 1)));
     for (Side side : sides) {
       var _ = side.run(cluster, CONNECTIONS, effort.choose(2, 1));
     }

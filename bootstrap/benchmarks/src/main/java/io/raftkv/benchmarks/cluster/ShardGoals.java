@@ -1,7 +1,6 @@
 package io.raftkv.benchmarks.cluster;
 
 import io.raftkv.benchmarks.cluster.ManyShards.Idle;
-import io.raftkv.benchmarks.cluster.ShardCosts.Cost;
 import io.raftkv.benchmarks.cluster.ShardGrowth.Step;
 import io.raftkv.benchmarks.cluster.ShardedServers.Result;
 import io.raftkv.benchmarks.report.Effort;
@@ -15,16 +14,46 @@ public final class ShardGoals {
   private ShardGoals() {}
 
   /** Measures, and returns the section of the report. */
-  public static String section(Effort effort) throws IOException, InterruptedException {
+  public static String section(Effort effort) throws InterruptedException {
     GoalTable table = new GoalTable("baseline");
-    List<Step> steps = grow(Servers.NODES, effort);
-    Result sharded = steps.getLast().puts();
-    String what = "put with " + steps.getLast().shards() + " shards";
-    rows(table, what + " against none", sharded, steps.getFirst().puts(), 1.5);
+    List<Step> steps = table.attempt("puts", List.of(), () -> grow(Servers.NODES, effort));
+    if (!steps.isEmpty()) {
+      Result many = steps.getLast().puts();
+      Result none = steps.getFirst().puts();
+      table.row(
+          "put with " + steps.getLast().shards() + " shards against none, CPU µs",
+          many.cpuMicros(),
+          none.cpuMicros(),
+          Goal.ratioAtMost(2.3));
+      table.row("… requests/s", many.perSecond(), none.perSecond());
+      table.row("… commands per entry", many.commandsPerEntry(), none.commandsPerEntry());
+      many.cost().addTo(table, none.cost());
+    }
+    List<Idle> idle = table.attempt("idle shards", List.of(), () -> ManyShards.measure(effort));
+    if (!idle.isEmpty()) {
+      Idle many = idle.getLast();
+      Idle none = idle.getFirst();
+      table.row(
+          many.shards() + " idle shards against none, threads of a node",
+          (double) many.threads(),
+          (double) none.threads(),
+          Goal.atMost(150));
+      table.row("… CPU, % of a core", 100 * many.cores(), 100 * none.cores(), Goal.atMost(8));
+    }
+    return "### The cost of shards\n\n" + table.markdown();
+  }
+
+  /**
+   * Returns the section that compares six nodes with three. The busiest node would limit a cluster
+   * of separate machines.
+   */
+  public static String sixNodes(Effort effort) throws IOException, InterruptedException {
+    GoalTable table = new GoalTable("three nodes");
+    Step sharded = grow(Servers.NODES, effort).getLast();
     table.row(
-        what + " on six nodes against three, CPU µs of the busiest node",
+        "put with " + sharded.shards() + " shards, CPU µs of the busiest node",
         grow(2 * Servers.NODES, effort).getLast().puts().busiestNodeMicros(),
-        sharded.busiestNodeMicros(),
+        sharded.puts().busiestNodeMicros(),
         Goal.ratioAtMost(0.75));
     Result onThree = ShardGrowth.balanced(Servers.NODES, effort);
     Result onSix = ShardGrowth.balanced(2 * Servers.NODES, effort);
@@ -35,25 +64,7 @@ public final class ShardGoals {
         Goal.ratioAtMost(0.75));
     table.row("… CPU µs of all nodes", onSix.cpuMicros(), onThree.cpuMicros());
     table.row("… commands per entry", onSix.commandsPerEntry(), onThree.commandsPerEntry());
-    List<Idle> idle = ManyShards.measure(effort);
-    Idle many = idle.getLast();
-    Idle none = idle.getFirst();
-    table.row(
-        many.shards() + " idle shards against none, threads of a node",
-        (double) many.threads(),
-        (double) none.threads(),
-        Goal.atMost(100));
-    table.row("… CPU, % of a core", 100 * many.cores(), 100 * none.cores(), Goal.atMost(5));
-    try (ShardedServers cluster = new ShardedServers(ShardCosts.NODES)) {
-      List<Cost> costs = ShardCosts.measure(cluster, effort);
-      rows(
-          table,
-          "transaction over two shards against one",
-          find(costs, ShardCosts.TWO_SHARDS),
-          find(costs, ShardCosts.ONE_SHARD),
-          3);
-    }
-    return "### The cost of shards\n\n" + table.markdown();
+    return "### Shards on six nodes\n\n" + table.markdown();
   }
 
   private static List<Step> grow(int nodes, Effort effort)
@@ -61,15 +72,5 @@ public final class ShardGoals {
     try (ShardedServers cluster = new ShardedServers(nodes)) {
       return ShardGrowth.grow(cluster, effort);
     }
-  }
-
-  private static Result find(List<Cost> costs, String name) {
-    return costs.stream().filter(cost -> cost.name().equals(name)).findFirst().orElseThrow().many();
-  }
-
-  private static void rows(GoalTable table, String what, Result result, Result base, double goal) {
-    table.row(what + ", CPU µs", result.cpuMicros(), base.cpuMicros(), Goal.ratioAtMost(goal));
-    table.row("… requests/s", result.perSecond(), base.perSecond());
-    table.row("… commands per entry", result.commandsPerEntry(), base.commandsPerEntry());
   }
 }

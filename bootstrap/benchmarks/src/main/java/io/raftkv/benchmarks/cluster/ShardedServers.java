@@ -43,7 +43,8 @@ final class ShardedServers implements AutoCloseable {
       double busiestNodeMicros,
       double p50Micros,
       double p99Micros,
-      double commandsPerEntry) {}
+      double commandsPerEntry,
+      RequestCost cost) {}
 
   ShardedServers(int nodes) throws IOException {
     folder = WorkFolder.create("shards");
@@ -176,6 +177,7 @@ final class ShardedServers implements AutoCloseable {
       throw new IllegalStateException(kind + " requests have failed: " + all);
     }
     List<Duration> after = servers.cpuByNode();
+    Shared counted = counters().since(countedBefore);
     double requests = all.stream().mapToDouble(Generated::requests).sum();
     DoubleSummaryStatistics micros =
         IntStream.range(0, after.size())
@@ -187,19 +189,22 @@ final class ShardedServers implements AutoCloseable {
         micros.getMax(),
         all.getFirst().p50Micros(),
         all.getFirst().p99Micros(),
-        kind.equals("GET") ? Double.NaN : counters().since(countedBefore).commandsPerEntry());
+        kind.equals("GET") ? Double.NaN : counted.commandsPerEntry(),
+        counted.perRequest(requests));
   }
 
   /** Counts the commands and entries of all replicas, since a node may lack some shards. */
   private Shared counters() throws IOException, InterruptedException {
     double commands = 0;
     double entries = 0;
+    double allocated = 0;
     for (int node = 0; node < servers.count(); node++) {
       Metrics metrics = servers.metrics(node);
       commands += metrics.sum("raftkv_raft_batch_size_sum");
       entries += metrics.sum("raftkv_raft_batch_size_count");
+      allocated += metrics.allocatedBytes();
     }
-    return new Shared(commands, entries, 0);
+    return new Shared(commands, entries, 0, servers.wakeUps(), allocated);
   }
 
   private Generated generate(String kind, Load load, int seconds) throws InterruptedException {
@@ -225,11 +230,11 @@ final class ShardedServers implements AutoCloseable {
 
   /** Returns the mean of a metric over the nodes. */
   long mean(String metric) throws IOException, InterruptedException {
-    double sum = 0;
-    for (int node = 0; node < servers.count(); node++) {
-      sum += servers.metrics(node).sum(metric);
-    }
-    return Math.round(sum / servers.count());
+    return servers.mean(metric);
+  }
+
+  long threads() throws IOException {
+    return servers.threads();
   }
 
   @Override

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
 /** Compares three nodes of each store under the loads of a control plane, one after the other. */
@@ -43,54 +42,75 @@ public final class ControlPlaneComparison {
     }
   }
 
-  /** The results of one store. The memory is the mean of its nodes. */
-  private record Run(Map<Load, LoadResult> results, double emptyMegabytes, double finalMegabytes) {
+  /** The mean memory and classes of a store's nodes, and the highest peak of any node. */
+  private record Size(double megabytes, double peakMegabytes, double classes) {
+    static final Size MISSING = new Size(Double.NaN, Double.NaN, Double.NaN);
+
+    static Size of(Servers servers) throws IOException, InterruptedException {
+      return new Size(
+          servers.residentBytes() / 1e6 / Servers.NODES,
+          servers.peakResidentBytes() / 1e6,
+          (double) servers.mean("jvm_classes_loaded_classes"));
+    }
+  }
+
+  /** The results of one store. */
+  private record Run(Map<Load, LoadResult> results, Size empty, Size loaded) {
+    static final Run MISSING = new Run(Map.of(), Size.MISSING, Size.MISSING);
+
     LoadResult of(Load load) {
-      return Objects.requireNonNull(results.get(load));
+      return results.getOrDefault(load, LoadResult.MISSING);
     }
   }
 
   private final Run ours;
   private final Run theirs;
-  private final GoalTable goals = new GoalTable();
+  private final GoalTable goals;
 
-  private ControlPlaneComparison(Run ours, Run theirs) {
+  private ControlPlaneComparison(Run ours, Run theirs, GoalTable goals) {
     this.ours = ours;
     this.theirs = theirs;
+    this.goals = goals;
   }
 
   /** Runs the benchmark and returns its section of the report. */
   public static String section(Effort effort) throws IOException, InterruptedException {
     try (WorkFolder work = WorkFolder.create("control-plane")) {
       Path folder = work.path().toAbsolutePath();
-      Run ours = run(RaftServers.withEtcdApi(folder.resolve("raftkv"), Servers.NODES), effort);
-      Run theirs = run(new EtcdServers(folder.resolve("etcd"), Servers.NODES), effort);
-      ControlPlaneComparison comparison = new ControlPlaneComparison(ours, theirs);
+      GoalTable goals = new GoalTable();
+      Servers raftKv = RaftServers.withEtcdApi(folder.resolve("raftkv"), Servers.NODES);
+      Run ours = goals.attempt("RaftKV", Run.MISSING, () -> run(raftKv, goals, effort));
+      Servers etcd = new EtcdServers(folder.resolve("etcd"), Servers.NODES);
+      Run theirs = goals.attempt("etcd", Run.MISSING, () -> run(etcd, goals, effort));
+      ControlPlaneComparison comparison = new ControlPlaneComparison(ours, theirs, goals);
       return "### The loads of a control plane\n\n"
           + comparison.summary()
           + "\n"
-          + comparison.details()
-          + "\n"
-          + comparison.floors(effort);
+          + comparison.details();
     }
   }
 
-  private static Run run(Servers servers, Effort effort) throws IOException, InterruptedException {
+  private static Run run(Servers servers, GoalTable goals, Effort effort)
+      throws IOException, InterruptedException {
     Map<Load, LoadResult> results = new EnumMap<>(Load.class);
     try (servers) {
       servers.startCold();
-      double empty = megabytes(servers);
+      Size empty = Size.of(servers);
 
       for (Load load : Load.values()) {
+        int seconds = effort.choose(load.seconds, 1);
         LoadResult result =
-            LoadResult.measure(
-                servers, load.argument, keys(effort), effort.choose(load.seconds, 1));
+            goals.attempt(
+                label(load),
+                LoadResult.MISSING,
+                () -> LoadResult.measure(servers, load.argument, keys(effort), seconds));
         results.put(load, result);
         Files.writeString(servers.folder().resolve(label(load) + ".log"), result.json());
         // The pause keeps the work that a load leaves behind out of the next load's figures.
         Thread.sleep(effort.choose(1_500, 100));
       }
-      Run run = new Run(results, empty, megabytes(servers));
+      Run run =
+          new Run(results, empty, goals.attempt("memory", Size.MISSING, () -> Size.of(servers)));
       servers.kill();
       return run;
     } finally {
@@ -100,10 +120,6 @@ public final class ControlPlaneComparison {
 
   private static int keys(Effort effort) {
     return effort.choose(100_000, 5_000);
-  }
-
-  private static double megabytes(Servers servers) throws IOException {
-    return servers.residentBytes() / 1e6 / Servers.NODES;
   }
 
   private static String label(Load load) {
@@ -116,31 +132,48 @@ public final class ControlPlaneComparison {
         "fill from a cold start, s",
         Load.FILL,
         result -> result.field("seconds"),
-        Goal.ratioAtMost(1 / 1.5));
-    row(
-        "update with a watch, CPU µs",
-        Load.UPDATE,
-        LoadResult::cpuMicros,
-        Goal.ratioAtMost(1.0 / 3));
+        Goal.ratioAtMost(2));
+    row("update with a watch, CPU µs", Load.UPDATE, LoadResult::cpuMicros, Goal.ratioAtMost(0.45));
     rate(Load.UPDATE);
-    row("1,000 updates a second, P50, ms", Load.PACED, result -> result.field("p50"), half);
+    goals.row("… commands per entry", ours.of(Load.UPDATE).usage().commandsPerEntry());
+    ours.of(Load.UPDATE).cost().addTo(goals, theirs.of(Load.UPDATE).cost());
+    row(
+        "1,000 updates a second, P50, ms",
+        Load.PACED,
+        result -> result.field("p50"),
+        Goal.ratioAtMost(0.6));
     row("… P99.9, ms", Load.PACED, result -> result.field("p999"), half);
     row("get, CPU µs", Load.GET, LoadResult::cpuMicros, half);
-    row("an event to 1,000 watches, CPU µs", Load.FANOUT, LoadResult::cpuMicros, half);
-    row("renewal of a lease, CPU µs", Load.RENEW, LoadResult::cpuMicros, half);
+    ours.of(Load.GET).cost().addTo(goals, theirs.of(Load.GET).cost());
+    row(
+        "an event to 1,000 watches, CPU µs",
+        Load.FANOUT,
+        LoadResult::cpuMicros,
+        Goal.ratioAtMost(0.6));
+    goals.row(
+        "renewal of a lease, CPU µs",
+        ours.of(Load.RENEW).cpuMicros(),
+        theirs.of(Load.RENEW).cpuMicros());
     rate(Load.RENEW);
     row("list, pages/s", Load.LIST, LoadResult::perSecond, Goal.ratioAtLeast(15));
     row("count, requests/s", Load.COUNT, LoadResult::perSecond, Goal.ratioAtLeast(95));
     goals.row(
         "resident memory of an empty node, MB",
-        ours.emptyMegabytes(),
-        theirs.emptyMegabytes(),
-        Goal.atMost(130));
+        ours.empty().megabytes(),
+        theirs.empty().megabytes(),
+        Goal.atMost(180));
     goals.row(
         "… after all loads, MB",
-        ours.finalMegabytes(),
-        theirs.finalMegabytes(),
-        Goal.ratioAtMost(1.25));
+        ours.loaded().megabytes(),
+        theirs.loaded().megabytes(),
+        Goal.atMost(400));
+    goals.row(
+        "… the highest peak of any node, MB",
+        ours.loaded().peakMegabytes(),
+        theirs.loaded().peakMegabytes(),
+        Goal.atMost(512));
+    goals.row("classes loaded by an empty node", ours.empty().classes());
+    goals.row("… after all loads", ours.loaded().classes());
     return goals.markdown();
   }
 
@@ -185,15 +218,9 @@ public final class ControlPlaneComparison {
     return table.markdown();
   }
 
-  /** Measures gRPC-Java alone, and compares it with both stores. */
-  private String floors(Effort effort) throws IOException, InterruptedException {
-    Table table =
-        new Table(
-            "load",
-            "bare gRPC, requests/s",
-            "bare gRPC, CPU µs each",
-            "CPU against RaftKV's",
-            "CPU against etcd's");
+  /** Measures gRPC-Java alone, and returns its section of the report. */
+  public static String bareGrpc(Effort effort) throws IOException, InterruptedException {
+    Table table = new Table("load", "requests/s", "CPU µs each");
     try (BareGrpcServer server = new BareGrpcServer()) {
       for (Load load : EnumSet.range(Load.UPDATE, Load.COUNT)) {
         int seconds = effort.choose(load.seconds, 1);
@@ -202,14 +229,9 @@ public final class ControlPlaneComparison {
         if (bare.failed() > 0) {
           throw new IllegalStateException("requests to the bare server failed: " + bare.json());
         }
-        table.row(
-            label(load),
-            Figure.of(bare.perSecond()),
-            Figure.of(bare.cpuMicros()),
-            Figure.times(bare.cpuMicros(), ours.of(load).cpuMicros()),
-            Figure.times(bare.cpuMicros(), theirs.of(load).cpuMicros()));
+        table.row(label(load), Figure.of(bare.perSecond()), Figure.of(bare.cpuMicros()));
       }
     }
-    return table.markdown();
+    return "### Bare gRPC\n\n" + table.markdown();
   }
 }

@@ -29,7 +29,7 @@ final class KubernetesScenario {
   record Mark(double seconds, double cpuSeconds) {}
 
   /** The effects of one step on the API server and its client. */
-  record Impact(double slowestSeconds, int failures, double cacheLists) {}
+  record Impact(double slowestSeconds, double failures, double cacheLists) {}
 
   /** The figures of one store. */
   record Result(
@@ -40,7 +40,14 @@ final class KubernetesScenario {
       Impact withoutFaults,
       Impact leaderKilled,
       Impact rollingRestart,
-      Impact allKilled) {}
+      Impact allKilled) {
+    /** Returns the substitute for a run that has failed. */
+    static Result missing() {
+      Mark mark = new Mark(Double.NaN, Double.NaN);
+      Impact impact = new Impact(Double.NaN, Double.NaN, Double.NaN);
+      return new Result(mark, mark, mark, Usage.MISSING, impact, impact, impact, impact);
+    }
+  }
 
   private final Servers servers;
   private final Kubernetes kubernetes;
@@ -48,7 +55,7 @@ final class KubernetesScenario {
   private final Effort effort;
   private final Duration pause;
   private final long beganNanos = System.nanoTime();
-  private int countedFailures;
+  private double countedFailures;
   private double countedLists;
 
   private KubernetesScenario(Servers servers, Kubernetes kubernetes, Prober prober, Effort effort) {

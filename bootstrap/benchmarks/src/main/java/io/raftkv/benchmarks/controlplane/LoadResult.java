@@ -1,7 +1,9 @@
 package io.raftkv.benchmarks.controlplane;
 
 import io.raftkv.benchmarks.cluster.Program;
+import io.raftkv.benchmarks.cluster.RequestCost;
 import io.raftkv.benchmarks.cluster.Servers;
+import io.raftkv.benchmarks.cluster.Shared;
 import java.io.IOException;
 import java.net.URI;
 import java.util.regex.Matcher;
@@ -18,16 +20,22 @@ import java.util.stream.Stream;
 record LoadResult(String json, Usage usage) {
   static final int VALUE_BYTES = 500;
 
+  /** The substitute for a run that has failed. Its figures are NaN. */
+  static final LoadResult MISSING = new LoadResult("", Usage.MISSING);
+
   /** The seconds after which the program is ended. Its requests have no deadline. */
-  private static final int TIMEOUT_SECONDS = 120;
+  private static final int TIMEOUT_SECONDS = 240;
 
   /** Runs a load at all nodes. The system property {@code raftkv.bench.load} names the program. */
   static LoadResult measure(Servers servers, String name, int keys, int seconds, String... flags)
       throws IOException, InterruptedException {
-    String endpoints =
-        servers.etcdUris().stream().map(URI::getAuthority).collect(Collectors.joining(","));
+
     Usage.Meter meter = Usage.start(servers);
-    return new LoadResult(run(endpoints, name, keys, seconds, flags), meter.stop());
+    return new LoadResult(run(endpoints(servers), name, keys, seconds, flags), meter.stop());
+  }
+
+  static String endpoints(Servers servers) {
+    return servers.etcdUris().stream().map(URI::getAuthority).collect(Collectors.joining(","));
   }
 
   /** Runs a load at a server in this process. */
@@ -35,7 +43,7 @@ record LoadResult(String json, Usage usage) {
       throws InterruptedException {
     double before = ownCpuSeconds();
     String json = run(server.address(), name, keys, seconds);
-    return new LoadResult(json, new Usage(ownCpuSeconds() - before, Double.NaN, Double.NaN));
+    return new LoadResult(json, new Usage(ownCpuSeconds() - before, Double.NaN, Shared.MISSING));
   }
 
   private static double ownCpuSeconds() {
@@ -61,6 +69,9 @@ record LoadResult(String json, Usage usage) {
 
   /** Returns a number that the program printed. Latencies are in ms. */
   double field(String field) {
+    if (equals(MISSING)) {
+      return Double.NaN;
+    }
     Matcher number = Pattern.compile("\"" + field + "\":([-+.e\\d]+)").matcher(json);
     if (!number.find()) {
       throw new IllegalStateException("the load printed no " + field + ": " + json);
@@ -75,6 +86,10 @@ record LoadResult(String json, Usage usage) {
   /** Returns the servers' processor time for each successful request. */
   double cpuMicros() {
     return usage.cpuSeconds() * 1e6 / field("n");
+  }
+
+  RequestCost cost() {
+    return usage.counted().perRequest(field("n"));
   }
 
   long failed() {

@@ -10,23 +10,28 @@ import java.time.Duration;
  *
  * @param cpuSeconds the processor time of all nodes
  * @param compilerPercent the share of the JIT compilers in this time
- * @param commandsPerEntry the mean number of commands in an entry of the log
+ * @param counted the growth of the counters
  */
-record Usage(double cpuSeconds, double compilerPercent, double commandsPerEntry) {
+record Usage(double cpuSeconds, double compilerPercent, Shared counted) {
+  static final Usage MISSING = new Usage(Double.NaN, Double.NaN, Shared.MISSING);
+
   /** A measurement that has begun. No node may restart before its end. */
   record Meter(Servers servers, Shared counters, Duration compilerCpu, Duration cpu) {
     Usage stop() throws IOException, InterruptedException {
       double all = seconds(servers.cpu().minus(cpu));
       servers.checkAlive();
       double compilers = seconds(servers.compilerCpu().minus(compilerCpu));
-      return new Usage(
-          all, 100 * compilers / all, servers.counters().since(counters).commandsPerEntry());
+      return new Usage(all, 100 * compilers / all, servers.counters().since(counters));
     }
   }
 
   /** Begins a measurement. The requests for metrics lie outside the measured time. */
   static Meter start(Servers servers) throws IOException, InterruptedException {
     return new Meter(servers, servers.counters(), servers.compilerCpu(), servers.cpu());
+  }
+
+  double commandsPerEntry() {
+    return counted.commandsPerEntry();
   }
 
   static double seconds(Duration time) {

@@ -9,16 +9,15 @@ import java.util.function.BiPredicate;
  * @param condition the test of the figure and the baseline, in this order
  */
 public record Goal(String text, BiPredicate<Double, Double> condition) {
+  /** The goal of a figure that is only reported. */
+  public static final Goal NONE = new Goal(Figure.NONE, (_, _) -> true);
+
   public static Goal atMost(double limit) {
     return new Goal(limit == 0 ? "0" : "≤ " + Figure.of(limit), (figure, _) -> figure <= limit);
   }
 
   public static Goal ratioAtMost(double limit) {
     return new Goal("≤ " + Figure.times(limit, 1), (figure, base) -> figure / base <= limit);
-  }
-
-  public static Goal ratioBelow(double limit) {
-    return new Goal("< " + Figure.times(limit, 1), (figure, base) -> figure / base < limit);
   }
 
   public static Goal ratioAtLeast(double limit) {

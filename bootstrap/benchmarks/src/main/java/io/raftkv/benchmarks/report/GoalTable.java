@@ -1,8 +1,16 @@
 package io.raftkv.benchmarks.report;
 
+import java.io.IOException;
+
 /** A table that compares figures with a baseline and with their goals. Not thread-safe. */
 public final class GoalTable {
   private final Table table;
+  private final StringBuilder failures = new StringBuilder();
+
+  /** A measurement of one or more rows. */
+  public interface Measurement<T> {
+    T take() throws IOException, InterruptedException;
+  }
 
   /** Creates a table whose baseline is etcd. */
   public GoalTable() {
@@ -14,23 +22,41 @@ public final class GoalTable {
     table = new Table("what", "RaftKV", baseline, "ratio", "goal", "met");
   }
 
+  /**
+   * Returns the result of a measurement. If it fails, notes that below the table, where {@code
+   * run.sh} finds it, and returns the substitute.
+   */
+  public <T> T attempt(String what, T substitute, Measurement<T> measurement)
+      throws InterruptedException {
+    try {
+      return measurement.take();
+    } catch (IOException | RuntimeException e) {
+      failures.append("\n**Failed: ").append(what).append("**\n\n").append(e.toString().indent(4));
+      return substitute;
+    }
+  }
+
+  /** Adds a check that RaftKV should pass. */
+  public void check(String what, boolean passes) {
+    table.row(
+        what, passes ? "passes" : "fails", Figure.NONE, Figure.NONE, "passes", Figure.met(passes));
+  }
+
   /** Adds a figure that has a goal. */
   public void row(String what, double figure, double baseline, Goal goal) {
-    add(what, figure, baseline, goal.text(), Figure.met(goal.condition().test(figure, baseline)));
+    String met =
+        goal.equals(Goal.NONE) ? Figure.NONE : Figure.met(goal.condition().test(figure, baseline));
+    table.row(what, cell(figure), cell(baseline), Figure.times(figure, baseline), goal.text(), met);
   }
 
   /** Adds a figure that has no goal. */
   public void row(String what, double figure, double baseline) {
-    add(what, figure, baseline, Figure.NONE, Figure.NONE);
+    row(what, figure, baseline, Goal.NONE);
   }
 
   /** Adds a figure that has neither a baseline nor a goal. */
   public void row(String what, double figure) {
     row(what, figure, Double.NaN);
-  }
-
-  private void add(String what, double figure, double baseline, String goal, String met) {
-    table.row(what, cell(figure), cell(baseline), Figure.times(figure, baseline), goal, met);
   }
 
   /** Formats a number, and leaves out the decimals of a count. */
@@ -40,6 +66,6 @@ public final class GoalTable {
 
   /** Returns the table in Markdown, with a line break at the end. */
   public String markdown() {
-    return table.markdown();
+    return table.markdown() + failures;
   }
 }
