@@ -13,6 +13,9 @@ public final class Frame {
    */
   static final long STREAMED_RESPONSE = -1;
 
+  /** The id of a request that needs no response. Earlier versions send one, which is ignored. */
+  static final long NO_RESPONSE = -2;
+
   /** The first frame of the node that listens. */
   static final byte HELLO = 0;
 

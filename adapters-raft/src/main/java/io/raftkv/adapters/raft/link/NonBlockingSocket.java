@@ -45,6 +45,7 @@ final class NonBlockingSocket implements Closeable {
 
   // Confined to the reading thread.
   private final ByteBuffer received = ByteBuffer.allocateDirect(BUFFER_BYTES).flip();
+  private boolean isDrained; // another read would most likely find nothing
 
   private final Object lock = new Object();
   private final ByteBuffer outgoing = ByteBuffer.allocateDirect(BUFFER_BYTES); // guarded by lock
@@ -171,16 +172,17 @@ final class NonBlockingSocket implements Closeable {
    * @return the number of bytes; 0 after the timeout, -1 at the end
    */
   int receive(ByteBuffer into, long timeoutMillis) throws IOException {
-    int count = channel.read(into);
+    int count = isDrained ? 0 : channel.read(into);
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     while (count == 0) {
       long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
       if (left <= 0) {
-        return 0;
+        return channel.read(into); // this thread may have been paused before its first read
       }
       await(SelectionKey.OP_READ, left);
       count = channel.read(into);
     }
+    isDrained = into.hasRemaining();
     return count;
   }
 
@@ -190,8 +192,7 @@ final class NonBlockingSocket implements Closeable {
     }
     try {
       key.interestOps(readiness | (hasUnsent ? SelectionKey.OP_WRITE : 0));
-      selector.select(timeoutMillis);
-      selector.selectedKeys().clear();
+      selector.select(_ -> {}, timeoutMillis);
     } catch (ClosedSelectorException | CancelledKeyException e) {
       throw new ClosedChannelException(); // by another thread
     }

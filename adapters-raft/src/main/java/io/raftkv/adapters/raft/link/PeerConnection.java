@@ -112,6 +112,25 @@ public final class PeerConnection implements AutoCloseable {
   }
 
   /**
+   * Sends a request that gets no response. Returns false, and sends nothing, unless the connection
+   * is flowing.
+   */
+  public boolean sendOneWay(byte kind, Payload request) {
+    Connection present = connection;
+    NonBlockingSocket socket = present == null ? null : present.socket;
+    if (present == null || socket == null || !present.isFlowing()) {
+      return false;
+    }
+    try {
+      present.write(socket, new PendingRequest(Frame.NO_RESPONSE, kind, Long.MAX_VALUE), request);
+      return true;
+    } catch (IOException e) {
+      present.close();
+      return false;
+    }
+  }
+
+  /**
    * Sets what runs when an open connection has ended, and the other node's port is closed. It runs
    * again for some seconds while the port stays closed.
    */

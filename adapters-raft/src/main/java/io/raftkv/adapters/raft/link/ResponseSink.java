@@ -48,6 +48,9 @@ public final class ResponseSink {
   }
 
   private void send(byte kind, Payload payload) {
+    if (id == Frame.NO_RESPONSE) {
+      return;
+    }
     try {
       socket.send(kind, id, payload);
     } catch (IOException e) {

@@ -41,9 +41,10 @@ import org.jspecify.annotations.Nullable;
  * Sends the leader's log to one follower. Several requests are under way at once, in the order of
  * the log.
  *
- * <p>While the follower keeps up, the thread that has added an entry also sends it. The appender's
- * own thread does the rest: heartbeats, news of commits when no entry carries them, and all work
- * for a follower that is behind or does not respond.
+ * <p>While the follower keeps up, the thread that has added an entry also sends it. If entries are
+ * rare, the committing thread announces their commit. The appender's own thread does the rest:
+ * heartbeats, news of commits when no entry carries them, and all work for a follower that is
+ * behind or does not respond.
  */
 final class FollowerAppender extends LogAppenderBase {
   private static final Logger LOG = LogManager.getLogger(FollowerAppender.class);
@@ -94,6 +95,12 @@ final class FollowerAppender extends LogAppenderBase {
   private long installingMillis = INSTALLING_MILLIS; // only used by the appender's own thread
   private volatile boolean keepsUp;
   private volatile boolean sleeping;
+
+  /** The last commit that the follower was told of without a response. Written under the lock. */
+  private volatile long announced = RaftLog.INVALID_LOG_INDEX;
+
+  private long confirmedNanos; // when the follower last confirmed entries; guarded by lock
+  private boolean areEntriesRare; // whether the last ones came after a pause; guarded by lock
 
   /** The call id of the last request if that is a heartbeat under way. Written under the lock. */
   private volatile long openHeartbeat = NO_CALL;
@@ -184,13 +191,16 @@ final class FollowerAppender extends LogAppenderBase {
           while (keepsUp && shouldSendAppendEntries() && !isFull() && send(false)) {
             // Goes on until everything has been sent.
           }
+          if (areEntriesRare) {
+            var _ = announceCommit();
+          }
         }
       } catch (IOException | RuntimeException e) {
         LOG.debug("{}: the thread tries again", this, e);
         keepsUp = false;
       }
     }
-    if (!keepsUp || sleeping) {
+    if (!keepsUp || (sleeping && (awaitsCommit() || shouldSendAppendEntries()))) {
       wakeUps.release();
     }
   }
@@ -201,7 +211,7 @@ final class FollowerAppender extends LogAppenderBase {
     try {
       while (isRunning()) {
         forgetOverdueRequests();
-        if (shouldSendAppendEntries() || lacksCommit()) {
+        if (shouldSendAppendEntries() || (lacksCommit() && !announceCommit())) {
           boolean onlyHeartbeat = notifyIfSnapshotNeeded();
           sendNext(onlyHeartbeat);
         }
@@ -247,6 +257,24 @@ final class FollowerAppender extends LogAppenderBase {
     return hasNewsOfCommit()
         && getFollower().getLastRpcSendTime().elapsedTimeMs() >= COMMIT_MILLIS
         && !hasPendingDataRequests(); // else it could not use the news
+  }
+
+  /**
+   * Tells a follower that keeps up of the last commit, without a response. Returns whether it did.
+   */
+  private boolean announceCommit() throws IOException {
+    synchronized (lock) {
+      if (channel == null || !awaitsCommit() || hasAppendEntries()) {
+        return false;
+      }
+      AppendEntriesRequestProto heartbeat =
+          newAppendEntriesRequest(callIds.getAndIncrement(), true);
+      if (heartbeat == null || !channel.announce(heartbeat)) {
+        return false;
+      }
+      announced = heartbeat.getLeaderCommit();
+      return true;
+    }
   }
 
   /** Returns whether no more entries may be sent now. The caller holds the lock. */
@@ -297,6 +325,9 @@ final class FollowerAppender extends LogAppenderBase {
     long first = entries == 0 ? RaftLog.INVALID_LOG_INDEX : request.getEntries(0).getIndex();
     if (entries > 0) {
       getFollower().increaseNextIndex(first + entries);
+      areEntriesRare =
+          entriesUnderWay == 0
+              && System.nanoTime() - confirmedNanos >= TimeUnit.MILLISECONDS.toNanos(COMMIT_MILLIS);
       if (entriesUnderWay++ == 0) {
         unansweredSince = Timestamp.currentTime();
       }
@@ -396,6 +427,7 @@ final class FollowerAppender extends LogAppenderBase {
 
   private void clear() {
     underWay.clear();
+    announced = RaftLog.INVALID_LOG_INDEX;
     openHeartbeat = NO_CALL;
     entriesUnderWay = 0;
     bytesUnderWay = 0;
@@ -409,6 +441,7 @@ final class FollowerAppender extends LogAppenderBase {
     Request request = underWay.remove(callId);
     if (request != null && request.hasEntries()) {
       entriesUnderWay--;
+      confirmedNanos = System.nanoTime();
       bytesUnderWay -= request.bytes();
       unansweredSince = Timestamp.currentTime();
     }
@@ -420,7 +453,7 @@ final class FollowerAppender extends LogAppenderBase {
     if (failures > 0) {
       rest(failures <= QUICK_RETRIES ? QUICK_PAUSE_MILLIS : PAUSE_MILLIS);
     }
-    if (awaitsCommit()) {
+    if (awaitsCommit() || areEntriesFrequent()) {
       awaitWakeUp(COMMIT_MILLIS);
       return;
     }
@@ -437,15 +470,27 @@ final class FollowerAppender extends LogAppenderBase {
     sleeping = false;
   }
 
-  /** Returns whether the follower keeps up, but may not know of the last commit. */
+  /** Returns whether to look for commits regularly, which costs less than a wake-up for each. */
+  private boolean areEntriesFrequent() {
+    synchronized (lock) {
+      return keepsUp
+          && !areEntriesRare
+          && System.nanoTime() - confirmedNanos < TimeUnit.MILLISECONDS.toNanos(COMMIT_MILLIS);
+    }
+  }
+
+  /**
+   * Returns whether the follower has confirmed all entries, but may not know of the last commit.
+   */
   private boolean awaitsCommit() {
-    return keepsUp && hasNewsOfCommit();
+    return keepsUp && hasNewsOfCommit() && !hasPendingDataRequests();
   }
 
   /** Returns false while a heartbeat is under way: more would make a slow follower slower. */
   private boolean hasNewsOfCommit() {
     return openHeartbeat == NO_CALL
-        && getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex();
+        && getRaftLog().getLastCommittedIndex()
+            > Math.max(announced, getFollower().getCommitIndex());
   }
 
   private void awaitWakeUp(long millis) throws InterruptedException {
@@ -510,7 +555,7 @@ final class FollowerAppender extends LogAppenderBase {
       case UNRECOGNIZED -> LOG.warn("{}: the follower gave an unknown answer", this);
     }
     getLeaderState().onAppendEntriesReply(this, reply);
-    if (!keepsUp || hasAppendEntries() || (sleeping && awaitsCommit())) {
+    if (!keepsUp || hasAppendEntries() || awaitsCommit()) {
       notifyLogAppender();
     }
   }

@@ -112,4 +112,9 @@ public final class FramedChannel implements PeerChannel {
   public SharedLimit.Share unsent() {
     return connection.unsent();
   }
+
+  @Override
+  public boolean announce(AppendEntriesRequestProto heartbeat) {
+    return connection.sendOneWay(MessageKinds.APPEND, MessageKinds.of(heartbeat));
+  }
 }

@@ -48,6 +48,14 @@ public interface PeerChannel {
   void append(
       AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> callback);
 
+  /**
+   * Sends a heartbeat that gets no response, after earlier entries. Returns false if that is not
+   * possible now.
+   */
+  default boolean announce(AppendEntriesRequestProto heartbeat) {
+    return false;
+  }
+
   /** Tells the node that it needs a snapshot. */
   CompletableFuture<InstallSnapshotReplyProto> notifyInstallSnapshot(
       InstallSnapshotRequestProto request, Duration deadline);

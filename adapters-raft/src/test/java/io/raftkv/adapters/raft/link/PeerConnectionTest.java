@@ -11,6 +11,7 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.budget.SharedLimit;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -236,5 +238,32 @@ final class PeerConnectionTest {
     var _ = sendRequest(ECHO, new byte[16 << 20]).join();
     var _ = sendRequest(ECHO, new byte[1]).join();
     assertFalse(unsent.isExceeded());
+  }
+
+  @Test
+  void aOneWayRequestGetsNoResponse() {
+    assertFalse(peerConnection.sendOneWay(ECHO, Payload.NONE), "it opens no connection");
+    var _ = sendRequest(ECHO, new byte[1]).join();
+    List<Integer> sent = new CopyOnWriteArrayList<>();
+    List<Integer> received = new CopyOnWriteArrayList<>();
+    peerConnection.observe(
+        new PeerObserver() {
+          @Override
+          public void sent(int bytes) {
+            sent.add(bytes);
+          }
+
+          @Override
+          public void received(int bytes) {
+            received.add(bytes);
+          }
+        });
+
+    assertTrue(peerConnection.sendOneWay(ECHO, Payload.of(new byte[7])));
+    var _ = sendRequest(ECHO, new byte[1]).join();
+
+    assertTrue(sent.contains(Frame.HEAD_BYTES + 7));
+    assertTrue(received.contains(Frame.HEAD_BYTES + 1));
+    assertFalse(received.contains(Frame.HEAD_BYTES + 7));
   }
 }

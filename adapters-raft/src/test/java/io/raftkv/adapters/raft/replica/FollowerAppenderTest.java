@@ -303,4 +303,29 @@ final class FollowerAppenderTest {
   void aLargeEntryIsSentAlone() throws IOException {
     assertEquals(1, request(9_000_000, _ -> {}).size());
   }
+
+  @Test
+  void aCommitIsAnnouncedOnceWithoutAResponseOrAWakeUp() throws Exception {
+    runOnce();
+    commitWithoutFollower();
+    var heartbeat = AppendEntriesRequestProto.newBuilder().setLeaderCommit(ENTRY).build();
+    doReturn(heartbeat).when(sender).newAppendEntriesRequest(anyLong(), anyBoolean());
+    when(channel.announce(heartbeat)).thenReturn(true);
+    doAnswer(
+            _ -> { // the appender asks this just before it sleeps
+              doReturn(true).doReturn(false).when(sender).isRunning();
+              responses.getFirst().accept(AppendEntriesReplyProto.getDefaultInstance(), null);
+              assertEquals(0, wakeUps.availablePermits());
+              return 0L;
+            })
+        .doReturn(0L)
+        .when(sender)
+        .getHeartbeatWaitTimeMs();
+
+    runOnce();
+    verify(channel).announce(heartbeat);
+    runOnce();
+    verify(channel).announce(heartbeat);
+    assertEquals(1, responses.size());
+  }
 }

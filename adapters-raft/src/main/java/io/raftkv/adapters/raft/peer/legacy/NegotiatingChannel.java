@@ -122,4 +122,9 @@ final class NegotiatingChannel implements PeerChannel {
   public SharedLimit.@Nullable Share unsent() {
     return frames.unsent();
   }
+
+  @Override
+  public boolean announce(AppendEntriesRequestProto heartbeat) {
+    return !speaksGrpc() && frames.announce(heartbeat);
+  }
 }
