@@ -14,6 +14,7 @@ module io.raftkv.application {
   exports io.raftkv.application.api.kv;
   exports io.raftkv.application.api.lock;
   exports io.raftkv.application.api.watch;
+  exports io.raftkv.application.batching;
   exports io.raftkv.application.budget;
   exports io.raftkv.application.admission;
   exports io.raftkv.application.folder;

@@ -20,8 +20,15 @@ import org.jspecify.annotations.Nullable;
  * Merges the batches that reach a leader while an entry is under way, because an entry costs as
  * much as dozens of commands. An idle log gets a batch at once. Batches keep their order and stay
  * whole. Thread-safe.
+ *
+ * <p>Under load, each node sends its next batch as soon as it has the result of the last. A leader
+ * that is short of CPU time waits briefly for those batches. Otherwise they would just miss each
+ * next entry.
  */
 final class BatchMerger {
+  /** The longest wait for the next batches of the nodes that were just served. */
+  static final Duration GATHER_MAX = Duration.ofMillis(5);
+
   private final Log log;
   private final Function<CommandBatch, ByteBuffer> encoder;
   private final BatchLimits limits;
@@ -35,7 +42,9 @@ final class BatchMerger {
   private long sent; // the number of the last entry
   private long completed; // the highest number of an entry that has a result
   private boolean isSending;
-  private boolean hasTimer;
+  private @Nullable Long timerNanos; // the end of the earliest timer
+  private int expected; // the number of batches for which the next entry waits
+  private long expectedNanos; // until this time
   private boolean isStopped;
 
   /** The log of a leader. */
@@ -68,7 +77,7 @@ final class BatchMerger {
 
   /** Appends the batch. The result has the outcomes of only this batch's commands. */
   CompletableFuture<Submitted> submit(CommandBatch batch, ByteBuffer encoded) {
-    long due = nanoTime.getAsLong() + limits.delay().toNanos();
+    long due = nanoTime.getAsLong() + limits.turns().batchWaitNanos(limits.delay());
     Waiting waiting = new Waiting(batch, encoded, due, new CompletableFuture<>());
     synchronized (this) {
       queue.add(waiting);
@@ -103,23 +112,30 @@ final class BatchMerger {
   /** Returns the next entry, or ends the sending and returns null. */
   private synchronized @Nullable Entry next() {
     if (!queue.isEmpty()) {
-      long left = queue.element().dueNanos() - nanoTime.getAsLong();
+      long now = nanoTime.getAsLong();
+      long left = queue.element().dueNanos() - now;
+      if (completed == sent) {
+        left = queue.size() < expected ? Math.min(left, expectedNanos - now) : 0;
+      }
       boolean isFull = waitingCommands >= limits.commands() || waitingBytes >= limits.bytes();
-      if (completed == sent || isFull || isStopped || left <= 0) {
+      if (isFull || isStopped || left <= 0) {
         return new Entry(++sent, takeParts());
       }
-      if (!hasTimer) {
-        hasTimer = true;
-        timer.accept(Duration.ofNanos(left), this::timerEnded);
+      long end = now + left;
+      if (timerNanos == null || end - timerNanos < 0) {
+        timerNanos = end;
+        timer.accept(Duration.ofNanos(left), () -> timerEnded(end));
       }
     }
     isSending = false;
     return null;
   }
 
-  private void timerEnded() {
+  private void timerEnded(long end) {
     synchronized (this) {
-      hasTimer = false;
+      if (timerNanos != null && timerNanos == end) {
+        timerNanos = null;
+      }
     }
     sendDue();
   }
@@ -172,7 +188,19 @@ final class BatchMerger {
     return log.submit(merged, encoder.apply(merged));
   }
 
-  private static void divide(Submitted submitted, List<Waiting> parts) {
+  /** A batch of one command is no sign that another follows. */
+  private synchronized void expectSuccessors(List<Waiting> served) {
+    expected = queue.size();
+    for (Waiting part : served) {
+      if (part.commands() > 1 && limits.turns().isBusy()) {
+        expected++;
+      }
+    }
+    expectedNanos = nanoTime.getAsLong() + GATHER_MAX.toNanos();
+  }
+
+  private void divide(Submitted submitted, List<Waiting> parts) {
+    expectSuccessors(parts);
     int from = 0;
     for (Waiting part : parts) {
       int to = from + part.commands();

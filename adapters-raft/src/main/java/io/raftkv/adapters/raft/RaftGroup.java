@@ -466,6 +466,11 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   }
 
   @Override
+  public boolean mergesBatches() {
+    return true;
+  }
+
+  @Override
   public int pipelineDepth() {
     return PIPELINE_DEPTH;
   }

@@ -2,9 +2,12 @@ package io.raftkv.adapters.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.mockito.Mockito.mock;
 
 import io.raftkv.adapters.raft.options.BatchLimits;
 import io.raftkv.adapters.raft.replica.Submitted;
+import io.raftkv.application.batching.WriteTurns;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Outcome;
@@ -30,12 +33,17 @@ final class BatchMergerTest {
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private long nanos;
   private long commands;
+  private boolean isBusy;
   private Runnable inLog = () -> {};
   private final BatchMerger merger =
       new BatchMerger(
           this::append,
           _ -> ByteBuffer.allocate(0),
-          LIMITS,
+          new BatchLimits(
+              LIMITS.commands(),
+              LIMITS.bytes(),
+              LIMITS.delay(),
+              new WriteTurns(1, () -> isBusy, mock(Scheduler.class))),
           () -> nanos,
           (_, task) -> timers.add(task));
 
@@ -154,6 +162,7 @@ final class BatchMergerTest {
     int applied = 0;
     while (commands < 5_000 || applied < entries.size()) {
       int step = random.nextInt(6);
+      isBusy = commands < 4_000 && random.nextBoolean();
       if (step < 3 && commands < 5_000) {
         results.add(submit(1 + random.nextInt(5), random.nextInt(600), 1));
       } else if (step < 5 && applied < entries.size()) {
@@ -172,5 +181,32 @@ final class BatchMergerTest {
             .flatMap(result -> ((Submitted.Applied) result.resultNow()).outcomes().stream())
             .toList());
     assertEquals(LIMITS.commands(), Collections.max(sizes()));
+  }
+
+  @Test
+  void aBusyLeaderWaitsBrieflyForTheNextBatchesOfThoseThatItHasServed() {
+    isBusy = true;
+    var _ = submit(2, 1, 1);
+    var _ = submit(3, 1, 1);
+    pass(LIMITS.delay());
+    entries.getLast().apply(1);
+    assertEquals(List.of(2), sizes());
+    var _ = submit(4, 1, 1);
+    assertEquals(List.of(2, 7), sizes());
+
+    entries.getLast().apply(2);
+    var _ = submit(1, 1, 1);
+    assertEquals(List.of(2, 7), sizes());
+    pass(BatchMerger.GATHER_MAX);
+    assertEquals(List.of(2, 7, 1), sizes());
+  }
+
+  @Test
+  void aLoneWriterNeverWaits() {
+    isBusy = true;
+    var _ = submit(5, 1, 1);
+    entries.getLast().apply(1);
+    var _ = submit(5, 1, 1);
+    assertEquals(List.of(5, 5), sizes());
   }
 }

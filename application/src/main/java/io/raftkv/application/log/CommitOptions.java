@@ -1,5 +1,6 @@
 package io.raftkv.application.log;
 
+import io.raftkv.application.batching.WriteTurns;
 import io.raftkv.application.budget.SharedLimit;
 import java.time.Duration;
 
@@ -17,6 +18,7 @@ import java.time.Duration;
  *     once
  * @param deadline the longest time that a caller waits for an outcome
  * @param shared the limit for the unanswered commands of all groups of the node
+ * @param turns lets batches wait longer while the node is busy
  */
 public record CommitOptions(
     boolean batchEnabled,
@@ -25,7 +27,28 @@ public record CommitOptions(
     Duration batchWait,
     int queueCommands,
     Duration deadline,
-    SharedLimit shared) {
+    SharedLimit shared,
+    WriteTurns turns) {
+  /** Creates the limits of a group that never waits for other groups. */
+  public CommitOptions(
+      boolean batchEnabled,
+      int batchCommands,
+      long batchBytes,
+      Duration batchWait,
+      int queueCommands,
+      Duration deadline,
+      SharedLimit shared) {
+    this(
+        batchEnabled,
+        batchCommands,
+        batchBytes,
+        batchWait,
+        queueCommands,
+        deadline,
+        shared,
+        WriteTurns.neverBusy());
+  }
+
   /** Creates the limits of a node's only group. */
   public CommitOptions(
       boolean batchEnabled,

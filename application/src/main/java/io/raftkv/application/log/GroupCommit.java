@@ -2,6 +2,7 @@ package io.raftkv.application.log;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.batching.EventLoops;
 import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.ReplicatedLog;
@@ -19,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -29,11 +31,15 @@ import org.jspecify.annotations.Nullable;
  * take it. An idle log gets a single command at once. Under load the batches grow by themselves.
  *
  * <p>Thread-safe. Group commit has no thread of its own: it runs on the threads that submit
- * commands, and on those that complete the log's futures.
+ * commands, and on those that complete the log's futures. An event loop sends the commands of one
+ * turn together, and gets their replies in one task.
  */
 public final class GroupCommit {
   /** The approximate memory of a waiting command besides its keys and values. */
   private static final int PENDING_BYTES = 512;
+
+  /** The most unanswered commands of a light load. */
+  private static final int LIGHT_COMMANDS = 4;
 
   private final ReplicatedLog log;
   private final CommitOptions options;
@@ -51,6 +57,9 @@ public final class GroupCommit {
 
   /** The number of calls to {@link #pump} that have not been served. One thread serves them all. */
   private final AtomicInteger pumps = new AtomicInteger();
+
+  /** Also identifies this group in the node's turns. */
+  private final Runnable pumpTask = this::pump;
 
   /**
    * Creates group commit for a log that has been started.
@@ -73,6 +82,7 @@ public final class GroupCommit {
       @Nullable RequestTrace trace,
       int bytes,
       long sinceNanos,
+      Executor loop,
       CompletableFuture<WriteReply> reply) {}
 
   // Not a record, because two batches with the same contents are not equal.
@@ -107,12 +117,13 @@ public final class GroupCommit {
             trace != null && trace.isFromClient() ? trace : null,
             Command.approximateBytes(command),
             nanoTime.getAsLong(),
+            EventLoops.current(),
             new CompletableFuture<>());
     Refusal refusal = enqueue(pending);
     if (refusal != null) {
       return CompletableFuture.completedFuture(new WriteReply.Refused(refusal));
     }
-    pump();
+    EventLoops.run(pending.loop(), pumpTask);
     return share.holdDuring((long) PENDING_BYTES + pending.bytes(), pending.reply());
   }
 
@@ -176,7 +187,7 @@ public final class GroupCommit {
       if (queue.isEmpty() || inFlight.size() >= depth) {
         return null;
       }
-      if (!inFlight.isEmpty() && !isBatchFull() && !hasBatchWaited()) {
+      if (!isBatchFull() && !(inFlight.isEmpty() ? hasTurn() : isLoadLight() || hasBatchWaited())) {
         return null;
       }
       List<Pending> pending = new ArrayList<>(Math.min(queue.size(), batchCommands()));
@@ -207,12 +218,30 @@ public final class GroupCommit {
     return queue.size() >= batchCommands() || queuedBytes >= options.batchBytes();
   }
 
+  /**
+   * With so few commands, waiting saves little. They would wait twice: here, and in a log that
+   * merges batches.
+   */
+  private boolean isLoadLight() {
+    int commands = queue.size();
+    for (InFlight batch : inFlight) {
+      commands += batch.pending.size();
+    }
+    return commands <= LIGHT_COMMANDS && log.mergesBatches();
+  }
+
+  private boolean hasTurn() {
+    return options.batchWait().isZero() || options.turns().take(pumpTask);
+  }
+
   private boolean hasBatchWaited() {
-    return nanoTime.getAsLong() - queue.element().sinceNanos() >= options.batchWait().toNanos();
+    return nanoTime.getAsLong() - queue.element().sinceNanos()
+        >= options.turns().batchWaitNanos(options.batchWait());
   }
 
   private void completed(
       InFlight batch, @Nullable AppendReply appended, @Nullable Throwable error) {
+    options.turns().end(pumpTask);
     lock.lock();
     try {
       inFlight.remove(batch);
@@ -231,9 +260,8 @@ public final class GroupCommit {
                   .completeExceptionally(
                       error == null ? new IllegalStateException("the log gave no reply") : error));
     } else {
-      for (int i = 0; i < pending.size(); i++) {
-        pending.get(i).reply().complete(replyOf(appended, i));
-      }
+      EventLoops.forEach(
+          pending, Pending::loop, i -> pending.get(i).reply().complete(replyOf(appended, i)));
     }
     pump();
   }

@@ -4,10 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.mockito.Mockito.CALLS_REAL_METHODS;
+import static org.mockito.Mockito.mock;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.batching.EventLoops;
+import io.raftkv.application.batching.WriteTurns;
 import io.raftkv.application.budget.SharedLimit;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.trace.RequestTrace;
@@ -25,6 +30,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -289,5 +296,83 @@ final class GroupCommitTest {
     nanos.set(wait.toNanos());
     shards.forEach(GroupCommit::abandonOverdue);
     assertTrue(submit(shards.getLast(), 5).stream().noneMatch(CompletableFuture::isDone));
+  }
+
+  /** Submits commands as an event loop would. */
+  private static List<CompletableFuture<WriteReply>> submitOn(
+      Executor loop, GroupCommit commit, int count) {
+    Executor before = EventLoops.current();
+    EventLoops.register(loop);
+    try {
+      return submit(commit, count);
+    } finally {
+      EventLoops.register(before);
+    }
+  }
+
+  @Test
+  void aLoopSendsItsTurnInOneBatchAndGetsTheRepliesInOneTask() {
+    HeldLog log = new HeldLog(4, false);
+    GroupCommit commit = commit(log, defaults);
+    List<Runnable> tasks = new ArrayList<>();
+    List<Runnable> ofStuckLoop = new ArrayList<>();
+    var stuck = submitOn(ofStuckLoop::add, commit, 1);
+    var replies = submitOn(tasks::add, commit, 5);
+    tasks.forEach(Runnable::run);
+    tasks.clear();
+    log.release();
+
+    assertEquals(List.of(6), sizes(log));
+    assertEquals(1, tasks.size());
+    assertFalse(replies.getFirst().isDone());
+    tasks.getFirst().run();
+    assertTrue(replies.stream().allMatch(CompletableFuture::isDone));
+    assertFalse(stuck.getFirst().isDone());
+  }
+
+  @Test
+  void theCommandsOfAStoppedLoopStillComplete() {
+    Executor stopped =
+        _ -> {
+          throw new RejectedExecutionException();
+        };
+    assertTrue(submitOn(stopped, commit(new HeldLog(1, true), defaults), 1).getFirst().isDone());
+  }
+
+  @Test
+  void aFewCommandsDoNotWaitInFrontOfALogThatMerges() {
+    HeldLog log = new HeldLog(8, false);
+    log.merges = true;
+    var _ = submit(commit(log, defaults), 9);
+    assertEquals(List.of(1, 1, 1, 1), sizes(log));
+  }
+
+  @Test
+  void aBusyNodeMakesLargerBatchesOfItsGroupsInTurn() {
+    Scheduler scheduler = mock(Scheduler.class, CALLS_REAL_METHODS);
+    WriteTurns turns = new WriteTurns(1, () -> true, scheduler);
+    var options =
+        new CommitOptions(
+            true,
+            10,
+            10_000,
+            defaults.batchWait(),
+            50,
+            defaults.deadline(),
+            defaults.shared(),
+            turns);
+    HeldLog log = new HeldLog(8, false);
+    HeldLog otherLog = new HeldLog(8, false);
+    GroupCommit commit = commit(log, options);
+    var _ = submit(commit, 2);
+    var _ = submit(commit(otherLog, options), 5);
+    nanos.addAndGet(2 * defaults.batchWait().toNanos());
+    var _ = submit(commit, 2);
+
+    log.release();
+    assertEquals(List.of(1), sizes(log));
+    assertEquals(List.of(5), sizes(otherLog));
+    otherLog.release();
+    assertEquals(List.of(1, 3), sizes(log));
   }
 }

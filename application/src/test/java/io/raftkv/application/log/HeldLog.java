@@ -26,6 +26,8 @@ public final class HeldLog implements ReplicatedLog {
   /** The refusal that the log reports. Appends are held all the same. */
   @Nullable Refusal unavailableReason;
 
+  boolean merges;
+
   private final ArrayDeque<Held> held = new ArrayDeque<>();
   private final int depth;
   private final boolean atOnce;
@@ -83,6 +85,11 @@ public final class HeldLog implements ReplicatedLog {
   @Override
   public CompletableFuture<SnapshotReply> snapshot() {
     return CompletableFuture.completedFuture(snapshots.remove());
+  }
+
+  @Override
+  public boolean mergesBatches() {
+    return merges;
   }
 
   @Override

@@ -34,6 +34,11 @@ public class ForwardingLog implements ReplicatedLog {
   }
 
   @Override
+  public boolean mergesBatches() {
+    return delegate.mergesBatches();
+  }
+
+  @Override
   public int pipelineDepth() {
     return delegate.pipelineDepth();
   }

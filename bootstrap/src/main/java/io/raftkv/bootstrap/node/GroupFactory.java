@@ -22,6 +22,7 @@ import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
 import io.raftkv.application.api.admin.NodeStatus;
+import io.raftkv.application.batching.WriteTurns;
 import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
@@ -51,6 +52,7 @@ import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.ShardSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
+import io.raftkv.bootstrap.health.CpuShortage;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.EtcdMeters;
@@ -119,6 +121,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final LatestCondition condition;
   private final HeapGuard guard;
   private final SharedLimit queues;
+  private final WriteTurns turns;
   private final WatchReads watchReads;
   private final NodeValues nodeValues;
   private final Adapters adapters;
@@ -153,6 +156,11 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.connections = connections;
     this.tls = tls;
     this.environment = environment;
+    turns =
+        new WriteTurns(
+            Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
+            CpuShortage.ofThisProcess()::isShort,
+            environment.scheduler());
     this.status = status;
     this.condition = condition;
     this.guard = new HeapGuard(configuration, nodeValues.hasFiles());
@@ -358,7 +366,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             configuration.value(Settings.WAL_BATCH_WAIT_TIME),
             QUEUE_COMMANDS_MAX,
             configuration.value(Settings.WRITE_TIMEOUT),
-            queues),
+            queues,
+            turns),
         nodeValues.budget().quotaBytes(),
         values,
         nodeValues.heapQuotaBytes());
@@ -441,7 +450,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                 ? Math.toIntExact(configuration.value(Settings.WAL_BATCH_SIZE))
                 : 1,
             configuration.value(Settings.WAL_BATCH_BYTES),
-            configuration.value(Settings.WAL_BATCH_WAIT_TIME)));
+            configuration.value(Settings.WAL_BATCH_WAIT_TIME),
+            turns));
   }
 
   private PeerNetwork network() {

@@ -17,6 +17,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.raftkv.application.admission.ConnectionLimit;
+import io.raftkv.application.batching.EventLoops;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,7 +52,9 @@ final class ServerSockets {
   ServerSockets(String name, int maxConnections) {
     limit = new ConnectionLimit(maxConnections, 0, System::nanoTime);
     accepting = threads(name + "-accept", 1);
-    serving = threads(name, Runtime.getRuntime().availableProcessors());
+    // Fewer loops make larger batches, and the log needs a core, too.
+    serving = threads(name, Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
+    serving.forEach(loop -> loop.execute(() -> EventLoops.register(loop)));
   }
 
   private static EventLoopGroup threads(String name, int count) {

@@ -8,6 +8,7 @@ import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.message.RequestLine;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.batching.EventLoops;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.syntax.RequestIds;
@@ -91,6 +92,9 @@ public final class Dispatcher implements HttpHandler {
 
   private void handle(HttpServerExchange exchange, boolean beyondLimit) {
     long start = System.nanoTime();
+    if (exchange.isInIoThread()) {
+      EventLoops.register(exchange.getIoThread());
+    }
     underWay.incrementAndGet();
     lastArrival = start;
     if (leaving || beyondLimit) {

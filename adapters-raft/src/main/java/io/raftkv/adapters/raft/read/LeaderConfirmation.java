@@ -56,6 +56,7 @@ public final class LeaderConfirmation {
   private final Object lock = new Object();
   private List<CompletableFuture<OptionalLong>> waiting = new ArrayList<>(); // guarded by lock
   private boolean running; // guarded by lock
+  private @Nullable Round latest; // null while no timer runs; guarded by lock
 
   /** The terms of this node and of the other voters. */
   interface Voters {
@@ -212,6 +213,30 @@ public final class LeaderConfirmation {
     }
   }
 
+  /** All rounds share one timer, since each timer wakes a thread. */
+  private void askOthersIfLate(Round round) {
+    boolean hasTimer;
+    synchronized (lock) {
+      hasTimer = latest != null;
+      latest = round;
+    }
+    if (!hasTimer) {
+      voters.runLater(() -> timerEnded(round));
+    }
+  }
+
+  private void timerEnded(Round timed) {
+    Round next;
+    synchronized (lock) {
+      next = latest == null || latest.equals(timed) || latest.result.isDone() ? null : latest;
+      latest = next;
+    }
+    if (next != null) {
+      voters.runLater(() -> timerEnded(next));
+    }
+    timed.askTheOthers();
+  }
+
   private final class Round {
     private final ReplicaInfo info;
     private final List<String> notAsked = new ArrayList<>(); // guarded by this
@@ -245,7 +270,7 @@ public final class LeaderConfirmation {
       record(self, info.term());
       first.forEach(this::ask);
       if (!result.isDone()) {
-        voters.runLater(this::askTheOthers);
+        askOthersIfLate(this);
       }
     }
 

@@ -12,6 +12,7 @@ import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.support.Timeouts;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.batching.EventLoops;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.ReadBarrier;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.logging.log4j.LogManager;
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * leader for its read index. The node then waits until it has applied that index.
  *
  * <p>Reads that come while a request is under way share the next request, so many reads cost one
- * request. Thread-safe.
+ * request. An event loop sends it at the end of its turn, and gets the results of its reads in one
+ * task. Thread-safe.
  */
 public final class ReadIndexBarrier implements ReadBarrier {
   private static final Logger LOG = LogManager.getLogger(ReadIndexBarrier.class);
@@ -85,7 +88,11 @@ public final class ReadIndexBarrier implements ReadBarrier {
   private long awaited; // the last entry that a read has waited for; guarded by lock
   private boolean reminding; // guarded by lock
 
-  private record Waiter(long sinceNanos, CompletableFuture<Reached> reached) {}
+  private record Waiter(long sinceNanos, Executor loop, CompletableFuture<Reached> reached) {
+    Waiter() {
+      this(System.nanoTime(), EventLoops.current(), new CompletableFuture<>());
+    }
+  }
 
   public ReadIndexBarrier(
       LocalIdentity identity,
@@ -126,16 +133,38 @@ public final class ReadIndexBarrier implements ReadBarrier {
     if (refusal != null) {
       return CompletableFuture.completedFuture(new Reached(refusal));
     }
-    Waiter waiter = new Waiter(System.nanoTime(), new CompletableFuture<>());
+    Waiter waiter = new Waiter();
     synchronized (lock) {
       waiting.add(waiter);
       if (requesting) {
         return waiter.reached();
       }
+    }
+    EventLoops.run(waiter.loop(), this::beginRequests);
+    return waiter.reached();
+  }
+
+  private void beginRequests() {
+    synchronized (lock) {
+      if (requesting) {
+        return;
+      }
       requesting = true;
     }
     requestReadIndex();
-    return waiter.reached();
+  }
+
+  /**
+   * Leaves the next request to the loops of the waiting reads, so that further reads join it. A
+   * stuck loop holds up no other.
+   */
+  private void resumeOnLoops() {
+    List<Waiter> due;
+    synchronized (lock) {
+      requesting = false;
+      due = List.copyOf(waiting);
+    }
+    EventLoops.forEach(due, Waiter::loop, _ -> beginRequests());
   }
 
   /** Notes the reply to a write before a client gets it, and returns the reply. */
@@ -159,7 +188,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
     if (refusal != null) {
       return CompletableFuture.completedFuture(new Reached(refusal));
     }
-    Waiter waiter = new Waiter(System.nanoTime(), new CompletableFuture<>());
+    Waiter waiter = new Waiter();
     awaitApplied(List.of(waiter), index);
     return waiter.reached();
   }
@@ -177,7 +206,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
             index.thenAccept(
                 response -> {
                   if (handleResponse(readers, response)) {
-                    requestReadIndex();
+                    resumeOnLoops();
                   }
                 });
         return;
@@ -278,11 +307,15 @@ public final class ReadIndexBarrier implements ReadBarrier {
     return false;
   }
 
+  private static void complete(List<Waiter> served, Reached end) {
+    EventLoops.forEach(served, Waiter::loop, i -> served.get(i).reached().complete(end));
+  }
+
   private void awaitApplied(List<Waiter> served, long index) {
     CompletableFuture<Void> reached = applied.reached(index);
     if (reached.isDone()) {
       caughtUp = true;
-      served.forEach(waiter -> waiter.reached().complete(new Reached(null)));
+      complete(served, new Reached(null));
       return;
     }
     remindLeader(index);
@@ -298,7 +331,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
                     reached.cancel(false); // so that AppliedIndex forgets it
                   }
                   Reached end = fresh ? new Reached(null) : new Reached(Refusal.TIMED_OUT);
-                  served.forEach(waiter -> waiter.reached().complete(end));
+                  complete(served, end);
                 });
   }
 

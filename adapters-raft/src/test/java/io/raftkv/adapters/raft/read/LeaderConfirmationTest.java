@@ -248,4 +248,18 @@ final class LeaderConfirmationTest {
     assertEquals(OptionalLong.of(100), confirmation.confirm().join());
     assertEquals(OptionalLong.of(100), confirmation.confirm().join());
   }
+
+  @Test
+  void roundsShareOneTimer() {
+    var _ = confirmation.confirm();
+    voters.respond("a2", 5);
+    var _ = confirmation.confirm();
+    assertEquals(1, voters.later.size());
+
+    voters.pass();
+    assertEquals(List.of("a2", "a2"), addresses());
+    voters.pass();
+    assertEquals(List.of("a2", "a2", "a3"), addresses());
+    assertEquals(List.of(), voters.later);
+  }
 }

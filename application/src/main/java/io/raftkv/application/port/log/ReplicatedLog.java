@@ -46,6 +46,11 @@ public interface ReplicatedLog {
   /** Returns how many appends in progress the log can make use of; at least 1. */
   int pipelineDepth();
 
+  /** Returns whether the log itself lets batches wait for an entry under way, and merges them. */
+  default boolean mergesBatches() {
+    return false;
+  }
+
   /**
    * Takes a snapshot of everything that was applied. Does not block. The future completes normally,
    * on a thread of the log or on the caller's. The log takes one snapshot at a time, and calls that

@@ -19,6 +19,7 @@ import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.auth.Roles;
+import io.raftkv.application.batching.WriteTurns;
 import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.health.HealthMonitor;
@@ -101,6 +102,7 @@ public final class Server implements ReplicaFactory {
   private final Environment environment;
   private final SimulatedExecutor watching;
   private final SharedLimit writes;
+  private final WriteTurns turns;
   private final Group first;
   private final ReplicaHost host;
   private final ShardServer shardServer;
@@ -126,6 +128,10 @@ public final class Server implements ReplicaFactory {
     values = new ValueDisk(cluster, this, disk);
     erasures = new ErasureState(values, this::log);
     writes = new SharedLimit(settings.responseBytes());
+    turns =
+        new WriteTurns(
+            1, () -> process.nanoTime() / 1_000_000_000 % 4 == 0, process); // busy now and then
+
     first = create(0, Map.of(), 0);
     host =
         new ReplicaHost(
@@ -175,7 +181,7 @@ public final class Server implements ReplicaFactory {
     }
     SimulatedValues files = values.open(shard);
     return new Group(
-        settings.group(shard, shards, files, writes),
+        settings.group(shard, shards, files, writes, turns),
         _ -> new SimulatedReplica(log, process, disk, files::beforeSnapshot),
         shard == 0 ? new CaffeinePointReadCache(1_000, Duration.ZERO) : new NoPointReadCache(),
         environment,

@@ -1,5 +1,6 @@
 package io.raftkv.simulation.cluster;
 
+import io.raftkv.application.batching.WriteTurns;
 import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.log.CommitOptions;
@@ -159,7 +160,8 @@ public record Settings(
   }
 
   /** Returns the options of a group on a node that has so many shards. */
-  GroupOptions group(long group, int shards, ValueLog values, SharedLimit writes) {
+  GroupOptions group(
+      long group, int shards, ValueLog values, SharedLimit writes, WriteTurns turns) {
     long parts = 1L + shards;
     return new GroupOptions(
         new Retention(
@@ -174,7 +176,8 @@ public record Settings(
             Duration.ofMillis(1),
             100,
             writeTimeout,
-            writes),
+            writes,
+            turns),
         quotaBytes,
         values,
         quotaBytes);

@@ -1,0 +1,2 @@
+/** Decides when, and on which thread, requests are handled together. */
+package io.raftkv.application.batching;
