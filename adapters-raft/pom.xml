@@ -10,7 +10,7 @@
   <artifactId>raftkv-adapters-raft</artifactId>
   <name>RaftKV Raft adapter</name>
 
-  <properties><mocks.jvm>${mockito.agent} --add-opens org.apache.ratis/org.apache.ratis.server.impl=io.raftkv.adapters.raft</mocks.jvm></properties>
+  <properties><mocks.jvm>${mockito.agent} --add-opens org.apache.ratis/org.apache.ratis.server.impl=io.raftkv.adapters.raft --add-opens org.apache.ratis/org.apache.ratis.server.raftlog.segmented=io.raftkv.adapters.raft --add-opens org.apache.ratis/org.apache.ratis.thirdparty.com.google.common.cache=io.raftkv.adapters.raft</mocks.jvm></properties>
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-ratis</artifactId></dependency>

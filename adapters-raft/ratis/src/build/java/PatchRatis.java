@@ -3,6 +3,7 @@ import static java.lang.classfile.ClassFile.ACC_PRIVATE;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
@@ -12,8 +13,11 @@ import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.attribute.EnclosingMethodAttribute;
+import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
 import java.nio.file.Files;
@@ -56,6 +60,8 @@ final class PatchRatis {
     ratis.readJars();
     ratis.compareChecksums(Path.of(arguments[0]));
     ratis.patch();
+    ratis.patchThreads();
+    ratis.patchEntries();
     if (!ratis.errors.isEmpty()) {
       ratis.errors.forEach(System.err::println);
       System.err.println("See \"Upgrade Ratis\" in docs/adr/0001-ratis.md.");
@@ -78,12 +84,6 @@ final class PatchRatis {
     String atomic = "newOutputStreamForceAtClose";
     redirect(files, atomic, "FileUtils." + atomic, "util/SyncedFiles");
 
-    String timer = IMPL + "FollowerState";
-    redirect(timer, "run", "FollowerState.runImpl", IMPL + "ElectionTimer");
-    redirect(timer, "runImpl", "TimeDuration.sleep", IMPL + "ElectionTimer");
-    redirect(timer, "runImpl", "FollowerState.roleChangeChecking", IMPL + "ElectionTimer");
-    clear(ACC_PRIVATE, timer, "server", "stopped", "isRunning", "runImpl", "roleChangeChecking");
-
     String vote = IMPL + "VoteContext";
     redirect(vote, "recognizeCandidate", "VoteContext.checkConf", IMPL + "Votes");
     redirect(vote, "decideVote", "RaftConfigurationImpl.getPeer", IMPL + "Votes");
@@ -96,17 +96,101 @@ final class PatchRatis {
     redirect(view, "rejected", "RaftServerImpl.changeToFollowerAndPersistMetadata", candidacy);
     clear(ACC_PRIVATE, IMPL + "ServerState", "server");
 
-    String worker = LOG + "SegmentedRaftLogWorker";
-    redirect(worker, "close", "ConcurrentUtils.shutdownAndWait", LOG + "LogWorkers");
-    clear(ACC_PRIVATE, worker, "queue");
-
     clear(ACC_PRIVATE, IMPL + "LeaderStateImpl", "updateCommit", "updateSenders");
     clear(ACC_PRIVATE, IMPL + "RaftServerImpl", "lifeCycle", "serverExecutor", "clientExecutor");
     clear(ACC_PRIVATE, IMPL + "RaftServerProxy", "implExecutor", "executor");
-    clear(ACC_PRIVATE, IMPL + "StateMachineUpdater", "state", "updater");
     clear(ACC_PRIVATE, LOG + "SegmentedRaftLog", "fileLogWorker");
     clear(ACC_PRIVATE, LOG + "LogSegment", "entryCache");
     clear(ACC_PRIVATE | ACC_FINAL, LOG + "LogSegment", "cacheLoader");
+  }
+
+  private void patchThreads() {
+    String timer = IMPL + "FollowerState";
+    redirect(
+        IMPL + "RoleInfo", "startFollowerState", "FollowerState.start", IMPL + "ElectionTimer");
+    redirect(timer, "stopRunning", "FollowerState.interrupt", IMPL + "ElectionTimer");
+    clear(ACC_PRIVATE, timer, "server", "stopped", "isRunning", "roleChangeChecking");
+
+    String leader = IMPL + "LeaderStateImpl";
+    String events = attach(leader, IMPL + "LeaderEvents");
+    redirect(leader, "start", "LeaderStateImpl$EventProcessor.start", events);
+    redirect(leader, "stop", "LeaderStateImpl$SenderList.stopAll", events);
+    redirect(leader, ".*", "LeaderStateImpl$EventQueue.submit", events);
+    clear(ACC_PRIVATE, leader, "server", "updateCommitEvent", "getMajorityMin", "prepare");
+    clear(ACC_PRIVATE, leader, "checkStaging", "checkPeersForYieldingLeader");
+    clear(ACC_PRIVATE, leader + "$MinMajorityMax", "majority");
+
+    String appender = "server/leader/LogAppenderDaemon";
+    String appenders = attach(appender, "server/leader/AppenderThreads");
+    redirect(appender, "tryToStart", "Daemon.start", appenders);
+    redirect(appender, "tryToClose", "Daemon.interrupt", appenders);
+    clear(ACC_PRIVATE, appender, "daemon", "logAppender");
+
+    String updater = IMPL + "StateMachineUpdater";
+    String applying = attach(updater, IMPL + "ApplyThreads");
+    redirect(updater, "start", "Thread.start", applying);
+    redirect(updater, "notifyUpdater", "AwaitForSignal.signal", applying);
+    redirect(updater, "stopAndJoin", "Thread.join", applying);
+    clear(ACC_PRIVATE, updater, "server", "state", "getLastAppliedIndex");
+    clear(ACC_PRIVATE, updater, "reload", "applyLog", "shouldStop", "stop");
+
+    String worker = LOG + "SegmentedRaftLogWorker";
+    String workers = attach(worker, LOG + "LogWorkers");
+    redirect(worker, "<init>", "ConcurrentUtils.newSingleThreadExecutor", workers);
+    redirect(worker, "start", "ExecutorService.submit", workers);
+    redirect(worker, "addIOTask", "DataBlockingQueue.offer", workers);
+    redirect(worker, "run", "DataBlockingQueue.poll", workers);
+    redirect(worker, "run", "SegmentedRaftLog$Task.failed", workers);
+    redirect(worker, "close", "ConcurrentUtils.shutdownAndWait", workers);
+    clear(ACC_PRIVATE, worker, "queue", "server", "workerThreadExecutor");
+  }
+
+  private void patchEntries() {
+    String server = IMPL + "RaftServerImpl";
+    String responses = IMPL + "AppendResponses";
+    redirect(server, "appendEntriesAsync", "CompletableFuture.whenCompleteAsync", responses);
+    redirect(server, "appendEntriesAsync", "ServerState.updateCommitIndex", responses);
+
+    String caches = IMPL + "ClientCaches";
+    redirect(server, "writeAsyncImpl", "RetryCacheImpl.queryCache", caches);
+    redirect(server, "replyPendingRequest", "RetryCacheImpl.getOrCreateEntry", caches);
+    redirect(server, ".*", "WriteIndexCache.add", caches);
+    String commits = "RaftServerImpl.getCommitInfos";
+    redirect(server, "newReplyBuilder", commits, caches);
+    String leader = IMPL + "LeaderStateImpl";
+    redirect(leader, "newAppendEntriesRequestProto", commits, caches);
+    redirect(leader, "commitIndexChanged", "LeaderStateImpl.getMajorityMin", caches);
+
+    String buffers = LOG + "WriteBuffers";
+    String output = LOG + "SegmentedRaftLogOutputStream";
+    redirect(LOG + "SegmentedRaftLogWorker", "<init>", "ByteBuffer.allocateDirect", buffers);
+    redirect(output, "write", "BufferedWriteChannel.writeToBuffer", buffers);
+    clear(ACC_PRIVATE, LOG + "BufferedWriteChannel", "flushBuffer");
+  }
+
+  /**
+   * Gives each object a field {@code hooks} with an object of our class, and returns that class.
+   * Its constructor gets Ratis's object, at the end of that object's only constructor.
+   */
+  private String attach(String type, String hooks) {
+    ClassModel model = read(type);
+    ClassDesc self = model.thisClass().asSymbol();
+    ClassDesc ours = ClassDesc.ofInternalName(ROOT + hooks);
+    ClassTransform create =
+        ClassTransform.transformingMethodBodies(
+            method -> method.methodName().equalsString("<init>"),
+            (code, element) -> {
+              if (element instanceof ReturnInstruction) {
+                code.aload(0).new_(ours).dup().aload(0);
+                code.invokespecial(ours, "<init>", MethodTypeDesc.of(ConstantDescs.CD_void, self));
+                code.putfield(self, "hooks", ours);
+                matches++;
+              }
+              code.with(element);
+            });
+    var field = ClassTransform.endHandler(builder -> builder.withField("hooks", ours, ACC_FINAL));
+    apply(model, create.andThen(field), "constructor");
+    return hooks;
   }
 
   /**
@@ -153,7 +237,8 @@ final class PatchRatis {
       CodeBuilder code, InvokeInstruction call, String hooks, List<ClassDesc> caller) {
     List<ClassDesc> parameters = new ArrayList<>(call.typeSymbol().parameterList());
     if (call.opcode() != Opcode.INVOKESTATIC) {
-      parameters.addFirst(call.owner().asSymbol());
+      parameters.addFirst(
+          isPrivate(call.owner()) ? ConstantDescs.CD_Object : call.owner().asSymbol());
     }
     if (parameters.addAll(caller)) {
       code.aload(code.receiverSlot());
@@ -163,6 +248,15 @@ final class PatchRatis {
         call.name().stringValue(),
         MethodTypeDesc.of(call.typeSymbol().returnType(), parameters));
     matches++;
+  }
+
+  /** Returns whether this is a private class of Ratis, which a hook can only take as an object. */
+  private boolean isPrivate(ClassEntry type) {
+    byte[] file = originals.get(type.asInternalName().replace(ROOT, ""));
+    return file != null
+        && ClassFile.of().parse(file).findAttribute(Attributes.innerClasses()).stream()
+            .flatMap(nested -> nested.classes().stream())
+            .anyMatch(nested -> nested.innerClass().equals(type) && nested.has(AccessFlag.PRIVATE));
   }
 
   /** Removes modifiers from fields and methods, so that our classes in the package can use them. */

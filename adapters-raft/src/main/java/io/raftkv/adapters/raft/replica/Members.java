@@ -99,6 +99,9 @@ public record Members(
 
   /** Returns the addresses of the voting members and the learners, sorted by name. */
   public Map<String, String> all() {
+    if (learners.isEmpty()) {
+      return addresses;
+    }
     Map<String, String> all = new TreeMap<>(addresses);
     all.putAll(learners);
     return all;

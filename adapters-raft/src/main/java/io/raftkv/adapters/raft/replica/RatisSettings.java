@@ -37,7 +37,6 @@ final class RatisSettings {
       postponeElections(properties);
     }
     snapshots(properties);
-    requests(properties);
     return properties;
   }
 
@@ -133,13 +132,6 @@ final class RatisSettings {
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
     RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false);
-  }
-
-  private static void requests(RaftProperties properties) {
-    // The state machine recognizes retries for as long as they matter (hole 7). Ratis's own memory
-    // of requests is only in the way.
-    RaftServerConfigKeys.RetryCache.setExpiryTime(
-        properties, TimeDuration.valueOf(1, TimeUnit.SECONDS));
   }
 
   private static TimeDuration millis(long millis) {

@@ -34,6 +34,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Configurations;
 import org.apache.ratis.server.impl.Elections;
 import org.apache.ratis.server.impl.Followers;
+import org.apache.ratis.server.impl.GroupThreads;
 import org.apache.ratis.server.impl.ServerPools;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -100,8 +101,8 @@ public final class Replica implements Closeable {
     keepExitHandling();
     boolean mayLead = !ports.limit().isSet();
     RaftProperties properties = RatisSettings.of(options, mayLead);
-    if (!network.group().isEmpty()) { // all shards depend on the first group
-      Elections.takeTurns(properties);
+    if (!network.group().isEmpty()) {
+      GroupThreads.markShard(properties);
     }
     Elections.abstainBefore(properties, options.admitted());
     Parameters parameters = new Parameters();
@@ -222,6 +223,12 @@ public final class Replica implements Closeable {
     return stateMachine.hasUnusedSnapshot();
   }
 
+  /** Returns whether {@link #info} would return something. Does not read the log. */
+  public boolean hasOpenLog() {
+    RaftServer.Division open = division;
+    return open != null && open.getInfo().isAlive() && open.getRaftLog().isOpened();
+  }
+
   /** Returns whether this node leads, as far as it knows. */
   public boolean leads() {
     RaftServer.Division open = division;
@@ -293,19 +300,13 @@ public final class Replica implements Closeable {
   /** Returns how long ago this follower heard from its leader, in milliseconds; 0 on a leader. */
   public long contactMillis() {
     RaftServer.Division open = division;
-    return open == null || open.getInfo().isLeader()
-        ? 0
-        : open.getInfo()
-            .getRoleInfoProto()
-            .getFollowerInfo()
-            .getLeaderInfo()
-            .getLastRpcElapsedTimeMs();
+    return open == null ? 0 : Elections.contactMillis(open);
   }
 
   /** Returns the last entry that each follower is known to have; empty if not the leader. */
   public Map<String, Long> followerIndexes() {
     RaftServer.Division open = division;
-    return open == null ? Map.of() : FollowerIndexes.of(open.getInfo());
+    return open == null ? Map.of() : Followers.matchIndexes(open);
   }
 
   /**
@@ -378,6 +379,14 @@ public final class Replica implements Closeable {
     RaftServer.Division open = division;
     if (open != null && open.getInfo().isLeader()) {
       Followers.sendHeartbeat(open, follower);
+    }
+  }
+
+  /** Sends now the heartbeats that are due within this time, to followers that lack no entry. */
+  public void sendHeartbeats(Duration dueWithin) {
+    RaftServer.Division open = division;
+    if (open != null && open.getInfo().isLeader()) {
+      Followers.sendHeartbeats(open, dueWithin.toMillis());
     }
   }
 

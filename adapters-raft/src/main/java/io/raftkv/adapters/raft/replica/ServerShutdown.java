@@ -3,13 +3,11 @@ package io.raftkv.adapters.raft.replica;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.ApplyThreads;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
@@ -26,16 +24,12 @@ final class ServerShutdown {
 
   /**
    * Closes the replica, and blocks even if this thread is interrupted. An interrupt would make
-   * Ratis close the log under its apply thread, which then spins for ever.
+   * Ratis close the log under its apply thread, which then fails.
    */
   static void closeReplica(RaftServer.Division replica) {
-    CompletableFuture<Boolean> closed =
-        CompletableFuture.runAsync(
-                replica::close, Thread.ofPlatform().name("raft-close").daemon()::start)
-            .thenApply(_ -> true);
-    while (!closed.copy().completeOnTimeout(false, PAUSE.toNanos(), TimeUnit.NANOSECONDS).join()) {
-      ApplyThreads.endIfFailed(replica);
-    }
+    CompletableFuture.runAsync(
+            replica::close, Thread.ofPlatform().name("raft-close").daemon()::start)
+        .join();
   }
 
   /**
@@ -52,7 +46,6 @@ final class ServerShutdown {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     boolean wasInterrupted = false;
     while (replica != null && !(isClosed(replica) && isIdle.get())) {
-      ApplyThreads.endIfFailed(replica); // Ratis may have begun the closing itself
       if (System.nanoTime() - deadline > 0) {
         LOG.warn(
             "Ratis has not closed its log in time; restart this node if it does not serve again");

@@ -9,11 +9,8 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.JvmPauseMonitor;
 import org.apache.ratis.util.TimeDuration;
@@ -23,27 +20,6 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the replaced classes of Ratis that spare an idle group threads and wake-ups. */
 @Timeout(60)
 final class IdleThreadsTest {
-  @Test
-  void signalsBeforeAWaitCountAsOne() throws InterruptedException {
-    AwaitForSignal commits = new AwaitForSignal("any");
-    commits.signal();
-    commits.signal();
-    assertTrue(commits.await(1, TimeUnit.MILLISECONDS));
-    assertFalse(commits.await(1, TimeUnit.MILLISECONDS));
-  }
-
-  @Test
-  void anApplyThreadSleepsUntilItsSignal() throws Exception {
-    AwaitForSignal commits = new AwaitForSignal("n1@group-StateMachineUpdater");
-    var wait = new FutureTask<>(() -> commits.await(0, TimeUnit.MILLISECONDS));
-    Thread thread = Thread.ofPlatform().start(wait);
-    while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
-      Thread.onSpinWait();
-    }
-    commits.signal();
-    assertTrue(wait.get());
-  }
-
   @Test
   void theEvictionThreadEndsAndASignalStartsAnother() throws InterruptedException {
     BlockingQueue<Thread> runs = new LinkedBlockingQueue<>();

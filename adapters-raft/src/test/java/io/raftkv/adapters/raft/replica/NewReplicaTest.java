@@ -241,12 +241,7 @@ final class NewReplicaTest extends ReplicaTestCase {
   }
 
   private static boolean wouldStand(Replica replica) throws Exception {
-    String name = divisionOf(replica).getMemberId() + "-FollowerState";
-    Thread timer =
-        Thread.getAllStackTraces().keySet().stream()
-            .filter(thread -> thread.getName().equals(name))
-            .findAny()
-            .orElseThrow();
+    Object timer = roleOf(replica, "followerState");
     var isDue =
         Class.forName("org.apache.ratis.server.impl.ElectionTimer")
             .getDeclaredMethod("isDue", timer.getClass(), TimeDuration.class);

@@ -30,7 +30,6 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.ApplyThreads;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.DataBlockingQueue;
 import org.apache.ratis.util.SyncedFiles;
@@ -190,9 +189,8 @@ final class ReplicaClosingTest extends ReplicaTestCase {
     assertTrue(applyThread.join(Duration.ofSeconds(20)));
   }
 
-  /** Ratis would make a thread that was stopped from outside wait for itself. */
   @Test
-  void anApplyThreadThatClosesItsReplicaItselfIsLeftAlone() throws Exception {
+  void anApplyThreadThatFailsClosesItsReplicaAndEnds() throws Exception {
     var applying = new CompletableFuture<Thread>();
     var mayFail = new CompletableFuture<Error>();
     when(codec.decode(any()))
@@ -205,17 +203,14 @@ final class ReplicaClosingTest extends ReplicaTestCase {
       RaftServer.Division division = divisionOf(replica);
       Thread applyThread = applying.get();
       mayFail.complete(new AssertionError("an error that reaches Ratis"));
-      long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-      while (applyThread.isAlive()) {
-        ApplyThreads.endIfFailed(division);
-        assertTrue(System.nanoTime() < deadline, "the apply thread waits for itself");
-      }
+      assertTrue(applyThread.join(Duration.ofSeconds(20)), "the apply thread waits for itself");
+      assertFalse(division.getInfo().isAlive());
     }
   }
 
   private static boolean joinsApplyThread(StackTraceElement[] calls) {
     return Stream.of(calls).anyMatch(call -> call.getMethodName().equals("stopAndJoin"))
-        && calls[0].getMethodName().startsWith("wait");
+        && calls[0].getMethodName().equals("park");
   }
 
   private Replica withTwoCommittedEntries() throws Exception {

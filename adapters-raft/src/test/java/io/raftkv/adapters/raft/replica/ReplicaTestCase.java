@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.grpc.server.GroupsService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -63,6 +64,7 @@ abstract class ReplicaTestCase {
   final BatchCodec codec = mock();
   @TempDir Path folder;
   long admitted = -1;
+  int entryBytesMax = 1 << 16;
 
   @AfterEach
   void removeHook() {
@@ -87,7 +89,7 @@ abstract class ReplicaTestCase {
             folder,
             timeout,
             timeout.plus(timeout),
-            1 << 16,
+            entryBytesMax,
             1 << 16,
             LogPosition.NONE,
             admitted),
@@ -121,9 +123,19 @@ abstract class ReplicaTestCase {
   }
 
   static RaftServer.Division divisionOf(Replica replica) throws ReflectiveOperationException {
-    var field = Replica.class.getDeclaredField("division");
+    return (RaftServer.Division) field(replica, "division");
+  }
+
+  /** Returns Ratis's {@code followerState} or {@code leaderState}. */
+  static Object roleOf(Replica replica, String name) throws ReflectiveOperationException {
+    var state = (AtomicReference<?>) field(field(divisionOf(replica), "role"), name);
+    return Objects.requireNonNull(state.get());
+  }
+
+  static Object field(Object owner, String name) throws ReflectiveOperationException {
+    var field = owner.getClass().getDeclaredField(name);
     field.setAccessible(true);
-    return (RaftServer.Division) field.get(replica);
+    return field.get(owner);
   }
 
   AppendEntriesRequestProto.Builder append(long term) {

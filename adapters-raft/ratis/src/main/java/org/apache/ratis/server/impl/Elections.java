@@ -12,7 +12,6 @@ import org.apache.ratis.util.LifeCycle;
  * steps take the replica's lock, and so may wait for the disk.
  */
 public final class Elections {
-  private static final String IN_TURNS = "raftkv.elections.in-turns";
   private static final String ADMITTED = "raftkv.elections.admitted";
 
   private Elections() {}
@@ -38,15 +37,6 @@ public final class Elections {
   static boolean hasLostMembers(RaftServerImpl server) {
     return server.getRaftConf().getCurrentPeers().isEmpty()
         && server.getState().getLastEntry() != null;
-  }
-
-  /** Makes a replica wait after its timeout while several others of this process stand. */
-  public static void takeTurns(RaftProperties properties) {
-    properties.setBoolean(IN_TURNS, true);
-  }
-
-  static boolean takesTurns(RaftServer.Division division) {
-    return division.getRaftServer().getProperties().getBoolean(IN_TURNS, false);
   }
 
   /** Keeps a replica out of elections until its log has the entry at which it was admitted. */
@@ -106,5 +96,14 @@ public final class Elections {
         server.changeToCandidate(false);
       }
     }
+  }
+
+  /** Returns how long ago a follower heard from the leader that it knows; else 0. Takes no lock. */
+  public static long contactMillis(RaftServer.Division division) {
+    RaftServerImpl server = (RaftServerImpl) division;
+    FollowerState follower = server.getRole().getFollowerState().orElse(null);
+    return follower == null || server.getState().getLeaderId() == null
+        ? 0
+        : follower.getLastRpcTime().elapsedTimeMs();
   }
 }

@@ -1,5 +1,7 @@
 package org.apache.ratis.server.impl;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -41,6 +43,15 @@ public final class Followers {
     appenders(division, follower).forEach(LogAppender::triggerHeartbeat);
   }
 
+  /** Sends now the heartbeats that are due within this time, to followers that lack no entry. */
+  public static void sendHeartbeats(RaftServer.Division division, long dueWithinMillis) {
+    long flushed = division.getRaftLog().getFlushIndex();
+    appenders(division)
+        .filter(appender -> appender.getFollower().getMatchIndex() == flushed)
+        .filter(appender -> appender.getHeartbeatWaitTimeMs() <= dueWithinMillis)
+        .forEach(LogAppender::triggerHeartbeat);
+  }
+
   /**
    * Makes the leader commit what a majority has, now that the follower has more of the log. Ratis
    * itself leaves that to another thread, whose waking would delay each write.
@@ -60,6 +71,15 @@ public final class Followers {
     server.getTransferLeadership().onFollowerAppendEntriesReply(appender.getFollower());
   }
 
+  /** Returns the last matching entry by follower; empty if the node does not lead. */
+  public static Map<String, Long> matchIndexes(RaftServer.Division division) {
+    Map<String, Long> indexes = new HashMap<>();
+    appenders(division)
+        .map(LogAppender::getFollower)
+        .forEach(follower -> indexes.put(follower.getId().toString(), follower.getMatchIndex()));
+    return indexes;
+  }
+
   /** Makes the leader of the appender step down soon. Does not block. */
   public static void stepDown(LogAppender appender) {
     ((LeaderStateImpl) appender.getLeaderState()).submitStepDownEvent(StepDownReason.FORCE);
@@ -68,9 +88,11 @@ public final class Followers {
   /** Returns the leader's connections to the follower; none if the node does not lead. */
   private static Stream<LogAppender> appenders(RaftServer.Division division, String follower) {
     RaftPeerId id = RaftPeerId.valueOf(follower);
+    return appenders(division).filter(appender -> appender.getFollowerId().equals(id));
+  }
+
+  private static Stream<LogAppender> appenders(RaftServer.Division division) {
     return ((RaftServerImpl) division)
-        .getRole().getLeaderState().stream()
-            .flatMap(LeaderStateImpl::getLogAppenders)
-            .filter(appender -> appender.getFollowerId().equals(id));
+        .getRole().getLeaderState().stream().flatMap(LeaderStateImpl::getLogAppenders);
   }
 }
