@@ -386,6 +386,20 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     for (int i = 0; options.isFirst() && i < EARLY_EXCHANGES; i++) {
       threads.after(EARLY_PERIOD.multipliedBy(i), gossip::pollAll);
     }
+    // Ratis sends heartbeats after half of the timeout. Shards send theirs a little earlier, many
+    // with one wake-up of each node, and even while no virtual thread gets to run.
+    long slots = options.heartbeatTimeout().dividedBy(2).minusMillis(1).dividedBy(RaftThreads.SLOT);
+    if (!options.isFirst() && slots > 1) {
+      Duration period = RaftThreads.SLOT.multipliedBy(slots);
+      threads.every(period, () -> sendHeartbeats(period));
+    }
+  }
+
+  private void sendHeartbeats(Duration dueWithin) {
+    Replica replica = current.get();
+    if (replica != null && !current.isLogBusy()) {
+      replica.sendHeartbeats(dueWithin);
+    }
   }
 
   /**
@@ -432,17 +446,21 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   }
 
   private void runTasks() {
-    if (reports.reachability().mustYield(current.info())) {
+    ReplicaInfo info = current.info();
+    if (reports.reachability().mustYield(info)) {
       changes.yieldLeadership("the other nodes cannot call this one at " + identity.address());
+    }
+    preference.tick();
+    applied.forgetAbandoned();
+    if (!options.isFirst() && !limit.isSet() && gossip.skipsRound(info)) {
+      return;
     }
     gossip.pollAll();
     addressUpdater.tick();
     memberList.tick();
     registered.tick();
-    preference.tick();
     clocks.tick();
     metricsPoller.compareFollowers();
-    applied.forgetAbandoned();
   }
 
   @Override
@@ -488,18 +506,18 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     if (refusal != null) {
       return refusal;
     }
-    ReplicaInfo info = current.info();
-    if (info == null || (!options.isFirst() && isNewcomer(info))) {
+    Replica replica = current.get();
+    if (replica == null || !replica.hasOpenLog() || (!options.isFirst() && isNewcomer(replica))) {
       return Refusal.RECOVERING;
     }
-    return info.leaderId() == null ? Refusal.NO_LEADER : null;
+    return replica.leaderId() == null ? Refusal.NO_LEADER : null;
   }
 
   /** Returns whether this replica is still catching up to become a voter. */
-  private boolean isNewcomer(ReplicaInfo info) {
+  private boolean isNewcomer(Replica replica) {
     return wasAdmitted()
-        && (info.members().index() <= identity.incarnation().admitted()
-            || info.members().address(identity.nodeId()) == null);
+        && (replica.members().index() <= identity.incarnation().admitted()
+            || replica.members().address(identity.nodeId()) == null);
   }
 
   @Override

@@ -53,7 +53,8 @@ public final class ShardMonitor {
   /** Measures the shards. For one thread; does not block. */
   public void tick() {
     if (meters != null || !groups.map().all().isEmpty()) {
-      meters().show(shards.list(), groups.all().stream().mapToLong(ShardMonitor::intents).sum());
+      meters()
+          .show(shards.recentList(), groups.all().stream().mapToLong(ShardMonitor::intents).sum());
     }
   }
 

@@ -53,7 +53,7 @@ public final class RoutingTable implements ServerInterceptor {
   /** Reads the shards anew. Call this method at intervals. */
   public void refresh() {
     List<Served> now = new ArrayList<>();
-    for (Shards.View shard : shards.list()) {
+    for (Shards.View shard : shards.recentList()) {
       KeyRange range = shard.range();
       if (range != null
           && (shard.stage() == Shard.Stage.SERVING || shard.stage() == Shard.Stage.RETURNING)) {

@@ -1,7 +1,9 @@
 package io.raftkv.adapters.raft.gossip;
 
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +31,9 @@ public final class InboundReachability {
   /** The number of checks since each member's last call in which it has answered. */
   private final Map<String, Integer> answersWithoutCall = new HashMap<>();
 
+  /** The members that had answered at the last check, and whose own call was not overdue. */
+  private final List<String> mutual = new ArrayList<>();
+
   private int checksUntilAttempt;
   private @Nullable String leader;
   private volatile int checksWithoutLeadersAnswer;
@@ -41,6 +46,16 @@ public final class InboundReachability {
   /** Notes that the node has called this one. */
   void called(String nodeId) {
     called.add(nodeId);
+  }
+
+  /** Returns whether calls to and from the member get through. For the thread that checks. */
+  boolean isMutual(String member) {
+    return mutual.contains(member);
+  }
+
+  /** Lets the last answers count for the next check, too. For the thread that checks. */
+  void skipRound() {
+    answered.addAll(mutual);
   }
 
   /** Returns whether this node follows a leader that does not answer its calls. */
@@ -62,6 +77,7 @@ public final class InboundReachability {
     leader = followed;
 
     answersWithoutCall.keySet().retainAll(members);
+    mutual.clear();
     int unable = 0;
     for (String member : members) {
       boolean hasAnswered = answered.remove(member);
@@ -69,6 +85,9 @@ public final class InboundReachability {
         answersWithoutCall.remove(member);
       } else if (hasAnswered && answersWithoutCall.merge(member, 1, Integer::sum) >= CHECKS) {
         unable++;
+      }
+      if (hasAnswered && answersWithoutCall.getOrDefault(member, 0) < CHECKS - 1) {
+        mutual.add(member);
       }
     }
     answered.retainAll(members);

@@ -102,7 +102,7 @@ public final class LocalStatus {
         securitySettings());
   }
 
-  private String unavailableReason() {
+  String unavailableReason() {
     Refusal refusal = serving.refusal();
     if (refusal != null) {
       return ServingState.code(refusal);

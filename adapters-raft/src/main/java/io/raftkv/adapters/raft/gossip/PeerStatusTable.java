@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The last status report of each other node in a group, with its time of arrival. Thread-safe. */
@@ -14,11 +15,28 @@ public final class PeerStatusTable {
 
   private final ConcurrentMap<String, Received> received = new ConcurrentHashMap<>();
   private final InboundReachability reachability = new InboundReachability();
+  private final LongSupplier nanoTime;
+  private volatile long skippedNanos;
 
   private record Received(PeerStatus report, long atNanos) {}
 
+  public PeerStatusTable() {
+    this(System::nanoTime);
+  }
+
+  PeerStatusTable(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    skippedNanos = nanoTime.getAsLong() - RECENT.toNanos();
+  }
+
+  /** Notes that nobody is asked in this second. Reports then count for twice as long. */
+  void skipRound() {
+    skippedNanos = nanoTime.getAsLong();
+    reachability.skipRound();
+  }
+
   void add(PeerStatus report) {
-    received.put(report.nodeId(), new Received(report, System.nanoTime()));
+    received.put(report.nodeId(), new Received(report, nanoTime.getAsLong()));
   }
 
   /** Returns in which directions the calls for reports get through. */
@@ -39,9 +57,9 @@ public final class PeerStatusTable {
   /** Returns the last report of the node; null if it is too old to show that the node lives. */
   public @Nullable PeerStatus recent(String nodeId) {
     Received last = received.get(nodeId);
-    return last == null || System.nanoTime() - last.atNanos() > RECENT.toNanos()
-        ? null
-        : last.report();
+    long now = nanoTime.getAsLong();
+    long ageMax = RECENT.toNanos() * (now - skippedNanos < RECENT.toNanos() ? 2 : 1);
+    return last == null || now - last.atNanos() > ageMax ? null : last.report();
   }
 
   /** Returns the last report of each node, however old. */
@@ -59,7 +77,7 @@ public final class PeerStatusTable {
     if (last == null) {
       return 0;
     }
-    long since = Duration.ofNanos(System.nanoTime() - last.atNanos()).toMillis();
+    long since = Duration.ofNanos(nanoTime.getAsLong() - last.atNanos()).toMillis();
     return clockMillis - last.report().clockMillis() - since;
   }
 }

@@ -56,6 +56,7 @@ public final class StatusGossip {
   private final PeerStatusTable reports;
   private final DivergenceDetector divergence;
   private final RaftThreads threads;
+  private final IdleRounds idleRounds;
 
   /**
    * The last rejection reason that was logged for each node, so that it is not logged every second.
@@ -93,6 +94,7 @@ public final class StatusGossip {
     this.reports = reports;
     this.divergence = divergence;
     this.threads = threads;
+    idleRounds = new IdleRounds(reports);
   }
 
   /** Returns the addresses of the other members that this node knows, by name. */
@@ -107,6 +109,14 @@ public final class StatusGossip {
     Map<String, String> others = new HashMap<>(members);
     others.remove(identity.nodeId());
     return others;
+  }
+
+  /** Returns whether an idle shard leaves out this second's {@link #pollAll}. For one thread. */
+  public boolean skipsRound(@Nullable ReplicaInfo info) {
+    return info != null
+        && identity.hasJoined()
+        && localStatus.unavailableReason().isEmpty()
+        && idleRounds.skips(identity.nodeId(), info, System.nanoTime());
   }
 
   /** Asks all other nodes for their reports, and forgets former members. Does not block. */

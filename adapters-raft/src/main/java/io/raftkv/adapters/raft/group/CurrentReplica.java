@@ -38,8 +38,8 @@ public final class CurrentReplica {
   public @Nullable ReplicaInfo info() {
     Replica open = replica;
     ReplicaInfo info = open == null ? null : open.info(isLogBusy());
-    if (info != null && info.members().index() != lastMembers.index()) {
-      lastMembers = info.members();
+    if (info != null) {
+      var _ = remember(info.members());
     }
     return info;
   }
@@ -54,8 +54,15 @@ public final class CurrentReplica {
 
   /** Returns the members that this node knows, even while it takes no part in Raft. */
   public Members members() {
-    ReplicaInfo info = info();
-    return info == null ? lastMembers : info.members();
+    Replica open = replica;
+    return open == null || !open.hasOpenLog() ? lastMembers : remember(open.members());
+  }
+
+  private Members remember(Members members) {
+    if (members.index() != lastMembers.index()) {
+      lastMembers = members;
+    }
+    return members;
   }
 
   /** Returns the term of the replica; -1 if there is none. */

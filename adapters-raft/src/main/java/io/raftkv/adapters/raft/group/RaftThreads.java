@@ -26,7 +26,7 @@ public final class RaftThreads implements AutoCloseable {
    * The regular tasks of shards begin at multiples of this time, which shortens their pauses by up
    * to as much. Many shards then share one wake-up, but not so many that they delay other messages.
    */
-  private static final long SLOT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  public static final Duration SLOT = Duration.ofMillis(100);
 
   private final ScheduledExecutorService timer;
   private final ScheduledExecutorService disk;
@@ -109,7 +109,7 @@ public final class RaftThreads implements AutoCloseable {
 
   private void every(Duration period, ScheduledExecutorService thread, Runnable task) {
     long delay =
-        period.toNanos() - (ownsThreads ? 0 : Math.floorMod(System.nanoTime(), SLOT_NANOS));
+        period.toNanos() - (ownsThreads ? 0 : Math.floorMod(System.nanoTime(), SLOT.toNanos()));
     after(
         Duration.ofNanos(delay),
         thread,

@@ -15,7 +15,6 @@ import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.adapters.raft.replica.Replica;
-import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.replica.ReplicaNetwork;
 import io.raftkv.adapters.raft.replica.ReplicaOptions;
 import io.raftkv.adapters.raft.replica.ReplicaPorts;
@@ -330,9 +329,8 @@ public final class ReplicaSupervisor {
 
   /** Returns whether this follower has long applied nothing while its leader commits more. */
   private boolean isStuck(Replica replica) {
-    ReplicaInfo info = current.info();
     long at = applied.get();
-    String leader = info == null ? null : info.leaderId();
+    String leader = replica.leaderId();
     PeerStatus report = leader == null ? null : reports.recent(leader);
     boolean isBusy = serving.refusal() == Refusal.RECOVERING && !replica.hasUnusedSnapshot();
     boolean behind = report != null && report.commitIndex() > at && !isBusy;

@@ -200,6 +200,15 @@ public final class RaftClusterAdmin implements Cluster {
   }
 
   @Override
+  public List<String> voters() {
+    Members members = current.members();
+    return members.all().keySet().stream()
+        .filter(name -> !members.isLearner(name))
+        .sorted()
+        .toList();
+  }
+
+  @Override
   public List<Member> lastReported() {
     Members members = current.members();
     List<@Nullable PeerStatus> own = new ArrayList<>();

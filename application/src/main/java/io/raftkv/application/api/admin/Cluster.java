@@ -72,6 +72,11 @@ public interface Cluster {
     return List.of();
   }
 
+  /** Returns the sorted names of the voters among {@link #lastReported}, often at less cost. */
+  default List<String> voters() {
+    return lastReported().stream().filter(Member::voter).map(Member::id).sorted().toList();
+  }
+
   /**
    * Returns the names of the security settings in force, for this node and each member that has
    * reported since this node's start. Members of earlier versions report none.

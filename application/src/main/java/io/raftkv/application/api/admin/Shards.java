@@ -23,6 +23,11 @@ public interface Shards {
   /** Returns the first group and all shards, by ascending id, as this node knows them. */
   List<View> list();
 
+  /** Returns the list for a periodic task. Its leaders and members may be a second old. */
+  default List<View> recentList() {
+    return list();
+  }
+
   /** Returns the nodes of the cluster with their part of the shards, by ascending id. */
   List<Host> hosts();
 

@@ -70,7 +70,15 @@ public final class ShardAdminService implements Shards {
 
   @Override
   public List<View> list() {
-    ClusterView view = stats().clusterView();
+    return list(stats().clusterView());
+  }
+
+  @Override
+  public List<View> recentList() {
+    return list(stats().recentView());
+  }
+
+  private List<View> list(ClusterView view) {
     ShardStats first = view.group(0);
     List<String> all = view.nodes().stream().map(ClusterView.Node::id).toList();
     List<View> views = new ArrayList<>();

@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class ShardStatsCollector {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
+  /** The time between two ticks, with their responses. */
+  private static final Duration RECENT = Duration.ofMillis(1_100);
+
   /** The age at which a report no longer shows who leads. */
   private static final Duration STALE = Duration.ofSeconds(5);
 
@@ -50,6 +53,7 @@ public final class ShardStatsCollector {
   private final Map<String, Received> reports = new ConcurrentHashMap<>();
   private final Map<Long, Rates> rates = new ConcurrentHashMap<>();
   private volatile Map<Long, ShardStats> descriptions = Map.of();
+  private volatile long combinedNanos;
   private volatile String zone = "";
 
   private volatile Executor searching = Runnable::run;
@@ -211,6 +215,7 @@ public final class ShardStatsCollector {
                 ShardStatsCollector::combined);
           }
         });
+    combinedNanos = now;
     descriptions = all;
   }
 
@@ -228,6 +233,17 @@ public final class ShardStatsCollector {
   /** Returns the cluster by this node's own state and the last reports of the others. */
   public ClusterView clusterView() {
     combine();
+    return lastView();
+  }
+
+  /** Returns a view whose groups may be as old as the last {@link #tick}. It costs much less. */
+  public ClusterView recentView() {
+    return descriptions.isEmpty() || groups.nanoTime() - combinedNanos > RECENT.toNanos()
+        ? clusterView()
+        : lastView();
+  }
+
+  private ClusterView lastView() {
     List<ClusterView.Node> nodes = new ArrayList<>();
     for (Member member : members()) {
       Received received = reports.get(member.id());
@@ -359,13 +375,7 @@ public final class ShardStatsCollector {
         group.stateMachine().view().revision(),
         leadership.term(),
         leadership.leaderId(),
-        id == 0 || leadership.isLeader()
-            ? cluster.lastReported().stream()
-                .filter(Member::voter)
-                .map(Member::id)
-                .sorted()
-                .toList()
-            : List.of(),
+        id == 0 || leadership.isLeader() ? cluster.voters() : List.of(),
         rate == null ? 0 : Math.round(rate.reads),
         rate == null ? 0 : Math.round(rate.writes),
         merges(group.stateMachine()));

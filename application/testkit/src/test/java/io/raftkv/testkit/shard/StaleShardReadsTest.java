@@ -2,6 +2,7 @@ package io.raftkv.testkit.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.ReadConsistency;
@@ -161,5 +162,16 @@ final class StaleShardReadsTest extends ShardsTestCase {
     assertEquals(revision, admin.list().getLast().revision());
     groups.restart(shard, entriesWithOldValue);
     assertEquals(revision, admin.list().getLast().revision());
+  }
+
+  @Test
+  void aRecentViewDescribesNoGroupAgainWithinASecond() {
+    var stats = groups.shardClient().stats();
+    long began = groups.nanoTime();
+    long revision = stats.clusterView().group(shard).revision();
+    put(elsewhere(), "m/a", "new");
+    long recent = stats.recentView().group(shard).revision();
+    assertTrue(recent == revision || groups.nanoTime() - began > 1_000_000_000);
+    assertTrue(stats.clusterView().group(shard).revision() > revision);
   }
 }
