@@ -305,6 +305,9 @@ public final class StatusGossip {
       if (fromLeader && report.members().contains(identity.nodeId()) && !identity.hasJoined()) {
         threads.work(() -> changeMember(Member::markedJoined));
       }
+      if (info.members().address(report.nodeId()) == null) {
+        return; // a removed node that still reports must not bring its alarm back
+      }
       DivergenceDetector.Verdict verdict =
           divergence.compare(report, info.members().all().size(), fromLeader);
       if (verdict == DivergenceDetector.Verdict.WRONG) {
