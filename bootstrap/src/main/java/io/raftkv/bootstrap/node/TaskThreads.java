@@ -10,10 +10,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -26,8 +27,16 @@ final class TaskThreads implements TaskRunner {
   private static final Duration STEP = Duration.ofMillis(100);
 
   private final Map<TaskThread, ScheduledExecutorService> threads = new EnumMap<>(TaskThread.class);
+
+  /** After a start, a hundred shards may each use one of these threads for a moment. */
   private final ExecutorService transfers =
-      Executors.newCachedThreadPool(Thread.ofPlatform().name("raftkv-move").daemon().factory());
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          2,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform().name("raftkv-move").daemon().factory());
 
   TaskThreads() {
     for (TaskThread thread : TaskThread.values()) {
