@@ -23,7 +23,7 @@
 #  disk_quota_bytes: auto
 #  erase_interval: 168h
 #  scrub_bytes_per_second: 4194304
-#  snapshot_every: 10000
+#  snapshot_every: auto
 
 #wal:
 #  batch_enabled: true

@@ -124,6 +124,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final Adapters adapters;
   private @Nullable PeerNetwork network;
   private volatile boolean hasShards;
+  private volatile int groups = 1; // as of the last shard that was opened
 
   @Inject
   GroupFactory(
@@ -237,6 +238,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   @Override
   public Group create(long shard, Map<String, String> initialMembers, int shards) {
     hasShards = true;
+    groups = 1 + shards;
     Retention whole = retention();
     long parts = 1L + shards;
     GroupValues values = nodeValues.ofGroup();
@@ -291,7 +293,13 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private SnapshotStore snapshots(Path data, GroupValues values) {
     return adapters.of(
         SnapshotStore.class,
-        new MemberSnapshots(data, keys, values, configuration.value(Settings.SNAPSHOT_EVERY), log));
+        new MemberSnapshots(
+            data,
+            keys,
+            values,
+            configuration.value(Settings.SNAPSHOT_EVERY).orElse(0L),
+            () -> groups,
+            log));
   }
 
   private static String nameOf(long shard) {
@@ -374,7 +382,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             new WalOptions(
                 Math.toIntExact(configuration.value(Settings.WAL_SEGMENT_SIZE)),
                 configuration.value(Settings.SYNC_ON_WRITE),
-                configuration.value(Settings.SNAPSHOT_EVERY),
+                configuration.value(Settings.SNAPSHOT_EVERY).orElse(0L),
                 configuration.value(Settings.WAL_COMPACTION_ENABLED),
                 configuration.value(Settings.WAL_COMPACTION_MARGIN)),
             log);

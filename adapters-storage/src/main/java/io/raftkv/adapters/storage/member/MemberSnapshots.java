@@ -41,6 +41,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ public final class MemberSnapshots implements SnapshotStore {
   private final DataKeys keys;
   private final GroupValues values;
   private final long every;
+  private final IntSupplier groups;
   private final SnapshotObserver observer;
   private final ExecutorService executor =
       Executors.newSingleThreadExecutor(
@@ -83,15 +85,28 @@ public final class MemberSnapshots implements SnapshotStore {
    * touched before.
    *
    * @param values the value log, in which the state keeps its large values
-   * @param every the least number of writes between two snapshots
+   * @param every the least number of writes between two snapshots; 0 to go by the size of the log
+   * @param groups supplies the number of groups on this node, which share that size
    */
   public MemberSnapshots(
-      Path dataFolder, DataKeys keys, GroupValues values, long every, SnapshotObserver observer) {
+      Path dataFolder,
+      DataKeys keys,
+      GroupValues values,
+      long every,
+      IntSupplier groups,
+      SnapshotObserver observer) {
     this.values = values;
     this.dataFolder = dataFolder;
     this.keys = keys;
     this.every = every;
+    this.groups = groups;
     this.observer = observer;
+  }
+
+  /** Creates the store of a node's only group. */
+  public MemberSnapshots(
+      Path dataFolder, DataKeys keys, GroupValues values, long every, SnapshotObserver observer) {
+    this(dataFolder, keys, values, every, () -> 1, observer);
   }
 
   /** Returns the path of the file that names the cluster and the node of the data folder. */
@@ -138,7 +153,14 @@ public final class MemberSnapshots implements SnapshotStore {
       newest = loaded;
       Snapshotter snapshotter =
           new Snapshotter(
-              folder, compactableLog(listener), every, observer, state, this::run, this::end);
+              folder,
+              compactableLog(listener),
+              every,
+              groups,
+              observer,
+              state,
+              this::run,
+              this::end);
       values.scrub(state);
       synchronized (gate) {
         parts = new Parts(folder, snapshotter, lock);

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.snapshot;
 
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /** Decides when a snapshot is due. For the log's thread, except for {@link #newestHas}. */
@@ -7,8 +8,19 @@ final class SnapshotPolicy {
   private static final int LOG_SHARE = 4;
   private static final long LONG_LOG_BYTES = 256L << 20;
 
-  /** The size up to which the log may grow as large as the snapshot, with values on disk. */
+  /**
+   * The log that a start replays quickly. Up to this size, it may grow as large as the snapshot.
+   */
   private static final long SHORT_LOG_BYTES = 64L << 20;
+
+  /** The least part of that log for one of many groups, or on a small disk. */
+  private static final long PART_BYTES_MIN = 8L << 20;
+
+  /** That log takes at most this fraction of the disk's free space. */
+  private static final int DISK_FRACTION = 16;
+
+  /** What an entry counts besides its bytes, since small entries are slow to replay. */
+  private static final long ENTRY_BYTES = 6 << 10;
 
   /** Values that go to files pay for a snapshot once they are this many times its size. */
   private static final int VALUES_PER_SNAPSHOT = 4;
@@ -25,9 +37,12 @@ final class SnapshotPolicy {
   private static final int QUIET_APPENDS = 100;
 
   private final long every;
+  private final IntSupplier parts;
   private final LongSupplier addedValueBytes;
   private volatile long newestBytes;
   private volatile long historyBytes;
+  private long replayBytes = SHORT_LOG_BYTES;
+  private long entriesSince;
   private long writesSince;
   private long logBytesSince;
   private long valueBytesBefore; // at the last snapshot
@@ -37,11 +52,14 @@ final class SnapshotPolicy {
   /**
    * Creates the policy of one log.
    *
-   * @param every the number of writes after which a snapshot is due, if it is worthwhile
+   * @param every the number of writes after which a snapshot is due, if it is worthwhile; 0 to go
+   *     by the size of the log
+   * @param parts supplies the number of such stretches of log that a start of the node replays
    * @param addedValueBytes supplies the bytes that this process has written to value files
    */
-  SnapshotPolicy(long every, LongSupplier addedValueBytes) {
+  SnapshotPolicy(long every, IntSupplier parts, LongSupplier addedValueBytes) {
     this.every = every;
+    this.parts = parts;
     this.addedValueBytes = addedValueBytes;
   }
 
@@ -59,7 +77,12 @@ final class SnapshotPolicy {
     return newestBytes;
   }
 
-  void applied(long writes, long logBytes) {
+  void diskHas(long freeBytes) {
+    replayBytes = Math.min(SHORT_LOG_BYTES, freeBytes / DISK_FRACTION);
+  }
+
+  void applied(long entries, long writes, long logBytes) {
+    entriesSince += entries;
     writesSince += writes;
     logBytesSince += logBytes;
     long valueBytes = addedValueBytes.getAsLong() - valueBytesBefore;
@@ -68,6 +91,7 @@ final class SnapshotPolicy {
   }
 
   void snapshotStarted() {
+    entriesSince = 0;
     writesSince = 0;
     logBytesSince = 0;
     valueBytesSince = 0;
@@ -79,7 +103,12 @@ final class SnapshotPolicy {
   }
 
   private boolean hasManyWrites() {
-    return writesSince >= every && (isWorthwhile() || valueBytesSince >= worthwhileValueBytes());
+    boolean isEnough =
+        every > 0
+            ? writesSince >= every
+            : logBytesSince + ENTRY_BYTES * entriesSince
+                >= Math.max(PART_BYTES_MIN, replayBytes / parts.getAsInt());
+    return isEnough && (isWorthwhile() || valueBytesSince >= worthwhileValueBytes());
   }
 
   /** Returns whether a few large writes have made the log too long for a quick start. */
@@ -113,7 +142,7 @@ final class SnapshotPolicy {
    */
   private boolean isWorthwhile() {
     long history = historyBytes;
-    long least = history == 0 ? 0 : Math.min(newestBytes, SHORT_LOG_BYTES);
+    long least = history == 0 && every > 0 ? 0 : Math.min(newestBytes, SHORT_LOG_BYTES);
     return otherBytesSince() >= Math.max(least, (newestBytes - history) / LOG_SHARE + history);
   }
 }

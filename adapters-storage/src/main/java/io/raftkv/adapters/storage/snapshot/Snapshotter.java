@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,8 @@ public final class Snapshotter {
   /**
    * Creates a snapshotter for a recovered log.
    *
-   * @param every the least number of writes between two snapshots
+   * @param every the least number of writes between two snapshots; 0 to go by the size of the log
+   * @param groups supplies the number of groups on this node, which share that size
    * @param whenEnded called on the executor's thread when a snapshot has ended; must cause a call
    *     of {@link #snapshotEnded} on the log's thread
    */
@@ -71,13 +73,19 @@ public final class Snapshotter {
       SnapshotFolder snapshots,
       CompactableLog log,
       long every,
+      IntSupplier groups,
       SnapshotObserver observer,
       ReplicatedState state,
       Executor executor,
       Runnable whenEnded) {
     this.snapshots = snapshots;
     this.log = log;
-    policy = new SnapshotPolicy(every, () -> snapshots.values().addedBytes());
+    // Without a history in files, a start also replays the log between the two snapshots.
+    policy =
+        new SnapshotPolicy(
+            every,
+            () -> groups.getAsInt() * (snapshots.values().keepsHistory() ? 1 : 2),
+            () -> snapshots.values().addedBytes());
     this.observer = observer;
     this.state = state;
     this.executor = executor;
@@ -86,7 +94,7 @@ public final class Snapshotter {
 
   /** Counts applied writes and their bytes in the log, and starts a snapshot if it is due. */
   public void applied(long writes, long logBytes) {
-    policy.applied(writes, logBytes);
+    policy.applied(Long.signum(logBytes), writes, logBytes);
     if (!running && (policy.isDue() || hasUnusedFiles)) {
       startSnapshot();
     }
@@ -110,7 +118,8 @@ public final class Snapshotter {
     }
     observer.snapshots(stored.size(), policy.newestBytes());
     hasUnusedFiles = snapshots.values().hasUnused(); // only a snapshot lets these files go
-    policy.applied(entries, logBytes);
+    policy.diskHas(snapshots.files().usableBytes());
+    policy.applied(entries, entries, logBytes);
   }
 
   /**

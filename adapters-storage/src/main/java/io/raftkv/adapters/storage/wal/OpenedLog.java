@@ -126,6 +126,7 @@ final class OpenedLog {
                   snapshots,
                   new LogCompaction(folder, segments, options, observer),
                   options.snapshotEvery(),
+                  () -> 1,
                   observer,
                   state,
                   threads.snapshots(),

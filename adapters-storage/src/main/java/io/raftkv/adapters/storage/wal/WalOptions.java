@@ -6,7 +6,8 @@ package io.raftkv.adapters.storage.wal;
  * @param segmentBytes the size of a segment; a larger entry gets a segment of its own size
  * @param syncOnWrite whether each batch is synced before it is acknowledged; if not, a power loss
  *     can lose acknowledged writes
- * @param snapshotEvery the number of applied writes after which a snapshot is due
+ * @param snapshotEvery the number of applied writes after which a snapshot is due; 0 to go by the
+ *     size of the log
  * @param compaction whether entries are removed from the log once snapshots hold them
  * @param compactionMargin the number of entries before the older kept snapshot that stay in the log
  */
@@ -25,7 +26,7 @@ public record WalOptions(
       throw new IllegalArgumentException(
           "a segment has at least " + MIN_SEGMENT_BYTES + " bytes, not " + segmentBytes);
     }
-    if (snapshotEvery < 1 || compactionMargin < 0) {
+    if (snapshotEvery < 0 || compactionMargin < 0) {
       throw new IllegalArgumentException(
           "snapshots every " + snapshotEvery + " commands, with a margin of " + compactionMargin);
     }

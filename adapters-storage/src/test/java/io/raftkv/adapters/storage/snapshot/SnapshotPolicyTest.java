@@ -12,15 +12,15 @@ final class SnapshotPolicyTest {
   private static final long MIB = 1 << 20;
 
   private long valueBytes;
-  private final SnapshotPolicy policy = new SnapshotPolicy(10_000, () -> valueBytes);
+  private final SnapshotPolicy policy = new SnapshotPolicy(10_000, () -> 1, () -> valueBytes);
 
   private void write(int large, int small) {
     for (int i = 0; i < large; i++) {
       valueBytes += MIB;
-      policy.applied(1, MIB);
+      policy.applied(1, 1, MIB);
     }
     for (int i = 0; i < small; i++) {
-      policy.applied(1, 100);
+      policy.applied(1, 1, 100);
     }
   }
 
@@ -39,6 +39,40 @@ final class SnapshotPolicyTest {
     policy.newestHas(snapshotMib * MIB, 0);
     write(large, small);
     assertEquals(isDue, policy.isDue());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "large entries, 0, 1, 9999, 0, 1048576, 64",
+    "small entries, 0, 1, 9999, 0, 100, 10748",
+    "small entries of a larger store, 0, 1, 9999, 20, 1024, 20480",
+    "a quarter of a large store, 0, 1, 9999, 400, 1048576, 100",
+    "few shards, 0, 4, 9999, 0, 1048576, 16",
+    "many shards, 0, 200, 9999, 0, 1048576, 8",
+    "a small disk, 0, 1, 160, 0, 1048576, 10",
+    "a low count, 500, 1, 9999, 0, 100, 50",
+    "a high count, 200000, 4, 160, 0, 100, 20000"
+  })
+  void theSizeOfTheLogDecidesUnlessACountIsSet(
+      String name,
+      int every,
+      int parts,
+      int diskMib,
+      int snapshotMib,
+      int entryBytes,
+      int expected) {
+    SnapshotPolicy tested = new SnapshotPolicy(every, () -> parts, () -> 0);
+    tested.diskHas(diskMib * MIB);
+    tested.newestHas(snapshotMib * MIB, 0);
+    for (int round = 0; round < 2; round++) {
+      int entries = 0;
+      while (!tested.isDue()) {
+        tested.applied(1, 10, entryBytes);
+        entries++;
+      }
+      assertEquals(expected, entries, name);
+      tested.snapshotStarted();
+    }
   }
 
   @Test

@@ -135,7 +135,7 @@ final class KubernetesTest {
     assertEquals(5, node.value(Settings.WRITE_TIMEOUT).toSeconds());
     assertEquals(7, node.value(Settings.READ_TIMEOUT).toSeconds());
     assertEquals("https://minio.example:9000", node.value(BackupSettings.S3_ENDPOINT));
-    assertEquals(2_000_000, node.value(Settings.SNAPSHOT_EVERY));
+    assertEquals(2_000_000, node.value(Settings.SNAPSHOT_EVERY).orElseThrow());
   }
 
   @Test

@@ -186,13 +186,12 @@ public final class Settings {
           "4194304",
           "how fast a node reads its values on disk to find damage, once a day; 0 means never");
 
-  public static final Setting<Long> SNAPSHOT_EVERY =
+  public static final Setting<Optional<Long>> SNAPSHOT_EVERY =
       plain(
           "storage.snapshot_every",
-          SettingType.number("writes", 1, Long.MAX_VALUE),
-          "10000",
-          "how many writes there are between snapshots; more while the log is small compared with"
-              + " the state");
+          SettingType.number("writes", 1, Long.MAX_VALUE).orAuto(),
+          SettingType.AUTO,
+          "about how many writes there are between snapshots; auto goes by the size of the log");
 
   public static final Setting<Boolean> RAFT_ENABLED =
       plain("raft.enabled", SettingType.BOOL, "false", "run as a node of a cluster");
