@@ -287,15 +287,12 @@ public final class ChangeHistory {
     return limits.get().bytes();
   }
 
-  /** Returns the limits for old versions in the key space: the memory that the blocks leave. */
+  /** Returns the limits for old versions in the key space, which are only a cache of the blocks. */
   @DomainOnly
   public Retention versionLimits() {
     Retention all = limits.get();
     return hasBlocks()
-        ? new Retention(
-            all.revisions(),
-            Math.max(all.bytes() / CACHE_SHARE, all.bytes() - blockBytes()),
-            all.imageBytes())
+        ? new Retention(all.revisions(), all.bytes() / CACHE_SHARE, all.imageBytes())
         : all;
   }
 
