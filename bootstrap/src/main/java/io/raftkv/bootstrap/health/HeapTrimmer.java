@@ -8,7 +8,7 @@ import java.time.Duration;
 /**
  * Keeps the heap near the size that its content needs. The serial collector would fill the whole
  * heap with garbage before it collects the old generation for the first time, and a server that
- * holds a few megabytes would grow to gigabytes. Other collectors take care of this themselves.
+ * holds a few megabytes would grow to gigabytes. G1 gets a {@link G1Sizer} instead.
  *
  * <p>A collection stops the server, and the longer the more content there is. So a busy server
  * collects rarely, and one with much data leaves the decision to the JVM. For one thread.
@@ -54,28 +54,21 @@ public final class HeapTrimmer {
     this.heap = heap;
   }
 
-  public static HeapTrimmer ofThisProcess() {
-    return ManagementFactory.getMemoryPoolMXBeans().stream()
-        .filter(pool -> pool.getName().equals(OLD_GENERATION))
-        .map(pool -> new HeapTrimmer(heap(pool)))
-        .findFirst()
-        .orElseGet(() -> new HeapTrimmer(new NoHeap()));
+  /** The periodic work for one kind of collector. */
+  public interface Task {
+    void tick();
   }
 
-  /** The heap of a collector that gives memory back by itself. */
-  private static final class NoHeap implements Heap {
-    @Override
-    public long used() {
-      return 0;
+  public static Task ofThisProcess() {
+    for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+      if (pool.getName().equals(OLD_GENERATION)) {
+        return new HeapTrimmer(heap(pool))::tick;
+      }
+      if (pool.getName().equals(G1Sizer.OLD_GENERATION)) {
+        return G1Sizer.of(pool);
+      }
     }
-
-    @Override
-    public long content() {
-      return 0;
-    }
-
-    @Override
-    public void collect() {}
+    return () -> {};
   }
 
   private static Heap heap(MemoryPoolMXBean pool) {
