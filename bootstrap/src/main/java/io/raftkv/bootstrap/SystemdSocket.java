@@ -57,7 +57,7 @@ final class SystemdSocket {
   }
 
   @SuppressWarnings("restricted") // the scripts and the launcher enable native access
-  private static Object call(String function, FunctionDescriptor type, Object... arguments) {
+  static Object call(String function, FunctionDescriptor type, Object... arguments) {
     Linker linker = Linker.nativeLinker();
     try {
       return linker

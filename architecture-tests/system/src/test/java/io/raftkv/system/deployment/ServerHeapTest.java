@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -76,20 +75,18 @@ final class ServerHeapTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'', --performance.max-request-size=4194303, -XX:G1HeapRegionSize=8m",
-    "'', --performance.max-request-size=4194304, -XX:G1HeapRegionSize=32m",
-    "-Xmx1g, --performance.max-request-size 8388608, -XX:G1HeapRegionSize=32m",
-    "-Xmx512m, --performance.max-request-size=8388608, -XX:+UseSerialGC",
-    "'', --config large.yaml, -XX:G1HeapRegionSize=32m",
-    "'', --config=comment.yaml, -XX:G1HeapRegionSize=8m",
-    "'', --config=missing.yaml, -XX:G1HeapRegionSize=8m"
+    "'', '', -XX:G1HeapRegionSize=8m",
+    "'', yes, -XX:G1HeapRegionSize=32m",
+    "-Xmx1g, yes, -XX:G1HeapRegionSize=32m",
+    "-Xmx512m, yes, -XX:+UseSerialGC"
   })
-  void aServerForValuesOfHalfARegionGetsLargerRegions(String heap, String flags, String expected)
+  void aServerForValuesOfHalfARegionGetsLargerRegions(String heap, String large, String expected)
       throws Exception {
-    Files.writeString(folder.resolve("large.yaml"), "performance:\n  max_request_size: 8388608\n");
-    Files.writeString(folder.resolve("comment.yaml"), "#  max_request_size: 8388608\n");
-    String[] command = ("dist/bin/kvstore " + flags).split(" ");
-    FakeJvm.Ended ended = jvm.run(folder, Map.of("KVSTORE_OPTS", heap), command);
+    FakeJvm.Ended ended =
+        jvm.run(
+            folder,
+            Map.of("KVSTORE_OPTS", heap, "KVSTORE_LARGE_VALUES", large),
+            "dist/bin/kvstore");
     assertTrue(ended.lines().contains(expected), ended::toString);
   }
 
@@ -106,18 +103,15 @@ final class ServerHeapTest {
 
   @ParameterizedTest
   @CsvSource({
-    "-XX:ActiveProcessorCount=4, true, true",
-    "-XX:ActiveProcessorCount=1 -Xmx128m, true, false",
-    "-XX:ActiveProcessorCount=2 -XX:G1HeapRegionSize=32m, true, false",
-    "-XX:ActiveProcessorCount=5, false, false",
-    "-XX:ActiveProcessorCount=16, false, false"
+    "-XX:ActiveProcessorCount=4, true",
+    "-XX:ActiveProcessorCount=1 -Xmx128m, true",
+    "-XX:ActiveProcessorCount=5, false",
+    "-XX:ActiveProcessorCount=16, false"
   })
-  void onlyFewCoresGetLessInliningAndASmallYoungGenerationOfG1(
-      String flags, boolean inlinesLess, boolean isYoungSmall) throws Exception {
+  void onlyFewCoresGetLessInlining(String flags, boolean inlinesLess) throws Exception {
     List<String> arguments = start("KVSTORE_OPTS", flags).lines();
 
     assertEquals(inlinesLess, arguments.contains("-XX:MaxInlineLevel=5"));
-    assertEquals(isYoungSmall, arguments.contains("-XX:MaxNewSize=48m"));
   }
 
   @Test
