@@ -99,7 +99,7 @@ final class KeySpaceRaceTest {
     /** Replaces a version in place, deletes a key and adds one. Then drops the old versions. */
     void write() {
       put(A, 2);
-      keys.add(B, VersionedValue.tombstone(2, keys.newest(B)));
+      keys.add(B, VersionedValue.tombstone(2, keys.newest(B)), keys.newest(B));
       put(C, 2);
       publish(2);
     }
@@ -108,13 +108,8 @@ final class KeySpaceRaceTest {
       keys.add(
           key,
           VersionedValue.of(
-              Value.EMPTY,
-              1,
-              1,
-              revision,
-              Command.NO_DEADLINE,
-              Command.NO_LEASE,
-              keys.newest(key)));
+              Value.EMPTY, 1, 1, revision, Command.NO_DEADLINE, Command.NO_LEASE, keys.newest(key)),
+          keys.newest(key));
     }
 
     private void publish(long revision) {

@@ -186,7 +186,7 @@ public final class StateHash implements AuthStateListener {
         .putLong(versioned.modRevision())
         .putLong(versioned.deadlineMillis());
     sha256.update(head.array(), 0, head.position());
-    sha256.update(versioned.value().asReadOnlyBuffer());
+    sha256.update(versioned.value().unsafeArray());
     end();
   }
 

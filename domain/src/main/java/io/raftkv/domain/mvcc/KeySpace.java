@@ -52,7 +52,6 @@ public final class KeySpace {
   private long bytesSinceCompaction;
   private long largestEntryBytes; // the most that one entry has superseded while over the limit
   private long largestEntryRevision;
-  private long lastAddedRevision;
   private int longestKeyBytes; // of all keys so far; apply thread only
   private long compactedTo; // by a command; apply thread only
   private volatile long floor;
@@ -160,16 +159,20 @@ public final class KeySpace {
         });
   }
 
-  /** Adds a new version of the key. Apply thread only. */
+  /**
+   * Adds a new version of the key. Apply thread only.
+   *
+   * @param replaced the key's newest version so far; may be null if that is a tombstone
+   */
   @DomainOnly
-  public void add(Key key, VersionedValue versioned) {
-    // Only a command with several changes can write a key twice, so others save the search.
-    VersionedValue replaced = versioned.modRevision() == lastAddedRevision ? newest.get(key) : null;
-    lastAddedRevision = versioned.modRevision();
+  public void add(Key key, VersionedValue versioned, @Nullable VersionedValue replaced) {
     put(key, versioned);
     // No reader sees a version that its own revision has replaced, but the history holds it.
     long unseenBytes =
-        replaced != null && replaced != versioned.previous() && !replaced.isTombstone()
+        replaced != null
+                && replaced.modRevision() == versioned.modRevision()
+                && replaced != versioned.previous()
+                && !replaced.isTombstone()
             ? MemoryEstimate.inHistory(replaced.value())
             : 0;
     long bytes = supersede(key, versioned, unseenBytes);

@@ -482,7 +482,7 @@ final class KeyApplier {
       indexes.remove(key, current);
     }
     indexes.add(key, next);
-    keySpace.add(key, next);
+    keySpace.add(key, next, current);
     changed.put(key, change);
     listener.changed(key, next);
   }
@@ -495,7 +495,7 @@ final class KeyApplier {
       indexes.remove(key, newest);
     }
     VersionedValue tombstone = VersionedValue.tombstone(revision, predecessor(newest));
-    keySpace.add(key, tombstone);
+    keySpace.add(key, tombstone, newest);
     changed.put(key, new KeyChange(kind, key, tombstone, false));
     listener.changed(key, tombstone);
   }

@@ -33,8 +33,9 @@ final class OrderedTxnApplier {
     boolean lacksKey = false;
     boolean lacksLease = false;
     for (TxnTree.Write write : path.writes()) {
-      List<KeyEntry> keys = path.find(write.range());
-      changes |= write instanceof TxnTree.Write.Put || !keys.isEmpty();
+      boolean isPut = write instanceof TxnTree.Write.Put; // needs no search for its key
+      List<KeyEntry> keys = isPut ? List.of() : path.find(write.range());
+      changes |= isPut || !keys.isEmpty();
       lacksKey |= write instanceof TxnTree.Write.Rewrite && keys.isEmpty();
       lacksLease |= keyApplier.lacksLease(lease(write));
       found.add(keys);

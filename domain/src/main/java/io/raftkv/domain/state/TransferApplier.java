@@ -123,7 +123,7 @@ final class TransferApplier {
     VersionedValue current = keySpace.newest(key);
     history.addMoved(key, current == null || current.isTombstone() ? null : current);
     keySpace.spoilImages(key, next); // since no revision tells the two versions apart
-    keySpace.add(key, next);
+    keySpace.add(key, next, current);
     listener.changed(key, next);
   }
 }
