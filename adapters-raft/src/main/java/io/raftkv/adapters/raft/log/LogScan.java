@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.log;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +10,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,9 @@ public final class LogScan {
 
   private static final int CRC_BYTES = 4;
   private static final byte TERM_FIELD = 0x08;
+
+  /** Keeps no entry, so the entries need not be copied out of the segment's buffer. */
+  private static final Visitor NO_VISITOR = _ -> {};
 
   private final Path folder;
 
@@ -74,14 +80,14 @@ public final class LogScan {
    * @throws IOException if a file cannot be read
    */
   public Result run() throws IOException {
-    return run(entry -> {});
+    return run(NO_VISITOR);
   }
 
   /** Scans the log without the segments that end with this entry or earlier. */
   public Result runAfter(long index) throws IOException {
     return run(
         LogSegment.list(folder).stream().filter(segment -> !segment.endsBy(index)).toList(),
-        entry -> {});
+        NO_VISITOR);
   }
 
   Result run(Visitor visitor) throws IOException {
@@ -89,6 +95,13 @@ public final class LogScan {
   }
 
   private Result run(List<LogSegment> segments, Visitor visitor) throws IOException {
+    try (SegmentBuffer buffer = new SegmentBuffer()) {
+      return run(segments, visitor, buffer);
+    }
+  }
+
+  private Result run(List<LogSegment> segments, Visitor visitor, SegmentBuffer buffer)
+      throws IOException {
     if (segments.isEmpty()) {
       return new Result.Sound(0, -1, 0);
     }
@@ -105,7 +118,7 @@ public final class LogScan {
       if (segment.open() && !isLast) {
         return new Result.Damaged(segment.file() + " was never closed, and others follow it");
       }
-      Cursor cursor = new Cursor(segment, next, term, visitor);
+      Cursor cursor = new Cursor(segment, buffer, term, visitor);
       Result bad = cursor.read();
       if (bad instanceof Result.Torn torn) {
         return new Result.Torn(first, cursor.next - 1, cursor.term, torn.file(), torn.length());
@@ -135,8 +148,10 @@ public final class LogScan {
     }
     LogSegment segment = segments.getLast();
     long named = segment.open() ? segment.first() - 1 : segment.last();
-    LogPosition read = new Cursor(segment, segment.first(), 0, entry -> {}).lastReadable();
-    return read.index() >= named ? read : new LogPosition(termMax, named);
+    try (SegmentBuffer buffer = new SegmentBuffer()) {
+      LogPosition read = new Cursor(segment, buffer, 0, NO_VISITOR).lastReadable();
+      return read.index() >= named ? read : new LogPosition(termMax, named);
+    }
   }
 
   /**
@@ -145,7 +160,37 @@ public final class LogScan {
    * @throws IOException if the file cannot be read
    */
   static @Nullable Result read(LogSegment segment, Visitor visitor) throws IOException {
-    return new Cursor(segment, segment.first(), 0, visitor).read();
+    try (SegmentBuffer buffer = new SegmentBuffer()) {
+      return new Cursor(segment, buffer, 0, visitor).read();
+    }
+  }
+
+  /** Native memory for one whole segment at a time. A read into the heap would copy it twice. */
+  private static final class SegmentBuffer implements AutoCloseable {
+    private Arena arena = Arena.ofConfined();
+    private ByteBuffer bytes = ByteBuffer.allocate(0);
+
+    /** Returns the file's bytes, which are valid until the next call. */
+    ByteBuffer read(Path file) throws IOException {
+      try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+        int size = Math.toIntExact(channel.size());
+        if (size > bytes.capacity()) {
+          arena.close();
+          arena = Arena.ofConfined();
+          bytes = arena.allocate(size).asByteBuffer();
+        }
+        bytes.clear().limit(size);
+        while (bytes.hasRemaining() && channel.read(bytes) >= 0) {
+          // A read may return only a part of the file.
+        }
+        return bytes.flip();
+      }
+    }
+
+    @Override
+    public void close() {
+      arena.close();
+    }
   }
 
   private static final class Cursor {
@@ -155,18 +200,13 @@ public final class LogScan {
     private long next;
     private long term;
 
-    Cursor(LogSegment segment, long next, long term, Visitor visitor) throws IOException {
+    Cursor(LogSegment segment, SegmentBuffer buffer, long term, Visitor visitor)
+        throws IOException {
       this.segment = segment;
-      this.next = next;
+      this.next = segment.first();
       this.term = term;
       this.visitor = visitor;
-      try (FileChannel channel = FileChannel.open(segment.file(), StandardOpenOption.READ)) {
-        bytes = ByteBuffer.allocate(Math.toIntExact(channel.size()));
-        while (bytes.hasRemaining() && channel.read(bytes) >= 0) {
-          // Reads the whole segment into memory: segments are small.
-        }
-        bytes.flip();
-      }
+      bytes = buffer.read(segment.file());
     }
 
     /** Returns what is wrong with the segment; null if it is sound. */
@@ -280,8 +320,12 @@ public final class LogScan {
         return null;
       }
       try {
-        return new Entry(
-            LogEntryProto.parseFrom(bytes.slice(position, length)), position + length + CRC_BYTES);
+        CodedInputStream in =
+            UnsafeByteOperations.unsafeWrap(bytes.slice(position, length)).newCodedInput();
+        in.enableAliasing(visitor.equals(NO_VISITOR));
+        LogEntryProto entry = LogEntryProto.parser().parseFrom(in);
+        in.checkLastTagWas(0);
+        return new Entry(entry, position + length + CRC_BYTES);
       } catch (InvalidProtocolBufferException e) {
         return null;
       }

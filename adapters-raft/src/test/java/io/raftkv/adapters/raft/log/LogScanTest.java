@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.testkit.fuzz.Allocations;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +103,36 @@ final class LogScanTest {
     assertEquals(new LogScan.Result.Sound(0, 4, 2), scan());
     Files.delete(folder.resolve("log_0-2"));
     assertEquals(new LogScan.Result.Sound(3, 4, 2), scan());
+  }
+
+  @Test
+  void checkCopiesNoBatchIntoTheHeap() throws IOException {
+    byte[] batch = new byte[1 << 20];
+    write("log_0-1", LogBytes.segment().batch(1, 0, batch).batch(1, 1, batch).bytes());
+    write("log_inprogress_2", LogBytes.segment().batch(1, 2, batch).bytes());
+    var _ = scan(); // loads the classes
+
+    Allocations allocations = new Allocations();
+    LogScan.Result result = scan();
+    long allocated = allocations.bytes();
+
+    assertEquals(new LogScan.Result.Sound(0, 2, 1), result);
+    assertTrue(allocated < batch.length / 4, allocated + " bytes");
+  }
+
+  @Test
+  void visitorMayKeepTheEntries() throws IOException {
+    write("log_0-0", LogBytes.segment().batch(1, 0, of("first")).bytes());
+    write("log_1-1", LogBytes.segment().batch(1, 1, of("next")).bytes());
+    List<LogEntryProto> kept = new ArrayList<>();
+
+    var _ = new LogScan(folder).run(kept::add);
+
+    assertEquals(
+        List.of("first", "next"),
+        kept.stream()
+            .map(entry -> entry.getStateMachineLogEntry().getLogData().toStringUtf8())
+            .toList());
   }
 
   @Test
