@@ -16,6 +16,7 @@ public final class BoundedWait {
   private static final CompletableFuture<Boolean> MET = CompletableFuture.completedFuture(true);
 
   private final BooleanSupplier condition;
+  private final Duration period;
   private final Duration timeout;
   private final Scheduler scheduler;
   private final AtomicReference<@Nullable CompletableFuture<Boolean>> current =
@@ -23,6 +24,11 @@ public final class BoundedWait {
 
   /** Creates a wait for a condition whose check does not block. */
   public BoundedWait(BooleanSupplier condition, Duration timeout, Scheduler scheduler) {
+    this(condition, PERIOD, timeout, scheduler);
+  }
+
+  BoundedWait(BooleanSupplier condition, Duration period, Duration timeout, Scheduler scheduler) {
+    this.period = period;
     this.condition = condition;
     this.timeout = timeout;
     this.scheduler = scheduler;
@@ -48,7 +54,7 @@ public final class BoundedWait {
       current.compareAndSet(wait, null);
       wait.complete(true);
     } else if (!wait.isDone()) {
-      scheduler.delayed(PERIOD, scheduler.pool()).execute(() -> poll(wait));
+      scheduler.delayed(period, scheduler.pool()).execute(() -> poll(wait));
     }
   }
 }

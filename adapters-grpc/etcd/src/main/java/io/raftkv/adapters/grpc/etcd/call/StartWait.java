@@ -16,6 +16,9 @@ public final class StartWait {
   /** The further wait for a node that catches up. gRPC's clients give a connection 20 s in all. */
   private static final Duration FOR_ENTRIES = Duration.ofSeconds(10);
 
+  /** The time between two checks, which are costly while their code is cold. */
+  private static final Duration PERIOD = Duration.ofMillis(100);
+
   private static final Set<String> CATCHING_UP = Set.of("recovering", "catching_up");
 
   /** The reasons for which a node is not ready in a normal start. */
@@ -28,9 +31,10 @@ public final class StartWait {
   public static CompletableFuture<?> begin(
       Supplier<NodeStatus.@Nullable NotReady> notReady, Scheduler scheduler) {
     BoundedWait started =
-        new BoundedWait(() -> isNoneOf(STARTING, notReady.get()), FOR_LEADER, scheduler);
+        new BoundedWait(() -> isNoneOf(STARTING, notReady.get()), PERIOD, FOR_LEADER, scheduler);
     BoundedWait caughtUp =
-        new BoundedWait(() -> isNoneOf(CATCHING_UP, notReady.get()), FOR_ENTRIES, scheduler);
+        new BoundedWait(
+            () -> isNoneOf(CATCHING_UP, notReady.get()), PERIOD, FOR_ENTRIES, scheduler);
     return started.whenMet().thenCompose(_ -> caughtUp.whenMet());
   }
 
