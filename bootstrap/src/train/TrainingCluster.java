@@ -88,7 +88,11 @@ final class TrainingCluster {
   /** Restarts n1 for its recording, which thus includes the reading of a snapshot and a log. */
   void beginRecording() throws IOException, InterruptedException {
     var _ = await("n1", nodes.getFirst().process().destroyForcibly());
-    nodes.set(0, startNode(0, recording("raftkv") + NO_LOADING));
+    // Without a cache, the JVM reads its list of providers before SecurityProviders can shorten it.
+    Files.writeString(work.resolve("providers"), "security.provider.6=\n");
+    nodes.set(
+        0,
+        startNode(0, recording("raftkv") + NO_LOADING + " -Djava.security.properties=providers"));
   }
 
   TrainingCertificate certificate() {

@@ -71,6 +71,7 @@ public final class Main {
       case ConfigOutcome.Refused(String line) -> refuse(program, line);
       case ConfigOutcome.Run(Configuration configuration) -> {
         NegativeDnsTtl.forgetSoon();
+        SecurityProviders.dropUnused();
         try {
           LogSetup.apply(configuration);
         } catch (IOException e) {

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftkv.system.harness.Distribution;
 import io.raftkv.system.harness.KvCliProcess;
 import io.raftkv.system.harness.KvCliProcess.Ended;
 import io.raftkv.system.harness.ServerProcess;
@@ -78,6 +80,21 @@ final class TlsIT {
       Ended plain = KvCliProcess.run(folder, Map.of("RAFTKV_SERVER", address), "", "get", "a");
       assertEquals(1, plain.code(), plain.toString());
       assertTrue(plain.err().contains("https://"), plain.toString());
+    }
+  }
+
+  /** Checks the AOT cache too, since a server loads all of its classes. */
+  @Test
+  void tlsLoadsNoUnusedSecurityProvider() throws Exception {
+    assumeTrue(Files.exists(Distribution.FOLDER.resolve("lib/raftkv.aot")), "needs the cache");
+    var logged = Map.of("_JAVA_OPTIONS", "-Xlog:class+load:file=" + file("classes"));
+    try (ServerProcess server =
+        ServerProcess.launch(folder.resolve("data"), logged, flags("--tls.enable-mtls"))) {
+      assertEquals(0, cli(server.awaitReady().getAuthority(), true, "put", "a", "b").code());
+
+      String classes = Files.readString(folder.resolve("classes"));
+      assertTrue(classes.contains(" sun.security.ssl.SSLEngineImpl "));
+      assertFalse(classes.contains(".BouncyCastleProvider "));
     }
   }
 
