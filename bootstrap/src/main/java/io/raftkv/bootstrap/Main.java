@@ -50,7 +50,7 @@ public final class Main {
               List.of(arguments).subList(1, arguments.length),
               System.getenv(),
               EtcdEndpoint.VERSION);
-      carryOut(ETCD, line.outcome(), line.unused());
+      carryOut(ETCD, line.outcome(), line.unused(), arguments);
       return;
     }
     if (Tools.isMeant(arguments)) {
@@ -62,14 +62,17 @@ public final class Main {
     carryOut(
         "kvstore",
         ConfigSource.load(flags, System.getenv(), onTerminal(), NodeVersion.withCommit()),
-        List.of());
+        List.of(),
+        arguments);
   }
 
-  private static void carryOut(String program, ConfigOutcome outcome, List<String> unused) {
+  private static void carryOut(
+      String program, ConfigOutcome outcome, List<String> unused, String[] arguments) {
     switch (outcome) {
       case ConfigOutcome.Print(String text) -> print(System.out, text);
       case ConfigOutcome.Refused(String line) -> refuse(program, line);
       case ConfigOutcome.Run(Configuration configuration) -> {
+        LargeValueRestart.runIfNeeded(configuration, arguments);
         NegativeDnsTtl.forgetSoon();
         SecurityProviders.dropUnused();
         try {
