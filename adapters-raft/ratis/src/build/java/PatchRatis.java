@@ -102,6 +102,9 @@ final class PatchRatis {
     clear(ACC_PRIVATE, LOG + "SegmentedRaftLog", "fileLogWorker");
     clear(ACC_PRIVATE, LOG + "LogSegment", "entryCache");
     clear(ACC_PRIVATE | ACC_FINAL, LOG + "LogSegment", "cacheLoader");
+    String cache = LOG + "SegmentedRaftLogCache";
+    redirect(cache, "loadSegment", "LogSegment.loadSegment", LOG + "SegmentIndexes");
+    clear(ACC_PRIVATE, LOG + "LogSegment", "append");
   }
 
   private void patchThreads() {
