@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap;
 
+import java.io.File;
 import java.security.Security;
 import java.util.Set;
 
@@ -24,6 +25,10 @@ final class SecurityProviders {
    * so already, for the signatures of its modules.
    */
   static void dropUnused() {
+    if (System.getProperty("java.security.krb5.conf") != null
+        || new File("/etc/krb5.conf").exists()) {
+      return; // a proxy may ask for Kerberos
+    }
     int last = 0;
     while (Security.getProperty(SETTING + (last + 1)) != null) {
       last++;

@@ -87,6 +87,7 @@ final class TlsIT {
   @Test
   void tlsLoadsNoUnusedSecurityProvider() throws Exception {
     assumeTrue(Files.exists(Distribution.FOLDER.resolve("lib/raftkv.aot")), "needs the cache");
+    assumeTrue(Files.notExists(Path.of("/etc/krb5.conf")), "Kerberos keeps all providers");
     var logged = Map.of("_JAVA_OPTIONS", "-Xlog:class+load:file=" + file("classes"));
     try (ServerProcess server =
         ServerProcess.launch(folder.resolve("data"), logged, flags("--tls.enable-mtls"))) {
