@@ -97,7 +97,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
 
   /**
    * The largest batch of a shard. An entry of a shard holds that much besides the largest request.
-   * Each shard has buffers for its largest entry, so that must be small.
+   * Many shards may write at once, so that must be small.
    */
   private static final long SHARD_BATCH_BYTES = 512 << 10;
 
