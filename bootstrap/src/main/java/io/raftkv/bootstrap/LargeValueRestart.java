@@ -37,7 +37,7 @@ final class LargeValueRestart {
     if (launcher == null
         || System.getenv(VARIABLE) != null
         || EtcdSettings.plannedRequestBytes(configuration) < MemoryEstimate.REGION_BYTES / 2
-        || HeapBudget.ofThisProcess(configuration).heapBytes() == HeapBudget.processBytes()
+        || !HeapBudget.losesRoomToRegions(configuration)
         || !canReadSettingsAgain(arguments)) {
       return;
     }

@@ -219,8 +219,8 @@ public final class GroupCommit {
   }
 
   /**
-   * With so few commands, waiting saves little. They would wait twice: here, and in a log that
-   * merges batches.
+   * Returns whether waiting would save little, and a log that merges would delay the commands
+   * again.
    */
   private boolean isLoadLight() {
     int commands = queue.size();

@@ -28,7 +28,7 @@ final class TaskThreads implements TaskRunner {
 
   private final Map<TaskThread, ScheduledExecutorService> threads = new EnumMap<>(TaskThread.class);
 
-  /** After a start, a hundred shards may each use one of these threads for a moment. */
+  /** Threads that end soon, since a hundred shards may each use one after a start. */
   private final ExecutorService transfers =
       new ThreadPoolExecutor(
           0,

@@ -54,7 +54,7 @@ final class G1SizerTest {
     assertTrue(heap < 2_000, heap + " MB");
 
     run(2_000, 120, 2);
-    assertEquals(200, heap, 10);
+    assertEquals(200, (double) heap, 10);
   }
 
   @Test

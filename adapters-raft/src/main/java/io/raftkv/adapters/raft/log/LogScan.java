@@ -171,6 +171,7 @@ public final class LogScan {
     private ByteBuffer bytes = ByteBuffer.allocate(0);
 
     /** Returns the file's bytes, which are valid until the next call. */
+    @SuppressWarnings("MustBeClosedChecker") // close() closes the arena
     ByteBuffer read(Path file) throws IOException {
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
         int size = Math.toIntExact(channel.size());

@@ -73,7 +73,8 @@ final class ReadIndexBarrierTest {
 
   @Test
   void theReadsOfATurnShareARoundAndLaterOnesGetTheNext() {
-    var both = CompletableFuture.allOf(read(), read());
+    var first = read();
+    var both = CompletableFuture.allOf(first, read());
     endTurn();
     var later = read();
     rounds.getFirst().complete(OptionalLong.of(0));

@@ -16,10 +16,10 @@ final class SnapshotPolicy {
   /** The least part of that log for one of many groups, or on a small disk. */
   private static final long PART_BYTES_MIN = 8L << 20;
 
-  /** That log takes at most this fraction of the disk's free space. */
+  /** The greatest fraction of the disk's free space that such a log takes. */
   private static final int DISK_FRACTION = 16;
 
-  /** What an entry counts besides its bytes, since small entries are slow to replay. */
+  /** The weight of an entry besides its bytes, since small entries are slow to replay. */
   private static final long ENTRY_BYTES = 6 << 10;
 
   /** Values that go to files pay for a snapshot once they are this many times its size. */

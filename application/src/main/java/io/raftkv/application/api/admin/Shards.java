@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Shards {
   /** The shards of a server without peers, which has none. */
+  @SuppressWarnings("ClassInitializationDeadlock") // only this field creates the class
   Shards ALONE = new NoShards();
 
   /** The greatest number of shards that have keys. */

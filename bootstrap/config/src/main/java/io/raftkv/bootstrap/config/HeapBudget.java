@@ -92,6 +92,11 @@ public record HeapBudget(long maxBytes, long heapBytes, Configuration configurat
     return of(processBytes(), regionBytes(), configuration);
   }
 
+  /** Returns whether the largest values would waste room in the G1 regions of this process. */
+  public static boolean losesRoomToRegions(Configuration configuration) {
+    return ofThisProcess(configuration).heapBytes() < processBytes();
+  }
+
   /**
    * Returns the budget for a process with the given heap.
    *
