@@ -100,6 +100,7 @@ final class FollowerAppender extends LogAppenderBase {
   private volatile long announced = RaftLog.INVALID_LOG_INDEX;
 
   private long confirmedNanos; // when the follower last confirmed entries; guarded by lock
+  private boolean hasConfirmed; // since the thread last looked; guarded by lock
   private boolean areEntriesRare; // whether the last ones came after a pause; guarded by lock
 
   /** The call id of the last request if that is a heartbeat under way. Written under the lock. */
@@ -442,6 +443,7 @@ final class FollowerAppender extends LogAppenderBase {
     if (request != null && request.hasEntries()) {
       entriesUnderWay--;
       confirmedNanos = System.nanoTime();
+      hasConfirmed = true;
       bytesUnderWay -= request.bytes();
       unansweredSince = Timestamp.currentTime();
     }
@@ -473,9 +475,9 @@ final class FollowerAppender extends LogAppenderBase {
   /** Returns whether to look for commits regularly, which costs less than a wake-up for each. */
   private boolean areEntriesFrequent() {
     synchronized (lock) {
-      return keepsUp
-          && !areEntriesRare
-          && System.nanoTime() - confirmedNanos < TimeUnit.MILLISECONDS.toNanos(COMMIT_MILLIS);
+      boolean areFrequent = keepsUp && !areEntriesRare && hasConfirmed;
+      hasConfirmed = false;
+      return areFrequent;
     }
   }
 

@@ -45,6 +45,12 @@ final class FakeFollower implements PeerChannel {
     calls.add(new Call(request, callback));
   }
 
+  @Override
+  public boolean announce(AppendEntriesRequestProto heartbeat) {
+    append(heartbeat, (_, _) -> {});
+    return true;
+  }
+
   /** Responds to the oldest request, and returns whether there was one. */
   boolean respond() {
     Call call = next();

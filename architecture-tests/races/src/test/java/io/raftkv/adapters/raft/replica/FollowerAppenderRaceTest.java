@@ -92,6 +92,7 @@ final class FollowerAppenderRaceTest {
       runUntilIdle(
           () -> {
             leader.addEntry();
+            wakeUps.release(); // an entry that is sent at once wakes no thread
             race.start(tasks);
           });
     }
