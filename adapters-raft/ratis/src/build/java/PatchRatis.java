@@ -96,6 +96,11 @@ final class PatchRatis {
     redirect(view, "rejected", "RaftServerImpl.changeToFollowerAndPersistMetadata", candidacy);
     clear(ACC_PRIVATE, IMPL + "ServerState", "server");
 
+    String server = IMPL + "RaftServerImpl";
+    String members = IMPL + "Configurations";
+    redirect(server, "appendEntriesAsync", "ServerState.updateConfiguration", members);
+    redirect(server, "notifyTruncatedLogEntry", "ServerState.truncate", members);
+
     clear(ACC_PRIVATE, IMPL + "LeaderStateImpl", "updateCommit", "updateSenders");
     clear(ACC_PRIVATE, IMPL + "RaftServerImpl", "lifeCycle", "serverExecutor", "clientExecutor");
     clear(ACC_PRIVATE, IMPL + "RaftServerProxy", "implExecutor", "executor");

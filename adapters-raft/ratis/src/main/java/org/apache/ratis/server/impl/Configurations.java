@@ -1,9 +1,12 @@
 package org.apache.ratis.server.impl;
 
+import java.io.IOException;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 
 /**
  * Corrects what Ratis does when the members change, above all for listeners, which are our
@@ -65,4 +68,24 @@ public final class Configurations {
     server.changeToLeader(); // its first entry names only the new members
     server.getRole().getLeaderStateNonNull().updateSenders(server.getRaftConf());
   }
+
+  /**
+   * Takes the members from the entries that are new. For a resent entry, Ratis would forget all
+   * later lists, although the log keeps them.
+   */
+  static void updateConfiguration(
+      ServerState state, List<LogEntryProto> entries, RaftServerImpl server) throws IOException {
+    int known = 0;
+    while (known < entries.size()
+        && state.getLog().contains(TermIndex.valueOf(entries.get(known)))) {
+      known++;
+    }
+    state.updateConfiguration(entries.subList(known, entries.size()));
+  }
+
+  /**
+   * Does nothing, since the lists of the replaced entries are gone already. Ratis would drop those
+   * of the new entries.
+   */
+  static void truncate(ServerState state, long index) {}
 }
