@@ -112,6 +112,11 @@ public final class WriteTurns {
     next.forEach(Runnable::run);
   }
 
+  /** Runs the group soon, on a thread that may wait for its log. */
+  public void resumeSoon(Runnable group) {
+    later.execute(group);
+  }
+
   private void setTimer() {
     if (!hasTimer && !waiting.isEmpty()) {
       hasTimer = true;

@@ -301,6 +301,7 @@ public final class GroupCommit {
     long limit = options.deadline().toNanos();
     List<Pending> refused = new ArrayList<>();
     List<Pending> unknown = new ArrayList<>();
+    boolean isDue;
     lock.lock();
     try {
       for (Iterator<Pending> all = queue.iterator(); all.hasNext(); ) {
@@ -312,6 +313,7 @@ public final class GroupCommit {
         queuedBytes -= pending.bytes();
         refused.add(pending);
       }
+      isDue = !queue.isEmpty() && inFlight.size() < depth && hasBatchWaited();
       for (InFlight batch : inFlight) {
         for (Pending pending : batch.pending) {
           if (now - pending.sinceNanos() >= limit) {
@@ -321,6 +323,10 @@ public final class GroupCommit {
       }
     } finally {
       lock.unlock();
+    }
+    if (isDue) { // the batches under way may be with a frozen leader, and no further command may
+                 // come
+      options.turns().resumeSoon(pumpTask);
     }
     if (!refused.isEmpty()) {
       Refusal why =

@@ -375,4 +375,17 @@ final class GroupCommitTest {
     otherLog.release();
     assertEquals(List.of(1, 3), sizes(log));
   }
+
+  @Test
+  void aLoneCommandDoesNotStayBehindABatchWithoutAReply() {
+    HeldLog log = new HeldLog(4, false);
+    GroupCommit commit = commit(log, defaults);
+    var _ = submit(commit, 2);
+    commit.abandonOverdue();
+    assertEquals(List.of(1), sizes(log));
+
+    nanos.addAndGet(defaults.batchWait().toNanos());
+    commit.abandonOverdue();
+    assertEquals(List.of(1, 1), sizes(log));
+  }
 }
