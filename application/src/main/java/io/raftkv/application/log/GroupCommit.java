@@ -325,7 +325,7 @@ public final class GroupCommit {
       lock.unlock();
     }
     if (isDue) { // the batches under way may be with a frozen leader, and no further command may
-                 // come
+      // come
       options.turns().resumeSoon(pumpTask);
     }
     if (!refused.isEmpty()) {
