@@ -324,8 +324,7 @@ public final class GroupCommit {
     } finally {
       lock.unlock();
     }
-    if (isDue) { // the batches under way may be with a frozen leader, and no further command may
-      // come
+    if (isDue) { // the batches under way may be with a frozen leader
       options.turns().resumeSoon(pumpTask);
     }
     if (!refused.isEmpty()) {

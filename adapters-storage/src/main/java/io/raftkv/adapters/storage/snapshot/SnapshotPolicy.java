@@ -13,11 +13,16 @@ final class SnapshotPolicy {
    */
   private static final long SHORT_LOG_BYTES = 64L << 20;
 
-  /** The least part of that log for one of many groups, or on a small disk. */
+  /** The least part of that log for one of many groups. */
   private static final long PART_BYTES_MIN = 8L << 20;
 
-  /** The greatest fraction of the disk's free space that such a log takes. */
-  private static final int DISK_FRACTION = 16;
+  /**
+   * The free space below which writes are counted instead. Such a disk may have no room for that
+   * log, nor for early snapshots of large values.
+   */
+  private static final long SMALL_DISK_BYTES = 1L << 30;
+
+  private static final long SMALL_DISK_WRITES = 10_000;
 
   /** The weight of an entry besides its bytes, since small entries are slow to replay. */
   private static final long ENTRY_BYTES = 6 << 10;
@@ -36,12 +41,11 @@ final class SnapshotPolicy {
   /** The number of appends in a row without such a value that end a burst. */
   private static final int QUIET_APPENDS = 100;
 
-  private final long every;
   private final IntSupplier parts;
   private final LongSupplier addedValueBytes;
   private volatile long newestBytes;
   private volatile long historyBytes;
-  private long replayBytes = SHORT_LOG_BYTES;
+  private long every;
   private long entriesSince;
   private long writesSince;
   private long logBytesSince;
@@ -78,7 +82,9 @@ final class SnapshotPolicy {
   }
 
   void diskHas(long freeBytes) {
-    replayBytes = Math.min(SHORT_LOG_BYTES, freeBytes / DISK_FRACTION);
+    if (every == 0 && freeBytes < SMALL_DISK_BYTES) {
+      every = SMALL_DISK_WRITES;
+    }
   }
 
   void applied(long entries, long writes, long logBytes) {
@@ -107,7 +113,7 @@ final class SnapshotPolicy {
         every > 0
             ? writesSince >= every
             : logBytesSince + ENTRY_BYTES * entriesSince
-                >= Math.max(PART_BYTES_MIN, replayBytes / parts.getAsInt());
+                >= Math.max(PART_BYTES_MIN, SHORT_LOG_BYTES / parts.getAsInt());
     return isEnough && (isWorthwhile() || valueBytesSince >= worthwhileValueBytes());
   }
 

@@ -49,7 +49,8 @@ final class SnapshotPolicyTest {
     "a quarter of a large store, 0, 1, 9999, 400, 1048576, 100",
     "few shards, 0, 4, 9999, 0, 1048576, 16",
     "many shards, 0, 200, 9999, 0, 1048576, 8",
-    "a small disk, 0, 1, 160, 0, 1048576, 10",
+    "small writes on a small disk, 0, 1, 160, 0, 100, 1000",
+    "large writes on a small disk, 0, 1, 160, 0, 1048576, 256",
     "a low count, 500, 1, 9999, 0, 100, 50",
     "a high count, 200000, 4, 160, 0, 100, 20000"
   })
