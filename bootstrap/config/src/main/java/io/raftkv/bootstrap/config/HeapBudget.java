@@ -226,7 +226,8 @@ public record HeapBudget(long maxBytes, long heapBytes, Configuration configurat
   }
 
   /**
-   * Returns the memory for the buffers of shards. The JVM allows a heap's size outside the heap.
+   * Returns the memory for the entries that shards write at once. The JVM allows a heap's size
+   * outside the heap.
    */
   public long directBytes() {
     return maxBytes / 2;
