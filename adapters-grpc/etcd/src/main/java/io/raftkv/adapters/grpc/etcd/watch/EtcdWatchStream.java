@@ -46,6 +46,12 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
    */
   private static final int MANY_WATCHES = 32;
 
+  /**
+   * The events in a response that allow the same. A watch that catches up would otherwise pause
+   * after each.
+   */
+  private static final int MANY_EVENTS = 32;
+
   private final ServerCallStreamObserver<WatchResponse> client;
   private final WatchBuffer buffer;
   private final CallContext callContext;
@@ -286,7 +292,8 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
       fragmenting = response.getFragment() ? response.getWatchId() : null;
       progress.sent(ResponseHeaders.fromEtcd(response.getHeader().getRevision()));
       if (client.isReady()) {
-        maySendAhead = response.getEventsCount() > 0 && watches.size() >= MANY_WATCHES;
+        maySendAhead =
+            response.getEventsCount() >= (watches.size() >= MANY_WATCHES ? 1 : MANY_EVENTS);
       } else if (maySendAhead) {
         maySendAhead = buffer.sentAhead(response.getSerializedSize());
       }

@@ -266,6 +266,18 @@ final class EtcdWatchStreamTest {
     checkOrder();
   }
 
+  @Test
+  void aWatchThatCatchesUpAlsoSendsAhead() {
+    for (int i = 0; i < 900; i++) {
+      put("a", 500);
+    }
+    client.take(2);
+    create(watch(1, "a").setStartRevision(2));
+    putAndAwaitDelivery(1);
+    assertEquals(901, client.responses().stream().mapToInt(WatchResponse::getEventsCount).sum());
+    checkOrder();
+  }
+
   /** Progress notifications would otherwise pile up for ever behind a client that reads nothing. */
   @Test
   void responsesWithoutEventsAlsoUseUpWhatMayBeSentAhead() {
