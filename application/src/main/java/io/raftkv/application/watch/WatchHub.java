@@ -45,6 +45,7 @@ public final class WatchHub implements PermittedWatches {
   private final StateMachine stateMachine;
   private final WatchLoop loop;
   private final ReadGate gate;
+  private final LongSupplier nanoTime;
   private final BooleanSupplier open;
   private final ScheduledExecutorService executor;
   private final AtomicBoolean woken = new AtomicBoolean();
@@ -84,6 +85,7 @@ public final class WatchHub implements PermittedWatches {
     this.stateMachine = stateMachine;
     this.loop = new WatchLoop(stateMachine, this::schedule, reads, observer, nanoTime);
     this.gate = gate;
+    this.nanoTime = nanoTime;
     this.observer = observer;
     this.open = open;
     this.executor = executor;
@@ -91,9 +93,11 @@ public final class WatchHub implements PermittedWatches {
 
   /** Starts to check the watches at intervals, even while nothing is published. */
   public void start() {
+    // The hubs of all groups share a thread, which wakes once if their ticks fall together.
+    long first = TICK.toNanos() - Math.floorMod(nanoTime.getAsLong(), TICK.toNanos());
     ticks =
         executor.scheduleWithFixedDelay(
-            () -> run(this::tick), TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
+            () -> run(this::tick), first, TICK.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Ends all watches, so that their clients go to another node, and opens no more. */

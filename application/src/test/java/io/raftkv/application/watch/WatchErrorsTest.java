@@ -114,7 +114,7 @@ final class WatchErrorsTest extends WatchLoopTestCase {
               thread,
               observer,
               () -> {
-                if (++calls[0] == 2) { // the first was for the signal that the watch is open
+                if (++calls[0] == 3) { // after the start, and the signal that the watch is open
                   throw new IllegalStateException("the clock is broken");
                 }
                 return 0;
