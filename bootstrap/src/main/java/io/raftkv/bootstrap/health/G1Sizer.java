@@ -5,6 +5,7 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 
 /**
  * Sizes G1's heap by its live data. G1 marks once the old generation fills a fixed part of the
@@ -30,16 +31,16 @@ final class G1Sizer {
   private static final int PERCENT_MAX = 60;
 
   /** The factor by which the old generation may exceed the live data before G1 marks. */
-  private static final double GROWTH = 4.0 / 3;
+  private static final double GROWTH = 1.25;
 
-  /** The least garbage for a marking, which has a fixed cost for classes and compiled code. */
-  private static final long GARBAGE_MIN = 40L << 20;
+  /** The least garbage for a marking, which has a fixed cost. */
+  private static final long GARBAGE_MIN = 32L << 20;
 
   /** The ticks after a marking in which garbage counts as live, so that markings stay apart. */
   private static final int SETTLING_TICKS = 2;
 
   /** The ticks after a marking in which the next one shows that the heap is not too large. */
-  private static final int BUSY_TICKS = 5;
+  private static final int BUSY_TICKS = 3;
 
   /** A burst has ended once the old generation has grown by less than this in so many ticks. */
   private static final long QUIET_BYTES = 8L << 20;
@@ -66,6 +67,7 @@ final class G1Sizer {
   private long trimmedBytes;
   private long pausesBeforeTrim;
   private boolean isTrimming;
+  private boolean isMarkingDue;
 
   /** Creates the sizer of a heap that G1 marks when the old generation fills this percentage. */
   G1Sizer(long markingPercent, long heapBytes) {
@@ -86,6 +88,7 @@ final class G1Sizer {
     HotSpotDiagnosticMXBean jvm =
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     if (Boolean.parseBoolean(jvm.getVMOption("G1UseAdaptiveIHOP").getValue())
+        || !Boolean.parseBoolean(jvm.getVMOption("ExplicitGCInvokesConcurrent").getValue())
         || flag(jvm, LEAST_FREE) != LAUNCHER_PERCENT
         || flag(jvm, MOST_FREE) != LAUNCHER_PERCENT) {
       return () -> {};
@@ -97,6 +100,7 @@ final class G1Sizer {
         ManagementFactory.getGarbageCollectorMXBeans().stream()
             .filter(collector -> !collector.getName().contains("Young"))
             .toList();
+    Semaphore marking = new Semaphore(1);
     return () -> {
       long pauses = markers.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
       int percent = sizer.freePercent(old.getUsage().getUsed(), runtime.totalMemory(), pauses);
@@ -107,6 +111,16 @@ final class G1Sizer {
       jvm.setVMOption(LEAST_FREE, Integer.toString(percent));
       if (sizer.mayShrink()) {
         jvm.setVMOption(MOST_FREE, Integer.toString(percent));
+      }
+      if (sizer.isMarkingDue() && marking.tryAcquire()) {
+        Thread.ofPlatform()
+            .daemon()
+            .name("raftkv-marking")
+            .start(
+                () -> {
+                  System.gc(); // returns when the marking has ended
+                  marking.release();
+                });
       }
     };
   }
@@ -126,11 +140,15 @@ final class G1Sizer {
     pausesBefore = markingPauses;
     leastBytes = ticksSinceMarking == 1 ? usedBytes : Math.min(leastBytes, usedBytes);
     planTrimming(usedBytes, heapBytes, markingPauses);
+    long live = ticksSinceMarking <= SETTLING_TICKS ? usedBytes : leastBytes;
+    double markedBytes = Math.max(GROWTH * live, (double) live + GARBAGE_MIN);
+    isMarkingDue =
+        ticksSinceMarking > BUSY_TICKS
+            && usedBytes > markedBytes
+            && 100 * usedBytes < markingPercent * heapBytes;
     if (isTrimming) {
       return TRIM_PERCENT;
     }
-    long live = ticksSinceMarking <= SETTLING_TICKS ? usedBytes : leastBytes;
-    double markedBytes = Math.max(GROWTH * live, (double) live + GARBAGE_MIN);
     return Math.clamp(
         Math.round(100 - markingPercent * usedBytes / markedBytes), PERCENT_MIN, PERCENT_MAX);
   }
@@ -138,6 +156,14 @@ final class G1Sizer {
   /** Returns whether that marking may make the heap smaller. */
   boolean mayShrink() {
     return isTrimming || ticksSinceMarking > BUSY_TICKS;
+  }
+
+  /**
+   * Returns whether G1 should have marked by now. It adds a region whenever its pauses are
+   * frequent, and each one postpones the marking.
+   */
+  boolean isMarkingDue() {
+    return isMarkingDue;
   }
 
   /** Returns whether G1 should mark soon, to give back the memory of a burst. */

@@ -327,7 +327,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     return () -> hasShards ? shared : alone;
   }
 
-  /** Returns how many replicas of shards fit into this process. Each has a direct buffer. */
+  /** Returns how many replicas of shards fit into this process. All may write at once. */
   long shardsMax() {
     return heap.directBytes() / shardEntryBytes();
   }

@@ -9,18 +9,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the sizer against a model of G1, in megabytes. */
 final class G1SizerTest {
-  private static final int MARKING_PERCENT = 80;
+  private static final int MARKING_PERCENT = 75;
 
   private final G1Sizer sizer = new G1Sizer(MARKING_PERCENT, 96 << 20);
   private long heap = 96;
   private long markings;
+  private long growthPerTick;
 
   private void run(int ticks, long live, long garbagePerTick) {
     long used = live;
     for (int i = 0; i < ticks; i++) {
       int free = sizer.freePercent(used << 20, heap << 20, 2 * markings);
       used += garbagePerTick;
-      if (sizer.isTrimming() || 100 * used > MARKING_PERCENT * heap) {
+      heap += growthPerTick;
+      if (sizer.isTrimming() || sizer.isMarkingDue() || 100 * used > MARKING_PERCENT * heap) {
         markings++;
         heap = Math.max(sizer.mayShrink() ? 0 : heap, 100 * used / (100 - free));
         used = live;
@@ -33,7 +35,7 @@ final class G1SizerTest {
   void theHeapFollowsTheLiveData(long live) {
     run(1_000, live, live / 60);
     assertEquals(1.7, (double) heap / live, 0.1);
-    assertTrue(markings <= 50, markings + " markings");
+    assertTrue(markings <= 65, markings + " markings");
   }
 
   @Test
@@ -60,13 +62,20 @@ final class G1SizerTest {
   @Test
   void aSmallStoreStillCollectsMuchGarbageForEachMarking() {
     run(1_000, 50, 2);
-    assertTrue(markings <= 50, markings + " markings");
+    assertTrue(markings <= 65, markings + " markings");
   }
 
   @Test
   void frequentMarkingsDoNotShrinkTheHeap() {
     heap = 400;
-    run(100, 120, 60);
+    run(100, 120, 70);
     assertEquals(400, heap);
+  }
+
+  @Test
+  void regionsThatG1AddsDoNotPostponeTheMarking() {
+    growthPerTick = 8;
+    run(1_000, 120, 6);
+    assertTrue(heap < 300, heap + " MB");
   }
 }

@@ -25,8 +25,11 @@ import org.jspecify.annotations.Nullable;
  * revisions above the published view's.
  */
 public final class ChangeHistory {
-  /** The part of the limit for packed records in the heap, and for those that wait for a block. */
-  private static final int CACHE_SHARE = 4;
+  /** The part of the limit for packed records in the heap. */
+  private static final int CACHE_SHARE = 8;
+
+  /** The part of the limit for records that wait for a block. */
+  private static final int BACKLOG_SHARE = 4;
 
   /**
    * The part of the limit by which events may exceed it, and so may dropped records for a moment.
@@ -407,7 +410,7 @@ public final class ChangeHistory {
 
   /** Returns whether so many records wait for their blocks that no more should come. */
   synchronized boolean hasBacklog() {
-    return recent.backlogBytes() > scaleBytes() / CACHE_SHARE;
+    return recent.backlogBytes() > scaleBytes() / BACKLOG_SHARE;
   }
 
   /** Adds the block of the oldest pending records, unless they were dropped meanwhile. */

@@ -42,7 +42,7 @@ public record RaftOptions(
 
   /** Returns the size of a segment of the log. The open segment is also kept in memory. */
   public int segmentBytes() {
-    return Math.max(2 * MIB, entryBytesMax / 2);
+    return Math.max(2 * MIB, entryBytesMax / 4);
   }
 
   /** Returns the folder in which Ratis keeps the segments of the cluster's log. */
