@@ -1,0 +1,90 @@
+package io.raftkv.bootstrap.etcd;
+
+import io.raftkv.bootstrap.config.ConfigException;
+import io.raftkv.bootstrap.config.EtcdSettings;
+import io.raftkv.bootstrap.config.MemberSettings;
+import io.raftkv.bootstrap.config.Setting;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TlsSettings;
+import java.util.stream.Stream;
+
+/** Translates the flags of etcd for TLS, and for the port of peers. */
+final class EtcdTlsTranslation {
+  private static final String HTTPS = "https://";
+
+  private final EtcdFlags flags;
+  private final FlagSettings settings;
+
+  EtcdTlsTranslation(EtcdFlags flags, FlagSettings settings) {
+    this.flags = flags;
+    this.settings = settings;
+  }
+
+  void clients() throws ConfigException {
+    flags.refuseMisspelt(EtcdFlagNames.CLIENT_CHECKS);
+    settings.set("listen-client-urls", Settings.TLS_ENABLED, true);
+    if (!flags.has("cert-file") && flags.isOn("auto-tls")) {
+      settings.set("auto-tls", TlsSettings.SELF_SIGNED, true);
+    } else {
+      require("cert-file", Settings.TLS_CERTIFICATE);
+      require("key-file", Settings.TLS_KEY);
+    }
+    settings.set(
+        "client-cert-auth", EtcdSettings.CERTIFICATE_LOGINS, flags.isOn("client-cert-auth"));
+    if (flags.isOn("client-cert-auth")
+        || flags.has("trusted-ca-file")) { // either makes etcd ask for a certificate
+      require("trusted-ca-file", Settings.TLS_CA_FILE);
+      settings.set("trusted-ca-file", Settings.TLS_CLIENTS, true);
+    } else if (flags.has("client-cert-auth")) {
+      settings.imply(Settings.TLS_CLIENTS, false);
+    }
+    settings.copy("client-crl-file", TlsSettings.CRL_FILE);
+    settings.copy("client-cert-allowed-hostname", TlsSettings.CLIENT_HOSTS);
+    settings.set(
+        "tls-min-version",
+        TlsSettings.MIN_VERSION,
+        flags.text("tls-min-version", "1.2").replace("TLS", ""));
+    settings.set(
+        "tls-max-version",
+        TlsSettings.MAX_VERSION,
+        flags.text("tls-max-version", "1.3").replace("TLS", ""));
+    // Go also knows two suites by a shorter name.
+    settings.set(
+        "cipher-suites",
+        TlsSettings.CIPHER_SUITES,
+        flags.text("cipher-suites", "").replaceAll("POLY1305\\b", "POLY1305_SHA256"));
+  }
+
+  void peers() throws ConfigException {
+    String listen = "listen-peer-urls";
+    settings.set(listen, MemberSettings.LISTEN_ADDRS, String.join(",", settings.addresses(listen)));
+    boolean hasTls = flags.peek(listen).contains(HTTPS);
+    if (Stream.of(listen, "initial-advertise-peer-urls", "initial-cluster")
+        .anyMatch(flag -> flags.peek(flag).contains(hasTls ? "http://" : HTTPS))) {
+      throw flags.error(listen, "all peer URLs of a cluster must have the same scheme");
+    }
+    settings.set(listen, TlsSettings.PEER_ENABLED, hasTls);
+    if (!hasTls) {
+      return;
+    }
+    flags.refuseMisspelt(EtcdFlagNames.PEER_CHECKS);
+    boolean verifies = flags.isOn("peer-client-cert-auth");
+    if (!flags.has("peer-cert-file") && flags.isOn("peer-auto-tls") && !verifies) {
+      settings.set("peer-auto-tls", TlsSettings.PEER_SELF_SIGNED, true);
+    } else {
+      require("peer-cert-file", TlsSettings.PEER_CERTIFICATE);
+      require("peer-key-file", TlsSettings.PEER_KEY);
+      require("peer-trusted-ca-file", TlsSettings.PEER_CA_FILE);
+    }
+    settings.copy("peer-crl-file", TlsSettings.PEER_CRL_FILE);
+    settings.copy("peer-cert-allowed-cn", TlsSettings.PEER_NAMES);
+    settings.copy("peer-cert-allowed-hostname", TlsSettings.PEER_HOSTS);
+  }
+
+  private void require(String flag, Setting<?> setting) throws ConfigException {
+    if (!flags.has(flag)) {
+      throw new ConfigException("TLS with these flags needs --" + flag + " as well");
+    }
+    settings.copy(flag, setting);
+  }
+}
