@@ -16,6 +16,7 @@
 #storage:
 #  data_dir: ./data
 #  sync_on_write: true
+#  lease_checkpoint_interval: 0s
 #  history_retention: auto
 #  history_revisions: auto
 #  history_bytes: 67108864

@@ -32,7 +32,10 @@ public final class BatchFormat {
   /** The format in which a standby also takes a revision in pieces. */
   public static final int NINTH = 9;
 
-  public static final int NEWEST = NINTH;
+  /** The format that also has checkpoints of leases. */
+  public static final int TENTH = 10;
+
+  public static final int NEWEST = TENTH;
 
   /** The longest key of the first format, in bytes. */
   public static final int SHORT_KEY_MAX = 0xFFFF;

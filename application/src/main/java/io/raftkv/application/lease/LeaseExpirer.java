@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the time of all leases while this node leads, and proposes the end of those that nobody
- * renews. Renewals change only this clock; they are not logged. Thread-safe.
+ * renews. A renewal changes only this clock, unless the lease has a checkpoint. Thread-safe.
  *
  * <p>No lease may end early for a client that is alive, so only time in which clients could renew
  * counts:
@@ -37,13 +38,16 @@ import org.jspecify.annotations.Nullable;
  *       stands still while the node is cut off.
  *   <li>It advances by {@link #COUNTED_NANOS_MAX} at most, however long ago the last tick was. So
  *       it leaves out the time during which the process or the machine was suspended.
- *   <li>A node that becomes the leader gives each lease its full time again. The end of a lease is
- *       void unless it is applied in the term in which it was decided.
+ *   <li>A node that becomes the leader gives each lease the time of its checkpoint, or else its
+ *       full time again. The end of a lease is void unless it is applied in the term in which it
+ *       was decided.
  * </ul>
  *
  * <p>A renewal takes effect at once, and is acknowledged after a quorum has confirmed that this
  * node led when the renewal came. So a later leader has taken over after that moment, and cannot
- * end the lease within the time in that response.
+ * end the lease within the time in that response. For the same reason, no response names more time
+ * than a checkpoint would leave, and a renewal is acknowledged only once the log has cleared the
+ * checkpoint.
  */
 public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   /** The time between two ticks. */
@@ -68,6 +72,8 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   // Guarded by this.
   private final Map<Long, Timer> timers = new HashMap<>();
   private final TreeSet<Timer> byTime = new TreeSet<>(BY_TIME);
+  private LeaseCheckpointer checkpointer;
+  private long checkpointIntervalNanos; // 0 if this node writes no checkpoints
   private LongSupplier nanoTime;
   private long countedNanosMax = COUNTED_NANOS_MAX;
   private long term = LeaderTerm.NONE;
@@ -77,23 +83,24 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   private boolean ending; // whether a proposal is under way
 
   /**
-   * The end of a lease. A renewal only moves {@code endNanos}. The timer moves within the order
-   * when its old time comes, so once in a time to live at most.
+   * The end of a lease. A renewal leaves {@code checkNanos} as it is. The timer moves within the
+   * order when its old time comes, so once in a time to live or an interval of checkpoints at most.
    */
   private static final class Timer {
     private final Lease lease;
     private long endNanos;
+    private long idleSinceNanos; // the last renewal or checkpoint
     private long checkNanos; // changed only outside of the order
     private boolean isEnding; // whether the end was proposed and may be applied
 
-    Timer(Lease lease, long nowNanos) {
+    Timer(Lease lease, long nowNanos, long millis) {
       this.lease = lease;
-      renew(nowNanos);
-      checkNanos = endNanos;
+      restart(nowNanos, millis);
     }
 
-    void renew(long nowNanos) {
-      endNanos = nowNanos + lease.timeToLiveMillis() * 1_000_000;
+    void restart(long nowNanos, long millis) {
+      endNanos = nowNanos + millis * 1_000_000;
+      idleSinceNanos = nowNanos;
     }
   }
 
@@ -112,6 +119,19 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
     this.log = log;
     this.nanoTime = nanoTime;
     this.tickNanos = nanoTime.getAsLong();
+    this.checkpointer = new LeaseCheckpointer(LeaderTerm.NONE, machine, log);
+  }
+
+  /**
+   * Logs the remaining time of a lease whenever nobody has renewed it for the interval; never if
+   * that is zero. Call this before the log starts.
+   */
+  public synchronized void checkpointEvery(Duration interval) {
+    checkpointIntervalNanos = TimeUnit.NANOSECONDS.convert(interval);
+  }
+
+  private synchronized LeaseCheckpointer checkpointer() {
+    return checkpointer;
   }
 
   /**
@@ -168,6 +188,7 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
       count();
     }
     endOverdue(began);
+    checkpointer().flush();
   }
 
   private void count() {
@@ -190,7 +211,13 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
       forget();
       term = current;
       long now = nowNanos(nanoTime.getAsLong());
-      machine.leases().all().forEach(lease -> begin(lease, now));
+      if (current > checkpointer.term()) { // a promotion enters the same term again
+        checkpointer = new LeaseCheckpointer(current, machine, log);
+      }
+      boolean isRestored = machine.view().restored(); // the next entry clears all checkpoints
+      for (Lease lease : machine.leases().all()) {
+        begin(lease, now, isRestored ? lease.timeToLiveMillis() : lease.remainingMillis());
+      }
     }
     return current == term && current != LeaderTerm.NONE;
   }
@@ -200,18 +227,33 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
     ending = false;
     timers.clear();
     byTime.clear();
+    checkpointer.dropQueued();
   }
 
   /** Begins to measure the lease's time, unless another group does. */
-  private void begin(Lease lease, long now) {
+  private void begin(Lease lease, long now, long millis) {
     if (!lease.isCopy()) {
-      add(new Timer(lease, now));
+      Timer timer = new Timer(lease, now, millis);
+      timers.put(lease.id(), timer);
+      schedule(timer);
     }
   }
 
-  private void add(Timer timer) {
-    timers.put(timer.lease.id(), timer);
+  /** Puts the timer in the order, for its end or for its next checkpoint. */
+  private void schedule(Timer timer) {
+    boolean endsFirst =
+        checkpointIntervalNanos == 0
+            || timer.endNanos - timer.idleSinceNanos <= checkpointIntervalNanos;
+    timer.checkNanos = endsFirst ? timer.endNanos : timer.idleSinceNanos + checkpointIntervalNanos;
     byTime.add(timer);
+  }
+
+  private void checkpointIfIdle(Timer timer) {
+    if (checkpointIntervalNanos > 0
+        && countedNanos - timer.idleSinceNanos >= checkpointIntervalNanos) {
+      timer.idleSinceNanos = countedNanos;
+      checkpointer.add(timer.lease, Math.ceilDiv(timer.endNanos - countedNanos, 1_000_000));
+    }
   }
 
   /** Proposes the end of some leases, and then of more, as long as there are any. */
@@ -270,8 +312,8 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
         first.isEnding = true;
         overdue.add(first);
       } else {
-        first.checkNanos = first.endNanos;
-        byTime.add(first);
+        checkpointIfIdle(first);
+        schedule(first);
       }
     }
     return overdue;
@@ -298,6 +340,7 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
     synchronized (this) {
       response = enter(current) ? response(request) : new Response.Refused(Refusal.NO_LEADER);
     }
+    checkpointer().flush();
     return response instanceof Response.Refused
         ? CompletableFuture.completedFuture(response)
         : leader
@@ -318,10 +361,7 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
     List<Long> millis = new ArrayList<>(request.renewed().size() + request.queried().size());
     for (long id : request.renewed()) {
       Timer timer = timers.get(id);
-      if (timer != null && !timer.isEnding) {
-        timer.renew(now);
-      }
-      millis.add(timer != null && timer.isEnding ? ENDING : remainingMillis(timer, now));
+      millis.add(timer == null ? GONE : renew(timer, now));
     }
     for (long id : request.queried()) {
       millis.add(remainingMillis(timers.get(id), now));
@@ -329,8 +369,20 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
     return new Response.Remaining(millis);
   }
 
-  private static long remainingMillis(@Nullable Timer timer, long now) {
-    return timer == null ? GONE : Math.max(0, timer.endNanos - now) / 1_000_000;
+  private long renew(Timer timer, long now) {
+    if (timer.isEnding) {
+      return ENDING;
+    }
+    long millis = timer.lease.timeToLiveMillis();
+    timer.restart(now, millis); // the client is alive, even if it has to wait for the log
+    return checkpointer.tryClear(timer.lease) ? millis : ENDING;
+  }
+
+  private long remainingMillis(@Nullable Timer timer, long now) {
+    return timer == null
+        ? GONE
+        : Math.clamp(
+            (timer.endNanos - now) / 1_000_000, 0, checkpointer.guaranteedMillis(timer.lease.id()));
   }
 
   /** Does nothing: the clock does not depend on keys. */
@@ -340,12 +392,13 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   @Override
   public synchronized void leaseGranted(Lease lease) {
     if (term != LeaderTerm.NONE) {
-      begin(lease, nowNanos(nanoTime.getAsLong()));
+      begin(lease, nowNanos(nanoTime.getAsLong()), lease.timeToLiveMillis());
     }
   }
 
   @Override
   public synchronized void leaseEnded(Lease lease) {
+    checkpointer.ended(lease.id());
     Timer timer = timers.remove(lease.id());
     if (timer != null) {
       byTime.remove(timer);

@@ -273,6 +273,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private void prepare(Group group) {
     group.store().limitResponseKeys(heap.responses().keys());
     group.observe(etcdMeters.entries(guard));
+    group.leaseExpirer().checkpointEvery(configuration.value(Settings.LEASE_CHECKPOINT_INTERVAL));
     if (adapters.replaces(InstantSource.class)) {
       group.leaseExpirer().follow(environment.clock());
     }

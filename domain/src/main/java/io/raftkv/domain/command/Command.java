@@ -651,7 +651,7 @@ public sealed interface Command {
    * Ends leases that nobody has renewed in time, and removes their keys, all at one revision.
    *
    * @param term the term of the leader that measured the time. In any other term the command does
-   *     nothing, because every new leader gives each lease its full time again
+   *     nothing, because every new leader measures the time anew
    */
   record EndLeases(long term, List<OverdueLease> leases) implements Internal {
     public EndLeases {
@@ -681,6 +681,44 @@ public sealed interface Command {
    *     later under the same id is kept
    */
   record OverdueLease(long id, long grantIndex) {}
+
+  /**
+   * Sets the times that a new leader gives to leases.
+   *
+   * @param term the term of the leader that measured the times. In any other term the command does
+   *     nothing
+   * @param number the order among checkpoints, which the log may change. A lease that has this
+   *     number or a higher one stays as it is
+   */
+  record CheckpointLeases(long term, long number, List<LeaseTime> leases) implements Internal {
+    public CheckpointLeases {
+      leases = List.copyOf(leases);
+    }
+
+    @Override
+    public int sizeBytes() {
+      return 32 + 24 * leases.size();
+    }
+
+    @Override
+    public int format() {
+      return BatchFormat.TENTH;
+    }
+  }
+
+  /**
+   * The remaining time of a lease. The full time to live clears the lease's checkpoint.
+   *
+   * @param grantIndex as in {@link OverdueLease}
+   */
+  record LeaseTime(long id, long grantIndex, long remainingMillis) {
+    /** Rejects a time that has run out. */
+    public LeaseTime {
+      if (remainingMillis <= 0) {
+        throw new IllegalArgumentException("the remaining time of a lease is positive");
+      }
+    }
+  }
 
   /** Returns the {@link #keysWritten} of the command. */
   static int writes(Command command) {

@@ -48,6 +48,7 @@ public final class StateHash implements AuthStateListener {
   private static final int LEASE = -4;
   private static final int LEASED_KEY = -5;
   private static final int FLOOR = -8;
+  private static final int LEASE_CHECKPOINT = -40;
 
   private final MessageDigest sha256;
   private final byte[] digest = new byte[32];
@@ -192,6 +193,9 @@ public final class StateHash implements AuthStateListener {
 
   private void digest(Lease lease) {
     begin(FIXED_BYTES);
+    if (lease.checkpoint() > 0) {
+      head.putInt(LEASE_CHECKPOINT).putLong(lease.checkpoint()).putLong(lease.remainingMillis());
+    }
     head.putInt(LEASE)
         .putLong(lease.id())
         .putLong(lease.timeToLiveMillis())

@@ -32,6 +32,7 @@ public final class LeaseTable {
       new ConcurrentSkipListSet<>(BY_LEASE_AND_KEY);
   private final List<Consumer<Lease>> endListeners = new CopyOnWriteArrayList<>();
   private final ConcurrentNavigableMap<Key, Owned> byRoot = new ConcurrentSkipListMap<>();
+  private volatile boolean hasHadCheckpoint;
 
   @DomainOnly
   public LeaseTable() {}
@@ -49,6 +50,11 @@ public final class LeaseTable {
   /** Returns the lease; null if there is none with this id. */
   public @Nullable Lease get(long id) {
     return leases.get(id);
+  }
+
+  /** Returns whether this table has ever held a checkpoint. Replicas may differ in that. */
+  public boolean hasHadCheckpoint() {
+    return hasHadCheckpoint;
   }
 
   public int size() {
@@ -98,7 +104,7 @@ public final class LeaseTable {
   @DomainOnly
   public boolean revokesForeign(Command command, Principal caller) {
     return command instanceof Command.RevokeLease(long id)
-        && leases.get(id) instanceof Lease(_, _, _, LeaseOwner owner)
+        && leases.get(id) instanceof Lease(_, _, _, LeaseOwner owner, _, _)
         && owner != null
         && !owner.admits(caller.scope().root(), caller.rights().writable());
   }
@@ -111,10 +117,26 @@ public final class LeaseTable {
     if (owner != null && owner.root() != null) {
       Owned before = byRoot.getOrDefault(owner.root(), new Owned(owner, 0));
       byRoot.put(owner.root(), new Owned(before.owner(), before.leases() + 1));
-      kept = new Lease(lease.id(), lease.timeToLiveMillis(), lease.grantIndex(), before.owner());
+      kept =
+          new Lease(
+              lease.id(),
+              lease.timeToLiveMillis(),
+              lease.grantIndex(),
+              before.owner(),
+              lease.checkpoint(),
+              lease.remainingMillis());
     }
-    leases.put(kept.id(), kept);
+    update(kept);
     return kept;
+  }
+
+  /** Replaces a lease by the same one with another checkpoint. */
+  @DomainOnly
+  public void update(Lease lease) {
+    if (lease.checkpoint() > 0) {
+      hasHadCheckpoint = true;
+    }
+    leases.put(lease.id(), lease);
   }
 
   /** Removes a lease, whose keys are to be removed next. */

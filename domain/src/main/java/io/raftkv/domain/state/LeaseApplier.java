@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the commands that grant and end leases. Apply thread only. */
+/** Applies the commands that grant, checkpoint and end leases. Apply thread only. */
 final class LeaseApplier {
   private final KeyApplier keys;
   private final LeaseTable leases;
@@ -140,6 +140,38 @@ final class LeaseApplier {
       }
     }
     return end(overdue, KeyChange.Kind.EXPIRE);
+  }
+
+  /** Keeps the times. They are no part of the change log, so no standby gets them. */
+  Outcome checkpoint(Command.CheckpointLeases checkpoint) {
+    if (checkpoint.term() != term) {
+      return new Outcome.ShardCommandRejected();
+    }
+    for (Command.LeaseTime time : checkpoint.leases()) {
+      Lease lease = leases.get(time.id());
+      if (lease != null
+          && lease.grantIndex() == time.grantIndex()
+          && lease.checkpoint() < checkpoint.number()) {
+        setCheckpoint(lease, checkpoint.number(), time.remainingMillis());
+      }
+    }
+    return new Outcome.ShardCommandApplied(keys.revision(), false);
+  }
+
+  /** Gives all leases their full time, since this state may miss renewals by another store. */
+  void clearCheckpoints() {
+    for (Lease lease : leases.all()) {
+      if (lease.checkpoint() > 0) {
+        setCheckpoint(lease, lease.checkpoint(), lease.timeToLiveMillis());
+      }
+    }
+  }
+
+  private void setCheckpoint(Lease lease, long number, long remainingMillis) {
+    Lease next = lease.withCheckpoint(number, remainingMillis);
+    hash.remove(lease);
+    hash.add(next);
+    leases.update(next);
   }
 
   private boolean hasIntent(Lease lease) {

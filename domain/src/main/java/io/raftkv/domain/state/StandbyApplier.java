@@ -44,8 +44,8 @@ record StandbyApplier(
 
   Outcome apply(StandbyCommand command) {
     return switch (command) {
-      case StandbyCommand.Follow follow -> outcome(role.follow(follow, keys));
-      case StandbyCommand.Demote(long successor) -> outcome(role.demote(successor));
+      case StandbyCommand.Follow follow -> yielded(role.follow(follow, keys));
+      case StandbyCommand.Demote(long successor) -> yielded(role.demote(successor));
       case StandbyCommand.Promote(boolean forced) -> outcome(promote(forced));
       case StandbyCommand.TakeOver(long token) -> outcome(role.hasToken(token) && promote(false));
       case StandbyCommand.EndRole end -> outcome(role.end(end.role()));
@@ -61,6 +61,14 @@ record StandbyApplier(
     return isApplied
         ? new Outcome.ShardCommandApplied(keys.revision(), false)
         : new Outcome.ShardCommandRejected();
+  }
+
+  /** Completes a change to a role in which the other site renews the leases. */
+  private Outcome yielded(boolean isApplied) {
+    if (isApplied) {
+      leases.clearCheckpoints();
+    }
+    return outcome(isApplied);
   }
 
   private boolean promote(boolean forced) {

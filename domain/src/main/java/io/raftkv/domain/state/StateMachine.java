@@ -426,6 +426,7 @@ public final class StateMachine {
     long from = RevisionBump.after(keys.revision(), proposedAtMillis);
     keys.skipTo(from);
     authState.endTokens(from);
+    leases.clearCheckpoints();
     role.restored(keys.revision());
   }
 
@@ -537,6 +538,7 @@ public final class StateMachine {
       case Command.GrantLease grant -> leases.grant(grant);
       case Command.RevokeLease revoke -> leases.revoke(revoke);
       case Command.EndLeases end -> leases.end(end);
+      case Command.CheckpointLeases checkpoint -> leases.checkpoint(checkpoint);
       case Command.ShardOp(ShardCommand step) -> apply(step);
       case Command.TwoPhaseOp(TwoPhaseCommand step) ->
           new IntentApplier(ownership, keys, clientTable).apply(step);

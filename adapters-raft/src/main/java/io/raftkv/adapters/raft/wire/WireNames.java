@@ -107,6 +107,7 @@ final class WireNames {
           entry(TwoPhaseCommand.RecordOutcome.class, "Remember"),
           entry(TwoPhaseCommand.Resolve.class, "Settle"),
           entry(TwoPhaseCommand.Prepare.class, "Take"),
+          entry(Command.CheckpointLeases.class, "CheckpointLeases"),
           entry(Command.Delete.class, "Delete"),
           entry(Command.EndLeases.class, "EndLeases"),
           entry(Command.Expire.class, "Expire"),

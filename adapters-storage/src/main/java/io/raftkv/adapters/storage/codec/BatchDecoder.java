@@ -102,6 +102,8 @@ public final class BatchDecoder {
         }
         yield new Command.EndLeases(term, leases);
       }
+      case BatchEncoder.CHECKPOINT_LEASES ->
+          new Command.CheckpointLeases(in.getLong(), in.getLong(), leaseTimes());
       case BatchEncoder.DELETE_RANGE ->
           new Command.DeleteRange(
               RangeCodec.decodeAll(in), in.getInt(), in.getLong(), in.get() != 0, in.getLong());
@@ -113,6 +115,15 @@ public final class BatchDecoder {
       case BatchEncoder.BUMP_REVISION -> new Command.BumpRevision(in.getLong());
       default -> throw malformed("unknown command " + tag);
     };
+  }
+
+  private List<Command.LeaseTime> leaseTimes() throws MalformedBatchException {
+    int count = count(8 + 8 + 8);
+    List<Command.LeaseTime> times = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      times.add(new Command.LeaseTime(in.getLong(), in.getLong(), in.getLong()));
+    }
+    return times;
   }
 
   private Command authenticated() throws MalformedBatchException {

@@ -39,6 +39,7 @@ public final class BatchEncoder {
   static final byte GRANT_OWNED_LEASE = 34;
   static final byte FENCED_IDEMPOTENT = 35;
   static final byte STANDBY_OP = 36;
+  static final byte CHECKPOINT_LEASES = 37;
   static final byte NONE = 0;
   static final byte EXISTS = 1;
   static final byte ABSENT = 2;
@@ -88,6 +89,7 @@ public final class BatchEncoder {
               16 + (grant.owner() == null ? 0 : LeaseOwnerCodec.size(grant.owner()));
           case Command.RevokeLease _ -> 8;
           case Command.EndLeases end -> 12 + 16 * end.leases().size();
+          case Command.CheckpointLeases checkpoint -> 20 + 24 * checkpoint.leases().size();
           case Command.DeleteRange delete -> RangeCodec.size(delete.ranges()) + 4 + 8 + 1 + 8;
           case Command.OrderedTxn txn -> 4 + TxnTreeCodec.size(txn.branches());
           case Command.Compact _, Command.BumpRevision _ -> 8;
@@ -214,6 +216,12 @@ public final class BatchEncoder {
       case Command.ShardOp(var step) -> ShardCodec.encode(step, out.put(SHARD_OP));
       case Command.TwoPhaseOp(var step) -> IntentCodec.encode(step, out.put(TWO_PHASE_OP));
       case Command.StandbyOp(var step) -> StandbyCodec.encode(step, out.put(STANDBY_OP));
+      case Command.CheckpointLeases(long term, long number, List<Command.LeaseTime> leases) -> {
+        out.put(CHECKPOINT_LEASES).putLong(term).putLong(number).putInt(leases.size());
+        for (Command.LeaseTime lease : leases) {
+          out.putLong(lease.id()).putLong(lease.grantIndex()).putLong(lease.remainingMillis());
+        }
+      }
       case Command.EndLeases(long term, List<Command.OverdueLease> leases) -> {
         out.put(END_LEASES).putLong(term).putInt(leases.size());
         leases.forEach(lease -> out.putLong(lease.id()).putLong(lease.grantIndex()));

@@ -3,7 +3,7 @@
  * snapshots hold outcomes and the auth state.
  *
  * <pre>
- * commandBatch := format:u8 (1 to 7)  proposedAtMillis:i64  count:u32  command*
+ * commandBatch := format:u8 (1 to 10)  proposedAtMillis:i64  count:u32  command*
  * command  := 1 put | 2 delete | 3 batch | 4 setDeadline | 5 expire | 6 once
  *           | 7 by | 8 changeAccess | 9 txn | 10 setStoreId (the number is the command's tag:u8)
  *           | 11 grantLease | 12 revokeLease | 13 endLeases | 14 putLeased   (only in format 2)
@@ -12,6 +12,7 @@
  *           | 34 grantLease owner   (only in format 5)
  *           | 35 fencedOnce   (only in format 6)
  *           | 36 standbyCommand   (only in format 7)
+ *           | 37 checkpointLeases   (only in format 10)
  * put      := key value deadlineMillis:i64 precondition
  * delete   := key precondition
  * putLeased := put leaseId:u64
@@ -31,6 +32,8 @@
  * setStoreId := storeId:u64, not 0
  * grantLease := leaseId:u64 timeToLiveMillis:u64     revokeLease := leaseId:u64
  * owner    := 0 (none) | 1 (the users without a root) | 2 key (the users with this root)
+ * checkpointLeases := term:u64 number:u64 count:u32
+ *             (leaseId:u64 grantIndex:u64 remainingMillis:u64)*
  * endLeases := term:u64 count:u32 (leaseId:u64 grantIndex:u64)*
  * changeAccess := 1 createFirstAdmin user hasKey:u8 apiKey? | 2 addUser user | 3 deleteUser userId
  *           | 4 setRole userId role atMillis:i64 | 5 setScope userId scope atMillis:i64
@@ -198,7 +201,7 @@
  * <p>A batch has format 2 only if it uses what version 0.1.0 does not know: a command with a tag
  * above 10, or a comparison of a lease. It has format 3 only if it changes named roles, enables or
  * disables authentication, or gives a user a root. It has format 4 only if it has a step of a shard
- * or of an intent. The grammar marks what needs the formats 5 to 8.
+ * or of an intent. The grammar marks what needs the formats 5 to 10.
  *
  * <p>All numbers are big-endian. A reader trusts no length: it never allocates more than the bytes
  * that are left to read, or 32 MiB for compressed bytes.

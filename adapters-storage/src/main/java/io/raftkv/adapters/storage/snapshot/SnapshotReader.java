@@ -349,6 +349,7 @@ public final class SnapshotReader {
       }
       case SnapshotFormat.LEASES -> block.parse(() -> into.add(lease(payload, false)));
       case SnapshotFormat.OWNED_LEASES -> block.parse(() -> into.add(lease(payload, true)));
+      case SnapshotFormat.CHECKPOINTED_LEASES -> block.parse(() -> into.add(checkpointed(payload)));
       case SnapshotFormat.AUTH_STATE -> {
         checkOrder(SnapshotFormat.AUTH_STATE, "the directory behind the clients", block);
         block.parse(() -> into.add(AuthStateCodec.decode(payload)));
@@ -396,6 +397,10 @@ public final class SnapshotReader {
   private static Lease lease(ByteBuffer in, boolean hasOwner) {
     return new Lease(
         in.getLong(), in.getLong(), in.getLong(), hasOwner ? LeaseOwnerCodec.decode(in) : null);
+  }
+
+  private static Lease checkpointed(ByteBuffer in) {
+    return lease(in, true).withCheckpoint(in.getLong(), in.getLong());
   }
 
   private void loadEntry(Block block, StateSink into) {

@@ -32,9 +32,10 @@ enum SnapshotVersion {
   HISTORY(12, 9, false, true),
   STANDBY(13, 9, true, false),
   BLOCKS(14, 9, false, true),
-  PIECES(15, 9, true, false);
+  PIECES(15, 9, true, false),
+  CHECKPOINTS(16, 9, true, false);
 
-  static final SnapshotVersion NEWEST = PIECES;
+  static final SnapshotVersion NEWEST = CHECKPOINTS;
 
   final int number;
 
@@ -77,6 +78,9 @@ enum SnapshotVersion {
 
   /** Returns the least version that has everything in the state, apart from its view. */
   static SnapshotVersion leastFor(StateSource image) {
+    if (hasCheckpoints(image)) {
+      return CHECKPOINTS;
+    }
     StandbyState standby = image.standby();
     if (standby != null) {
       return standby.isWithinRecord() ? PIECES : STANDBY;
@@ -98,7 +102,19 @@ enum SnapshotVersion {
     return needsLeases(image) ? LEASES : WITHOUT_STORE;
   }
 
-  static boolean hasOwners(StateSource image) {
+  /** Returns the oldest type of block that holds the leases of the state. */
+  static byte leaseBlockFor(StateSource image) {
+    if (hasCheckpoints(image)) {
+      return SnapshotFormat.CHECKPOINTED_LEASES;
+    }
+    return hasOwners(image) ? SnapshotFormat.OWNED_LEASES : SnapshotFormat.LEASES;
+  }
+
+  private static boolean hasCheckpoints(StateSource image) {
+    return image.leases().stream().anyMatch(lease -> lease.checkpoint() > 0);
+  }
+
+  private static boolean hasOwners(StateSource image) {
     return image.leases().stream().anyMatch(lease -> lease.owner() != null);
   }
 

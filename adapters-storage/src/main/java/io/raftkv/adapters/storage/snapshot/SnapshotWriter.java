@@ -164,8 +164,7 @@ public final class SnapshotWriter {
       }
     }
     beginBlock();
-    byte leases =
-        SnapshotVersion.hasOwners(image) ? SnapshotFormat.OWNED_LEASES : SnapshotFormat.LEASES;
+    byte leases = SnapshotVersion.leaseBlockFor(image);
     image.leases().forEach(lease -> add(lease, leases));
     endBlock(leases);
     beginBlock();
@@ -223,12 +222,17 @@ public final class SnapshotWriter {
     endFullBlock(SnapshotFormat.SHARDS);
   }
 
-  /** Adds a lease to a block of this type, with its owner if the type has room for it. */
+  /** Adds a lease to a block of this type, with the parts that the type has room for. */
   private void add(Lease lease, byte type) {
-    makeRoom(type, SnapshotFormat.LEASE_BYTES + LeaseOwnerCodec.size(lease.owner()));
+    int checkpointBytes = type == SnapshotFormat.CHECKPOINTED_LEASES ? 2 * Long.BYTES : 0;
+    makeRoom(
+        type, SnapshotFormat.LEASE_BYTES + LeaseOwnerCodec.size(lease.owner()) + checkpointBytes);
     block.putLong(lease.id()).putLong(lease.timeToLiveMillis()).putLong(lease.grantIndex());
-    if (type == SnapshotFormat.OWNED_LEASES) {
+    if (type != SnapshotFormat.LEASES) {
       LeaseOwnerCodec.encode(lease.owner(), block);
+    }
+    if (checkpointBytes > 0) {
+      block.putLong(lease.checkpoint()).putLong(lease.remainingMillis());
     }
     endFullBlock(type);
   }

@@ -4,7 +4,7 @@
  * <pre>
  * folder   := snapshot-(applied index, 20 digits).rkv ...
  * snapshot := header block* end
- * header   := "RKVSNP"  version:u16 (3 to 15)  appliedIndex:u64  revision:u64  keys:u64
+ * header   := "RKVSNP"  version:u16 (3 to 16)  appliedIndex:u64  revision:u64  keys:u64
  *             clockMillis:i64  stateHash:u128  createdAtMillis:i64  appliedTerm:u64
  *             crc32c:u32 (over the 72 bytes before)
  * block    := type:u8  length:u32  payloadCrc32c:u32  crc32c:u32 (over the 9 bytes before)  payload
@@ -21,6 +21,8 @@
  *           | lease*          (type 5, before the keys; only since version 6)
  *           | (lease owner)*  (type 18, in place of type 5 if a lease has an owner, which is as in
  *             the codec package; only since version 9)
+ *           | (lease owner checkpoint:u64 remainingMillis:u64)*    (type 24, in place of types 5 and
+ *             18 if a lease has had a checkpoint; version 16 is 15 with these, and needs no role)
  *           | entry*          (type 1, if there are no leases)
  *           | leasedEntry*    (type 6, if there are leases; only since version 6)
  *           | authEntry*      (type 3, after all keys)

@@ -73,7 +73,8 @@ final class EveryCommandTest {
               + " LeaseGranted LeaseEnded AccessChanged TokensEnded Compacted Released Acquired"
               + " Committed Resolved",
           "TakeOver CompactOwn KeptTogether SplitAllowed",
-          "" /* only pieces of records */);
+          "" /* only pieces of records */,
+          "CheckpointLeases");
 
   private static final Key KEY = Key.of("k");
   private static final Command.Put PUT = new Command.Put(KEY, Value.of("v"), 9, Precondition.NONE);
@@ -114,10 +115,15 @@ final class EveryCommandTest {
     return examples().filter(Command.KeyCommand.class::isInstance);
   }
 
-  /** Returns the steps of shards, of transactions over shards, and of standbys. */
+  /**
+   * Returns the steps of shards, of transactions over shards, and of standbys, and a checkpoint.
+   * The change log carries none of them.
+   */
   private static Stream<Command> steps() {
     return Stream.of(
             ShardCodecTest.commands(),
+            Stream.<Command>of(
+                new Command.CheckpointLeases(1, 3, List.of(new Command.LeaseTime(7, 2, 50)))),
             Stream.of(new ShardCommand.KeepExpired(), new ShardCommand.RequireFences())
                 .<Command>map(Command.ShardOp::new),
             Stream.of(recording(new Outcome.KeyNotFound())),

@@ -2,9 +2,11 @@ package io.raftkv.adapters.storage.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
@@ -86,6 +88,21 @@ final class LeaseSnapshotTest {
     apply(new Command.SetStoreId(STORE));
     assertSame(machine.view(), read(written(false)));
     assertSame(machine.view().asRestored(), read(written(true)));
+  }
+
+  @Test
+  void aCheckpointIsHashedAndNeedsFormat16UntilItsLeaseEnds() throws Exception {
+    apply(new Command.GrantLease(9, 7_000, new LeaseOwner(Key.of("root/"))));
+    var before = machine.view().hash();
+    apply(new Command.CheckpointLeases(3, 1, List.of(new Command.LeaseTime(9, index, 2_000))));
+    assertNotEquals(before, machine.view().hash());
+    assertEquals(16, written(false)[7]);
+    assertSame(machine.view(), read(written(false)));
+    assertArrayEquals(
+        written(true), SeedCopyTest.seed(new ByteArrayInputStream(written(false)), true));
+    apply(new Command.RevokeLease(9));
+    assertEquals(6, written(false)[7]);
+    assertSame(machine.view(), read(written(false)));
   }
 
   @Test

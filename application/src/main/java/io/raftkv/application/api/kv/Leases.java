@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
  * it for its time to live, the store deletes its keys, all at one revision.
  *
  * <p>A lease never ends before its remaining time has passed since the client sent the request that
- * reported this time. It can end later: a new leader gives every lease its full time again, and
- * time during which the leader could not serve clients does not count.
+ * reported this time. It can end later: a new leader gives every lease its full time again, or that
+ * of its checkpoint, and time during which the leader could not serve clients does not count.
  *
  * <p>A lease belongs to the root of the caller who granted it, and does not exist for other roots.
  * All roots share the ids.

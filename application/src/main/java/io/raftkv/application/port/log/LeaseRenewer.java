@@ -18,8 +18,9 @@ public interface LeaseRenewer {
   long GONE = -1;
 
   /**
-   * The remaining time of a lease that is being ended, for a renewal. The end may still fail, so
-   * the request has to be repeated until the lease is gone or renewed.
+   * The remaining time of a lease that is being ended, or whose checkpoint is being cleared, for a
+   * renewal. The end may still fail, so the request has to be repeated until the lease is gone or
+   * renewed.
    */
   long ENDING = -2;
 

@@ -1,6 +1,7 @@
 package io.raftkv.application.port.log;
 
 import io.raftkv.application.port.GrowthObserver;
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
@@ -101,6 +102,9 @@ public interface ReplicatedState {
 
       @Override
       public int formatInUse() {
+        if (machine.leases().hasHadCheckpoint()) {
+          return BatchFormat.TENTH; // a renewal may have to clear one
+        }
         return machine.ownership().requiresFences()
             ? BatchCodec.FENCES_FORMAT
             : BatchCodec.OLDEST_FORMAT;

@@ -126,7 +126,7 @@ record RemoteShard(LocalReplicas groups, Shard shard) implements ShardHandle {
     return switch (command) {
       case Command.TwoPhaseOp(TwoPhaseCommand.Commit _) -> false;
       case Command.ShardOp(ShardCommand step) -> !step.canUndoLaterSteps();
-      case Command.TwoPhaseOp _, Command.StandbyOp _ -> true;
+      case Command.TwoPhaseOp _, Command.StandbyOp _, Command.CheckpointLeases _ -> true;
       case Command.Expire _, Command.EndLeases _, Command.SetStoreId _ -> true;
     };
   }

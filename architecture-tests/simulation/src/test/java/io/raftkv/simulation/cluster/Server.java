@@ -180,13 +180,16 @@ public final class Server implements ReplicaFactory {
       log.bootstrap(name(), disk, initialMembers.keySet(), null);
     }
     SimulatedValues files = values.open(shard);
-    return new Group(
-        settings.group(shard, shards, files, writes, turns),
-        _ -> new SimulatedReplica(log, process, disk, files::beforeSnapshot),
-        shard == 0 ? new CaffeinePointReadCache(1_000, Duration.ZERO) : new NoPointReadCache(),
-        environment,
-        watching,
-        new FailingWatchObserver(process.simulator()));
+    Group group =
+        new Group(
+            settings.group(shard, shards, files, writes, turns),
+            _ -> new SimulatedReplica(log, process, disk, files::beforeSnapshot),
+            shard == 0 ? new CaffeinePointReadCache(1_000, Duration.ZERO) : new NoPointReadCache(),
+            environment,
+            watching,
+            new FailingWatchObserver(process.simulator()));
+    group.leaseExpirer().checkpointEvery(settings.leaseCheckpointInterval());
+    return group;
   }
 
   /** Ends the run if a watch fails, which only a bug causes. */

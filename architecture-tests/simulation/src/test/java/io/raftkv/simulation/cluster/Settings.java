@@ -149,6 +149,11 @@ public record Settings(
         /* hasLearner= */ false);
   }
 
+  /** Returns the interval of leases' checkpoints. The runs with the most snapshots have them. */
+  Duration leaseCheckpointInterval() {
+    return Duration.ofMillis(snapshotEvery < 100 ? 300 : 0);
+  }
+
   /** Returns the size of the largest entry. The first group takes larger ones than a shard. */
   int entryBytes(long group) {
     return group == 0 ? 8 * entryBytes : entryBytes;

@@ -42,6 +42,8 @@ record SettingType<T>(String name, Reader<T> reader, Function<T, String> writer)
       new SettingType<>("duration", SettingType::duration, GoDuration::format);
   static final SettingType<Duration> POSITIVE_DURATION =
       new SettingType<>("duration", SettingType::positiveDuration, GoDuration::format);
+  static final SettingType<Duration> INTERVAL_OR_NEVER =
+      new SettingType<>("duration", SettingType::intervalOrNever, GoDuration::format);
   static final SettingType<String> URL = new SettingType<>("url", SettingType::url, text -> text);
   static final SettingType<List<String>> URLS =
       new SettingType<>("url,...", SettingType::urls, list -> String.join(",", list));
@@ -253,6 +255,12 @@ record SettingType<T>(String name, Reader<T> reader, Function<T, String> writer)
         .filter(value -> !value.isNegative())
         .orElseThrow(
             () -> new BadValueException("a duration that is not negative, such as 10s or 1.5h"));
+  }
+
+  private static Duration intervalOrNever(String text) throws BadValueException {
+    return GoDuration.parse(text)
+        .filter(value -> value.isZero() || value.toSeconds() > 0)
+        .orElseThrow(() -> new BadValueException("a duration of at least 1s, or 0 for never"));
   }
 
   private static Duration positiveDuration(String text) throws BadValueException {

@@ -130,6 +130,14 @@ public final class Settings {
           "sync each write to disk before it is acknowledged; with false, a power cut loses"
               + " writes");
 
+  public static final Setting<Duration> LEASE_CHECKPOINT_INTERVAL =
+      plain(
+          "storage.lease_checkpoint_interval",
+          SettingType.INTERVAL_OR_NEVER,
+          "0s",
+          "how often the leader logs the remaining time of a lease that nobody renews,"
+              + " so that restarts and new leaders keep it; at least 1s, or 0 for never");
+
   public static final Setting<Optional<Duration>> HISTORY_RETENTION =
       plain(
           "storage.history_retention",

@@ -123,6 +123,10 @@ final class DumpPrinter implements DumpSink {
           out.field("lease", hex(lease.id()));
           out.field("ttl_ms", lease.timeToLiveMillis());
           out.field("granted_at_index", lease.grantIndex());
+          if (lease.checkpoint() > 0) {
+            out.field("checkpoint", lease.checkpoint());
+            out.field("remaining_ms", lease.remainingMillis());
+          }
           owner(lease.owner());
         });
   }
@@ -245,11 +249,21 @@ final class DumpPrinter implements DumpSink {
       case Command.StandbyOp(StandbyCommand step) ->
           type("standby_role").words("step", List.of(step.toString()));
       case Command.ShardOp(ShardCommand step) -> summary("shard_step", "step", Summary.of(step));
+      case Command.CheckpointLeases(long term, long number, List<Command.LeaseTime> leases) -> {
+        type("checkpoint_leases").field("term", term);
+        out.field("checkpoint", number);
+        out.list("leases", leases, this::leaseTime);
+      }
       case Command.EndLeases(long term, List<Command.OverdueLease> leases) -> {
         type("end_leases").field("term", term);
         out.words("leases", leases.stream().map(lease -> hex(lease.id())).toList());
       }
     }
+  }
+
+  private void leaseTime(Command.LeaseTime time) throws IOException {
+    out.field("lease", hex(time.id()));
+    out.field("remaining_ms", time.remainingMillis());
   }
 
   /** Writes the type of a command, and returns the format for its fields. */

@@ -137,6 +137,7 @@ final class DumpPrinterTest {
     sink.snapshot("old.rkv", new SnapshotSummary(1, 2, 0, hash, Command.NO_STORE_ID, 0));
     sink.snapshot("new\n.rkv", new SnapshotSummary(9, 8, 3, hash, 0xabc, TIME));
     sink.lease(new Lease(1, 2, 3, null));
+    sink.lease(new Lease(2, 9, 3).withCheckpoint(4, 5));
     sink.lease(new Lease(4, 5, 6, LeaseOwner.NO_ROOT));
     sink.lease(new Lease(LEASE, 7, 8, new LeaseOwner(BINARY_KEY)));
     sink.key(KEY, VersionedValue.copy(Value.EMPTY, 1, 2, 3, Command.NO_DEADLINE, Command.NO_LEASE));
@@ -161,6 +162,7 @@ final class DumpPrinterTest {
             new Command.GrantLease(LEASE, 5, new LeaseOwner(ODD_KEY)),
             new Command.RevokeLease(LEASE),
             new Command.RevokeLease(Command.NO_LEASE),
+            new Command.CheckpointLeases(1, 2, List.of(new Command.LeaseTime(LEASE, 3, 4))),
             new Command.EndLeases(1, List.of()),
             new Command.EndLeases(
                 2, List.of(new Command.OverdueLease(1, 2), new Command.OverdueLease(LEASE, 3)))));
