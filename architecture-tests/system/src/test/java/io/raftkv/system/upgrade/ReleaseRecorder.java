@@ -9,6 +9,7 @@ import io.raftkv.adapters.storage.offline.restore.Restorer;
 import io.raftkv.client.ByteSequence;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.system.backup.LocalCluster;
+import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ServerClient;
 import io.raftkv.system.harness.ServerProcess;
 import java.io.IOException;
@@ -90,7 +91,9 @@ final class ReleaseRecorder {
       node = cluster.start(ReleasedData.MEMBER, withAuth());
       String key = fill(node.process(), node.client());
       expected.setProperty(ReleasedData.MEMBER + "." + ReleasedData.API_KEY, key);
-      var _ = backup(node.client(), key);
+      assertEquals(0, node.process().terminate());
+      node = cluster.start(ReleasedData.MEMBER, withAuth("--storage.lease-checkpoint-interval=1s"));
+      checkpointLeases(node.client(), key);
       put(node.client(), key, "behind", "the snapshot");
       node.process().killHard();
     }
@@ -102,6 +105,13 @@ final class ReleaseRecorder {
         Files.newOutputStream(release.folder().resolve("expected.properties"))) {
       expected.store(out, "The content of the data next to this file, as ReleaseRecorder found it");
     }
+  }
+
+  /** Takes a snapshot with checkpoints of leases, and clears one of them in the log behind it. */
+  private static void checkpointLeases(ServerClient client, String key) throws IOException {
+    Await.until(
+        Duration.ofSeconds(30), "a snapshot has format 16", () -> backup(client, key)[7] >= 16);
+    post(client, key, "/leases/a1/renew", "");
   }
 
   /** Records a restored server. Its log continues the backup at later revisions. */
