@@ -43,6 +43,7 @@ final class EtcdTranslation {
     tls.peers();
     limits();
     compaction();
+    LeaseCheckpointFlags.translate(flags, settings);
     log();
     return settings.merge(environment);
   }
