@@ -124,7 +124,7 @@ public final class Main {
       if (reason != null && ending.compareAndSet(false, true)) {
         exceptionPolicy.cannotStart(reason, CANNOT_RUN);
       }
-      ServiceStatus service = new ServiceStatus(node::status);
+      ServiceStatus service = new ServiceStatus(node::status, node::hasPeers);
       service.announceOnceReady(System.getenv("NOTIFY_SOCKET"), asEtcd);
       if (configuration.value(MemberSettings.STOP_WHEN_REMOVED)) {
         service.awaitRemoval();

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap;
 import io.raftkv.application.api.admin.NodeStatus;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -13,16 +14,18 @@ final class ServiceStatus {
   private static final Logger LOG = LogManager.getLogger(ServiceStatus.class);
 
   private final Supplier<NodeStatus> status;
+  private final BooleanSupplier hasPeers;
 
-  ServiceStatus(Supplier<NodeStatus> status) {
+  ServiceStatus(Supplier<NodeStatus> status, BooleanSupplier hasPeers) {
     this.status = status;
+    this.hasPeers = hasPeers;
   }
 
   /**
    * Tells systemd when the node is ready.
    *
    * @param socket systemd's socket; null if it expects no message
-   * @param asEtcd whether to log the line for which scripts around etcd wait
+   * @param asEtcd whether to log the lines for which scripts around etcd wait
    */
   void announceOnceReady(@Nullable String socket, boolean asEtcd) {
     if (socket == null && !asEtcd) {
@@ -35,6 +38,10 @@ final class ServiceStatus {
       LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
     }
     if (asEtcd) {
+      if (hasPeers.getAsBoolean()) {
+        // Bitnami's scripts wait without end for these words, or for those of a removal.
+        LOG.info("established TCP streaming connection with remote peer");
+      }
       LOG.info("ready to serve client requests");
     }
     if (socket != null && !SystemdSocket.send(socket, "READY=1")) {
@@ -46,7 +53,7 @@ final class ServiceStatus {
     while (!isRemoved()) {
       LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
     }
-    LOG.warn("this node is no longer a member of its cluster, and stops");
+    LOG.warn("this node stops: the member has been permanently removed from the cluster");
   }
 
   private boolean isRemoved() {

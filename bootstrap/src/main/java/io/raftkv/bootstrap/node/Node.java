@@ -205,6 +205,11 @@ public final class Node implements LocalServer {
     return status.status();
   }
 
+  /** Returns whether the node's cluster has several voters. */
+  public boolean hasPeers() {
+    return group.replication().cluster().voters().size() > 1;
+  }
+
   /** Returns the leadership of the first group, as this node sees it. */
   public Leadership leadership() {
     return group.replication().cluster().leadership();

@@ -131,8 +131,10 @@ final class StartCheck {
               + ", or with another storage.data_dir");
     }
     if (member.removed()) {
+      // Bitnami's scripts search the log for etcd's words.
       return new Decision.Refused(
-          "this node was removed from its cluster, and stays out; to let it join again, move its"
+          "this node was removed from its cluster, and stays out (in etcd's words, the member has"
+              + " been permanently removed from the cluster); to let it join again, move its"
               + " folders away and start it with raft.join_addr");
     }
     Path log = options.logFolder(member.clusterId());
