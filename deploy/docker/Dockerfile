@@ -12,14 +12,20 @@ RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -q package -Dmaven.test.skip
 # Create a small Java runtime and the distribution. AOT caches only fit the Java with which they are made.
 RUN deploy/docker/install.sh /opt
 
+FROM golang:1.26-trixie AS etcd-tools
+COPY deploy/docker/etcd-tools.sh /
+RUN /etcd-tools.sh /opt/etcd-tools
+
 # The image in etcd's place: add --target etcd. Like etcd's own, it runs as root, and has no entry point.
 FROM debian:trixie-slim AS etcd
 COPY --from=build /opt/java /opt/java
 COPY --from=build /opt/raftkv /opt/raftkv
-RUN ln -s /opt/raftkv/bin/etcd /opt/raftkv/bin/raftkv /usr/local/bin/
+COPY --from=etcd-tools /opt/etcd-tools /opt/etcd-tools
+RUN ln -s /opt/raftkv/bin/etcd /opt/raftkv/bin/raftkv /opt/etcd-tools/bin/* /usr/local/bin/
 ENV JAVA_HOME=/opt/java \
     MALLOC_ARENA_MAX=2 \
     KVSTORE_OPTS="-XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=5"
+WORKDIR /var/lib/etcd
 EXPOSE 2379 2380
 CMD ["/usr/local/bin/etcd"]
 
