@@ -26,7 +26,7 @@ SEEDED = $(MVN) -q test -am -Draftkv.quiet=false -Dsurefire.failIfNoSpecifiedTes
 	test-chaos-shards test-long test-operator test-recipes test-upgrade bench-shards bench-shards-quick bench-encryption \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick bench-goals bench-goals-quick test-coverage \
 	test-operations certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean \
-	build-server build-cli install test-race release
+	build-server build-cli install test-race release test-etcd-suites
 
 build:              ## build bin/kvstore, bin/kvcli and bin/raftkv, if a source has changed
 	$(MVN) -q -Prun -Draftkv.flags=--version
@@ -80,6 +80,8 @@ test-upgrade:       ## build an earlier commit, and upgrade its cluster with sha
 	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=UpgradeIT \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
 	  $(if $(FROM),-Draftkv.upgrade.from=$(FROM))
+test-etcd-suites: dist  ## run etcd's own suites against bin/etcd, as root: SUITE=e2e TESTS=pattern
+	.ci/etcd-suites $(DIST)/bin/etcd "$$SUITE" "$$TESTS"
 soak:               ## test random power losses and kills for longer; a failure prints its seed
 	$(MVN) -q verify -pl adapters-storage,architecture-tests/system -am -Dtest=PowerLossTest -Dit.test=KillLoopIT \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
