@@ -58,8 +58,9 @@ record EtcdMembers(Cluster cluster, boolean overTls) {
       return shown.addAllPeerURLs(shown.getClientURLsList());
     }
     List<String> peerUrls = advertised(member, EtcdClusterService.PEER_URLS);
-    String inUse = peerScheme + member.address();
-    return shown.addAllPeerURLs(peerUrls.contains(inUse) ? peerUrls : List.of(inUse));
+    boolean areInUse =
+        peerUrls.stream().map(Registration::addressOf).anyMatch(member.address()::equals);
+    return shown.addAllPeerURLs(areInUse ? peerUrls : List.of(peerScheme + member.address()));
   }
 
   private static List<String> advertised(Cluster.Member member, String kind) {
