@@ -21,12 +21,6 @@ final class UnsupportedFlags {
         "discovery-endpoints");
     refuseIf(
         flags,
-        "peer-client-cert-file",
-        flags.has("peer-client-cert-file")
-            && !flags.peek("peer-client-cert-file").equals(flags.peek("peer-cert-file")),
-        "a node calls its peers with --peer-cert-file, which must be for servers and clients");
-    refuseIf(
-        flags,
         "auth-token",
         flags.peek("auth-token").startsWith("jwt")
             && !flags.peek("auth-token").contains("priv-key="),
