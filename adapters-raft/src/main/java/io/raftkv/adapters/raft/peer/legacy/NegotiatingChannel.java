@@ -27,9 +27,15 @@ import org.jspecify.annotations.Nullable;
 final class NegotiatingChannel implements PeerChannel {
   private static final long TRIED_AGAIN_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /**
+   * The shorter time if gRPC fails too. The node was probably just stopping, and may refuse gRPC.
+   */
+  private static final long AFTER_FAILURE_NANOS = Duration.ofMillis(250).toNanos();
+
   private final PeerChannel frames;
   private final PeerChannel grpc;
   private volatile boolean speaksGrpc;
+  private volatile boolean grpcFails;
   private volatile long since;
 
   NegotiatingChannel(PeerChannel frames, PeerChannel grpc) {
@@ -38,18 +44,23 @@ final class NegotiatingChannel implements PeerChannel {
   }
 
   private boolean speaksGrpc() {
-    return speaksGrpc && System.nanoTime() - since < TRIED_AGAIN_NANOS;
+    return speaksGrpc
+        && System.nanoTime() - since < (grpcFails ? AFTER_FAILURE_NANOS : TRIED_AGAIN_NANOS);
+  }
+
+  private <T> CompletableFuture<T> callGrpc(Function<PeerChannel, CompletableFuture<T>> call) {
+    CompletableFuture<T> response = call.apply(grpc);
+    var _ = response.whenComplete((_, error) -> grpcFails = error != null);
+    return response;
   }
 
   private <T> CompletableFuture<T> call(Function<PeerChannel, CompletableFuture<T>> call) {
     return speaksGrpc()
-        ? call.apply(grpc)
+        ? callGrpc(call)
         : call.apply(frames)
             .exceptionallyCompose(
                 error ->
-                    isOfOlderNode(error)
-                        ? call.apply(grpc)
-                        : CompletableFuture.failedFuture(error));
+                    isOfOlderNode(error) ? callGrpc(call) : CompletableFuture.failedFuture(error));
   }
 
   private boolean isOfOlderNode(Throwable error) {
@@ -93,7 +104,12 @@ final class NegotiatingChannel implements PeerChannel {
   public void append(
       AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> callback) {
     if (speaksGrpc()) {
-      grpc.append(request, callback);
+      grpc.append(
+          request,
+          (reply, error) -> {
+            grpcFails = error != null;
+            callback.accept(reply, error);
+          });
       return;
     }
     frames.append(
