@@ -115,6 +115,12 @@
 #  peer_names: ""
 #  peer_hosts: ""
 #  peer_self_signed: false
+#  peer_system_cas: false
+#  peer_client_cert_file: ""
+#  peer_client_key_file: ""
+#  peer_check_address: false
+#  peer_bind_source: false
+#  peer_allow_plain: false
 
 #encryption:                       # of the node's files; see docs/encryption.md
 #  key: ""                         # file:PATH, env:NAME, aws-kms:KEY or vault:URL

@@ -172,18 +172,13 @@ final class WallsTest {
         "io.raftkv.testkit.tls..");
   }
 
-  /**
-   * The JDK's trust manager ignores the limits of an authority. The doctor pins one certificate.
-   */
+  /** The JDK's trust manager ignores the limits of an authority. */
   @Test
   void authoritiesAreTrustedInOnePlace() {
     noClasses()
         .that()
         .resideOutsideOfPackages(
-            "io.raftkv.trust..",
-            "io.raftkv.bootstrap.doctor..",
-            "io.raftkv.testkit..",
-            "io.raftkv.benchmarks..")
+            "io.raftkv.trust..", "io.raftkv.testkit..", "io.raftkv.benchmarks..")
         .should()
         .dependOnClassesThat()
         .haveSimpleName("TrustManagerFactory")

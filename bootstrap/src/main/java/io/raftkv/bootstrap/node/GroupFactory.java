@@ -48,9 +48,9 @@ import io.raftkv.bootstrap.config.HeapBudget.Buffer;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
-import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.ShardSettings;
+import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.health.CpuShortage;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
@@ -63,7 +63,9 @@ import io.raftkv.bootstrap.metrics.WalMeters;
 import io.raftkv.bootstrap.metrics.WatchMeters;
 import io.raftkv.bootstrap.startup.HeapGuard;
 import io.raftkv.bootstrap.startup.StartupErrors;
+import io.raftkv.bootstrap.tls.CallerAddresses;
 import io.raftkv.bootstrap.tls.NodeCertificates;
+import io.raftkv.bootstrap.tls.NodeTls;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
 import jakarta.inject.Inject;
@@ -113,6 +115,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final EtcdMeters etcdMeters;
   private final ConnectionMonitor connections;
   private final NodeCertificates tls;
+  private final Lazy<MemberSecurity> security;
   private final Environment environment;
   private final ScheduledExecutorService watching =
       Executors.newSingleThreadScheduledExecutor(
@@ -139,6 +142,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
       EtcdMeters etcdMeters,
       ConnectionMonitor connections,
       NodeCertificates tls,
+      Lazy<MemberSecurity> security,
       Environment environment,
       Lazy<NodeState> status,
       LatestCondition condition,
@@ -156,6 +160,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.etcdMeters = etcdMeters;
     this.connections = connections;
     this.tls = tls;
+    this.security = security;
     this.environment = environment;
     turns =
         new WriteTurns(
@@ -462,6 +467,18 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             turns));
   }
 
+  private PeerTls peerTls(NodeTls own) {
+    HostPort address = configuration.value(Settings.RAFT_ADDR);
+    boolean binds = configuration.value(TlsSettings.PEER_BIND_SOURCE) && address.isLiteral();
+    return new PeerTls(
+        own.peerKeys(),
+        own.peerTrust(
+            new CallerAddresses(
+                () -> security.get().checksAddresses(), () -> security.get().hosts())),
+        TransitionSettings.allowsPlainPeers(configuration),
+        binds ? new InetSocketAddress(address.host(), 0).getAddress() : null);
+  }
+
   private PeerNetwork network() {
     PeerNetwork known = network;
     if (known == null) {
@@ -475,15 +492,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                   MemberSettings.listenAddresses(configuration).stream()
                       .map(at -> InetSocketAddress.createUnresolved(at.host(), at.port()))
                       .toList(),
-                  tls.peers()
-                      .map(
-                          own ->
-                              new PeerTls(
-                                  own.peerKeys(),
-                                  own.peerTrust(),
-                                  TransitionSettings.allowsPlain(configuration)))
-                      .orElse(null),
-                  SecuritySettings.mandatory(configuration),
+                  tls.peers().map(this::peerTls).orElse(null),
+                  () -> security.get().reported(),
                   new RaftMemory(
                       limitOf(Buffer.ENTRIES),
                       heap.limit(Buffer.CACHED_ENTRIES),

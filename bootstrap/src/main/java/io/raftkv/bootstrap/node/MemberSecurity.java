@@ -6,7 +6,10 @@ import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.SecuritySettings;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TlsSettings;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.ArrayList;
@@ -15,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +40,16 @@ public final class MemberSecurity implements SecurityGate {
   private static final String AWAITED = "awaited-member ";
   private static final String EXPECTED = "expected-setting ";
 
+  /**
+   * The line and the report of a member whose cluster has had {@code tls.peer_check_address} since
+   * its creation. Other clusters may run on certificates that the check would refuse.
+   */
+  private static final String CHECKABLE = "addresses-checkable";
+
   private final Configuration configuration;
   private final Cluster cluster;
   private final ReadGate readGate;
+  private final List<String> mandatory;
 
   /** The members that had not reported when a majority had. Guarded by this. */
   private final Set<String> awaited = new TreeSet<>();
@@ -47,6 +58,7 @@ public final class MemberSecurity implements SecurityGate {
   private final Set<String> expected = new TreeSet<>();
 
   private volatile boolean isPending;
+  private volatile boolean isCheckable;
   private volatile @Nullable Problem problem;
 
   @Inject
@@ -54,11 +66,15 @@ public final class MemberSecurity implements SecurityGate {
     this.configuration = configuration;
     this.cluster = cluster;
     this.readGate = readGate;
+    mandatory = SecuritySettings.mandatory(configuration);
   }
 
   /** Continues with the {@link #lines} of the last run. Call this before the node listens. */
   synchronized void resume(List<String> lines) {
     isPending = lines.contains(PENDING);
+    setCheckable(
+        lines.contains(CHECKABLE)
+            || (isPending && configuration.isSet(TlsSettings.PEER_CHECK_ADDRESS)));
     for (String line : lines) {
       if (line.startsWith(AWAITED)) {
         awaited.add(line.substring(AWAITED.length()));
@@ -72,11 +88,60 @@ public final class MemberSecurity implements SecurityGate {
   /** Returns what the next run must know. */
   synchronized List<String> lines() {
     List<String> lines = new ArrayList<>(isPending ? List.of(PENDING) : List.of());
+    if (isCheckable) {
+      lines.add(CHECKABLE);
+    }
     awaited.forEach(member -> lines.add(AWAITED + member));
     if (problem != null) {
       expected.forEach(setting -> lines.add(EXPECTED + setting));
     }
     return lines;
+  }
+
+  private void setCheckable(boolean checkable) {
+    isCheckable = checkable;
+    if (!checkable
+        && verifiesPeers()
+        && configuration.value(TlsSettings.PEER_CHECK_ADDRESS).isEmpty()) {
+      LOG.warn(
+          "the addresses of calling nodes are not checked, since this cluster was created without"
+              + " that check; if their certificates name them, set"
+              + " RAFTKV_TLS__PEER_CHECK_ADDRESS=true");
+    }
+  }
+
+  private boolean verifiesPeers() {
+    return TlsSettings.requiresPeerTls(configuration)
+        && !configuration.value(TlsSettings.PEER_SELF_SIGNED)
+        && !TlsSettings.trustsSystemCas(configuration);
+  }
+
+  /** Returns what this node reports to the other members. */
+  List<String> reported() {
+    return isCheckable
+        ? Stream.concat(mandatory.stream(), Stream.of(CHECKABLE)).toList()
+        : mandatory;
+  }
+
+  /** Returns whether a calling node's certificate must name its address. */
+  boolean checksAddresses() {
+    // A joining node learns of its cluster only by being called.
+    boolean joins =
+        isPending
+            && (configuration.value(MemberSettings.AWAIT_ADMISSION)
+                || !configuration.value(Settings.JOIN_ADDR).isEmpty());
+    return configuration
+        .value(TlsSettings.PEER_CHECK_ADDRESS)
+        .orElse(isCheckable && !joins && verifiesPeers());
+  }
+
+  /** Returns the hosts of the present and the initial members. */
+  List<String> hosts() {
+    return Stream.concat(
+            cluster.lastReported().stream().map(Cluster.Member::address),
+            configuration.value(Settings.INITIAL_CLUSTER).values().stream())
+        .map(address -> address.replaceFirst(":\\d+$", ""))
+        .toList();
   }
 
   /** Compares the reports that have arrived. */
@@ -91,6 +156,9 @@ public final class MemberSecurity implements SecurityGate {
         (member, settings) -> {
           if (isPending || awaited.remove(member)) {
             expected.addAll(settings);
+            if (isCheckable && !settings.contains(CHECKABLE)) {
+              setCheckable(false);
+            }
           }
         });
     findMissing();

@@ -145,7 +145,11 @@ final class StartupLog {
         && !TlsSettings.securesPeers(configuration)) {
       insecure.add("no TLS between nodes");
     }
-    if (configuration.value(TlsSettings.PEER_SELF_SIGNED)) {
+    if (configuration.value(TlsSettings.PEER_ALLOW_PLAIN)) {
+      insecure.add("TLS is optional between nodes");
+    }
+    if (configuration.value(TlsSettings.PEER_SELF_SIGNED)
+        || TlsSettings.trustsSystemCas(configuration)) {
       insecure.add("nodes are not verified");
     }
     if (!configuration.value(Settings.SYNC_ON_WRITE)) {

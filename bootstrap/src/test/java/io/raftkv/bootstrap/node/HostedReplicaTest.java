@@ -81,7 +81,7 @@ final class HostedReplicaTest {
               "127.0.0.1:" + port,
               List.of(InetSocketAddress.createUnresolved("127.0.0.1", port)),
               null,
-              List.of(),
+              List::of,
               new RaftMemory(() -> 64 << 20, 16 << 20, 64 << 20, 64 << 20, 24 << 20)),
           () -> null);
   private final ScheduledExecutorService watching = Executors.newSingleThreadScheduledExecutor();

@@ -225,6 +225,34 @@ final class SecurityGuardTest {
     assertEquals("tls.enable_mtls", lacking());
   }
 
+  @ParameterizedTest
+  @CsvSource({"addresses-checkable, true", "tls.enabled, false"})
+  void aJoiningMemberChecksAddressesIfItsClusterDoes(String theirs, boolean checks)
+      throws IOException {
+    String flags = "--tls --tls.peer-check-address=auto --raft.await-admission";
+    reported.clear();
+    SecurityGuard guard = start(flags);
+    assertFalse(members().checksAddresses());
+    reported.putAll(Map.of("n2", List.of(theirs), "n3", List.of(theirs)));
+    guard.tick(() -> false);
+    assertEquals(checks, members().checksAddresses());
+    start(flags);
+    assertEquals(checks, members().checksAddresses());
+    assertEquals(checks, members().reported().contains("addresses-checkable"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, auto, true", "false, false, false", "true, auto, false", "true, true, true"})
+  void anOldFolderChecksAddressesOnlyOnRequest(boolean isOld, String setting, boolean checks)
+      throws IOException {
+    if (isOld) {
+      Files.writeString(data.resolve("member.properties"), "");
+    }
+    reported.clear();
+    start("--tls --tls.peer-check-address=" + setting);
+    assertEquals(checks, members().checksAddresses());
+  }
+
   @Test
   void aFolderOfAnEarlierVersionIsNotCompared() throws IOException {
     Files.writeString(data.resolve("member.properties"), "");

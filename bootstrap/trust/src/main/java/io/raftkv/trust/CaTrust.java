@@ -63,4 +63,9 @@ public final class CaTrust extends StricterTrust {
       throws CertificateException {
     limits.check(chain, ofServer ? SERVERS : CLIENTS, host);
   }
+
+  @Override
+  X509Certificate[] view(X509Certificate[] chain) {
+    return LenientUsage.of(chain);
+  }
 }

@@ -3,10 +3,6 @@ package io.raftkv.trust;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.KeyStoreException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CRL;
@@ -20,8 +16,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.crypto.spec.PBEParameterSpec;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
@@ -32,9 +26,6 @@ import javax.net.ssl.X509ExtendedKeyManager;
  * @param setting the setting, flag or variable that names the file
  */
 public record PemText(String setting, String file, String text) {
-  /** The password of the key store, which exists only in memory. */
-  private static final char[] NO_PASSWORD = {};
-
   private static final Pattern BLOCK =
       Pattern.compile(
           "(?m)^#.*|-----BEGIN ([A-Z0-9 ]+)-----((?:[^-]++|-(?!----))*+)(-----END \\1-----)?");
@@ -126,26 +117,8 @@ public record PemText(String setting, String file, String text) {
 
   /** Returns a key manager that presents the chain in this text, with its private key. */
   public X509ExtendedKeyManager keyManager(PemText key) {
-    try {
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(null, null);
-      // The default of 10,000 rounds would take a tenth of a second, for an empty password.
-      PBEParameterSpec oneRound = new PBEParameterSpec(new byte[16], 1);
-      store.setEntry(
-          "own",
-          new KeyStore.PrivateKeyEntry(key.keyOf(this), certificates().toArray(Certificate[]::new)),
-          new KeyStore.PasswordProtection(NO_PASSWORD, "PBEWithHmacSHA256AndAES_256", oneRound));
-      KeyManagerFactory factory =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      factory.init(store, NO_PASSWORD);
-      return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
-    } catch (KeyStoreException outOfOrder) {
-      throw error(
-          "its certificates are no chain; the key's own must be first, then the one that signed"
-              + " it, and so on");
-    } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("every JDK can keep keys in memory", e);
-    }
+    OwnChain own = OwnChain.of(this, key);
+    return new OwnKeys(own, own);
   }
 
   /**

@@ -25,38 +25,43 @@ public abstract class StricterTrust extends X509ExtendedTrustManager {
   protected abstract void check(X509Certificate[] chain, boolean ofServer, @Nullable String host)
       throws CertificateException;
 
+  /** Returns the chain as the other trust manager gets it. */
+  X509Certificate[] view(X509Certificate[] chain) {
+    return chain;
+  }
+
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    first.checkClientTrusted(chain, authType);
+    first.checkClientTrusted(view(chain), authType);
     check(chain, false, null);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    first.checkClientTrusted(chain, authType, socket);
+    first.checkClientTrusted(view(chain), authType, socket);
     check(chain, false, null);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    first.checkClientTrusted(chain, authType, engine);
+    first.checkClientTrusted(view(chain), authType, engine);
     check(chain, false, null);
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    first.checkServerTrusted(chain, authType);
+    first.checkServerTrusted(view(chain), authType);
     check(chain, true, null);
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    first.checkServerTrusted(chain, authType, socket);
+    first.checkServerTrusted(view(chain), authType, socket);
     SSLSession session = socket instanceof SSLSocket tls ? tls.getHandshakeSession() : null;
     check(chain, true, session == null ? null : session.getPeerHost());
   }
@@ -64,7 +69,7 @@ public abstract class StricterTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    first.checkServerTrusted(chain, authType, engine);
+    first.checkServerTrusted(view(chain), authType, engine);
     check(chain, true, engine == null ? null : engine.getPeerHost());
   }
 

@@ -115,6 +115,6 @@ public final class LocalStatus {
 
   /** Returns none for a shard, since nodes compare them only in the first group. */
   private List<String> securitySettings() {
-    return identity.isInFirstGroup() ? network.options().securitySettings() : List.of();
+    return identity.isInFirstGroup() ? network.options().securitySettings().get() : List.of();
   }
 }

@@ -1,6 +1,8 @@
 package io.raftkv.adapters.raft.link;
 
+import java.net.InetAddress;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the TLS engines for connections between nodes. Thread-safe. */
 public interface ConnectionSecurity {
@@ -8,7 +10,10 @@ public interface ConnectionSecurity {
   SSLEngine toNode(String host, int port);
 
   /** Returns the engine for a connection of another node, which must show a certificate. */
-  SSLEngine fromNode();
+  SSLEngine fromNode(InetAddress caller);
+
+  /** Returns the address from which this node calls others; null if the system chooses. */
+  @Nullable InetAddress source();
 
   /** Returns whether connections without TLS are allowed, too, in both directions. */
   boolean allowsPlain();

@@ -232,7 +232,7 @@ public final class PeerConnection implements AutoCloseable {
     NonBlockingSocket plain = dial(null);
     if (!callsPlain.getAndSet(true)) {
       LOG.warn(
-          "the node at {} is called without TLS, as tls.allow_plain permits; it has no tls.enabled"
+          "the node at {} is called without TLS, as the settings permit; it has no certificate"
               + " yet, or a certificate was refused: {}",
           address,
           String.valueOf(refusal));
@@ -249,6 +249,9 @@ public final class PeerConnection implements AutoCloseable {
     NonBlockingSocket socket = null;
     try {
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      if (security != null && security.source() != null) {
+        channel.bind(new InetSocketAddress(security.source(), 0));
+      }
       channel.socket().connect(address, CONNECT_MILLIS);
       channel.write(opening(engine));
       socket = new NonBlockingSocket(channel, engine);

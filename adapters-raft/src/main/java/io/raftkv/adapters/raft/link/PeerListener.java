@@ -148,7 +148,9 @@ public final class PeerListener implements AutoCloseable {
       if (isFramed) {
         connection.setOption(StandardSocketOptions.TCP_NODELAY, true);
         NonBlockingSocket socket =
-            new NonBlockingSocket(connection, used == null ? null : used.fromNode());
+            new NonBlockingSocket(
+                connection,
+                used == null ? null : used.fromNode(connection.socket().getInetAddress()));
         new Session(socket, slot).run();
       } else {
         connection.socket().setSoTimeout(0);

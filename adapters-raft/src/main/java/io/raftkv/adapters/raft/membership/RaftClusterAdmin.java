@@ -227,7 +227,7 @@ public final class RaftClusterAdmin implements Cluster {
         settings.put(name, report.securitySettings());
       }
     }
-    settings.put(identity.nodeId(), network.options().securitySettings());
+    settings.put(identity.nodeId(), network.options().securitySettings().get());
     return settings;
   }
 

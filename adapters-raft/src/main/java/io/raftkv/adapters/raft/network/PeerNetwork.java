@@ -67,7 +67,9 @@ public final class PeerNetwork implements AutoCloseable {
     groups = new PeerGroups(memory);
     PeerTls tls = options.tls();
     PeerSecurity security =
-        tls == null ? null : new PeerSecurity(tls.keys(), tls.trust(), tls.allowsPlain());
+        tls == null
+            ? null
+            : new PeerSecurity(tls.keys(), tls.trust(), tls.allowsPlain(), tls.source());
     connections =
         new PeerChannels(security, threads, timelines, memory.unsentBytes(), groups::peerLost);
     shardTransport = new PeerShardTransport(connections);

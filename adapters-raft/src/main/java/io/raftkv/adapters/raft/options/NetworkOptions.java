@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.options;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,5 +21,5 @@ public record NetworkOptions(
     String address,
     List<InetSocketAddress> listenAt,
     @Nullable PeerTls tls,
-    List<String> securitySettings,
+    Supplier<List<String>> securitySettings,
     RaftMemory memory) {}

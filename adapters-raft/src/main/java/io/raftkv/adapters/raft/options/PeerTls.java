@@ -1,7 +1,9 @@
 package io.raftkv.adapters.raft.options;
 
+import java.net.InetAddress;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS settings between nodes, where each side proves its identity. Both managers are asked for
@@ -13,6 +15,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
  *     connections
  * @param allowsPlain whether the port also accepts plain connections, and a node is called without
  *     TLS if the handshake with it fails
+ * @param source the address from which other nodes are called; null if the system chooses
  */
 public record PeerTls(
-    X509ExtendedKeyManager keys, X509ExtendedTrustManager trust, boolean allowsPlain) {}
+    X509ExtendedKeyManager keys,
+    X509ExtendedTrustManager trust,
+    boolean allowsPlain,
+    @Nullable InetAddress source) {}

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.rpc;
 
 import io.raftkv.adapters.raft.link.ConnectionSecurity;
+import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import javax.net.ssl.KeyManager;
@@ -16,6 +17,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.jspecify.annotations.Nullable;
 
 /** The TLS settings of the peers' port and of the calls to other nodes. */
 public final class PeerSecurity implements ConnectionSecurity {
@@ -32,10 +34,18 @@ public final class PeerSecurity implements ConnectionSecurity {
   private final KeyManager keys;
   private final TrustManager trust;
   private final boolean allowsPlain;
+  private final @Nullable InetAddress source;
   private final SSLContext context;
 
   /** Creates the settings from the node's own certificate and the check of others' certificates. */
   public PeerSecurity(KeyManager keys, TrustManager trust, boolean allowsPlain) {
+    this(keys, trust, allowsPlain, null);
+  }
+
+  /** Creates the settings of a node that calls from this address; null for any. */
+  public PeerSecurity(
+      KeyManager keys, TrustManager trust, boolean allowsPlain, @Nullable InetAddress source) {
+    this.source = source;
     this.allowsPlain = allowsPlain;
     this.keys = keys;
     this.trust = trust;
@@ -54,6 +64,11 @@ public final class PeerSecurity implements ConnectionSecurity {
   }
 
   @Override
+  public @Nullable InetAddress source() {
+    return source;
+  }
+
+  @Override
   public SSLEngine toNode(String host, int port) {
     SSLEngine engine = context.createSSLEngine(host, port);
     engine.setUseClientMode(true);
@@ -65,8 +80,8 @@ public final class PeerSecurity implements ConnectionSecurity {
   }
 
   @Override
-  public SSLEngine fromNode() {
-    SSLEngine engine = context.createSSLEngine();
+  public SSLEngine fromNode(InetAddress caller) {
+    SSLEngine engine = context.createSSLEngine(caller.getHostAddress(), -1); // for the trust
     engine.setUseClientMode(false);
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setProtocols(new String[] {PROTOCOL});

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 final class RemovalCheckTest {
   private final RemovalCheck removalCheck =
       new RemovalCheck(
-          new NetworkOptions("n1", "1", "n1:1", List.of(), null, List.of(), TestMemory.AMPLE),
+          new NetworkOptions("n1", "1", "n1:1", List.of(), null, List::of, TestMemory.AMPLE),
           mock());
 
   /** Returns the report of a node in term 2 that has committed entry 10. */

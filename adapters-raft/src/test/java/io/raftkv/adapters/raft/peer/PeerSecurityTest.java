@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests TLS on the peers' port, from both sides. */
 final class PeerSecurityTest {
@@ -164,6 +166,18 @@ final class PeerSecurityTest {
     assertEquals(
         QUESTION, ask("127.0.0.1", new PeerSecurity(untrusted.keys(), AUTHORITY.trust(), true)));
     assertEquals(1, nodes.plainAccepted());
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX) // others have only one address on loopback
+  void theTrustManagerLearnsFromWhereANodeCalls() throws IOException {
+    SwitchedTrust trust = new SwitchedTrust(AUTHORITY.trust());
+    serve(new PeerSecurity(NODE.keys(), trust, false));
+    InetAddress source = InetAddress.ofLiteral("127.0.0.2");
+    assertEquals(
+        QUESTION,
+        ask("127.0.0.1", new PeerSecurity(NODE.keys(), AUTHORITY.trust(), false, source)));
+    assertEquals("127.0.0.2", trust.lastCaller);
   }
 
   @Test

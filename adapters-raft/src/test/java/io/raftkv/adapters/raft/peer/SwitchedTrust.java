@@ -5,11 +5,13 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /** A trust manager that follows another one until it is told to trust nobody. */
 final class SwitchedTrust extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager behind;
   private volatile boolean trusting = true;
+  volatile @Nullable String lastCaller;
 
   SwitchedTrust(X509ExtendedTrustManager behind) {
     this.behind = behind;
@@ -29,6 +31,7 @@ final class SwitchedTrust extends X509ExtendedTrustManager {
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
     check();
+    lastCaller = engine.getPeerHost();
     behind.checkClientTrusted(chain, authType, engine);
   }
 

@@ -140,7 +140,7 @@ final class TestNodes implements AutoCloseable {
             address,
             List.of(InetSocketAddress.createUnresolved("127.0.0.1", port)),
             null,
-            List.of(),
+            List::of,
             new RaftMemory(() -> 64 << 20, 16 << 20, 64 << 20, 64 << 20, 24 << 20)),
         () -> conditions.get(name));
   }

@@ -153,7 +153,7 @@ final class SimulatedNode {
                 address,
                 List.of(InetSocketAddress.createUnresolved("127.0.0.1", port)),
                 null,
-                List.of(),
+                List::of,
                 new RaftMemory(() -> 64 << 20, 16 << 20, 64 << 20, 64 << 20, 24 << 20)),
             () -> new NodeCondition(0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(), preference));
     GroupValues values = newValueLog();

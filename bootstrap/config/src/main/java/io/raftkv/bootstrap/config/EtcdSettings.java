@@ -129,7 +129,7 @@ public final class EtcdSettings {
     List<ListenUrl> given = configuration.value(ADVERTISE_PEER_URLS);
     ListenUrl own =
         new ListenUrl(
-            TlsSettings.securesPeers(configuration), configuration.value(Settings.RAFT_ADDR));
+            TlsSettings.requiresPeerTls(configuration), configuration.value(Settings.RAFT_ADDR));
     return (given.isEmpty() ? List.of(own) : given).stream().map(ListenUrl::toString).toList();
   }
 

@@ -57,13 +57,14 @@ public final class SecuritySettings {
         && !TransitionSettings.allowsPlain(configuration)) {
       settings.add(Settings.TLS_CLIENTS);
     }
-    if (!configuration.value(Settings.TLS_ENABLED)) {
+    if (!configuration.value(Settings.TLS_ENABLED)
+        && !configuration.value(TlsSettings.PEER_ALLOW_PLAIN)) {
       settings.add(TlsSettings.PEER_ENABLED);
     }
     if (configuration.value(Settings.TLS_CLIENTS)) {
       OF_CLIENTS.forEach(settings);
     }
-    if (TlsSettings.securesPeers(configuration)
+    if (TlsSettings.requiresPeerTls(configuration)
         && !configuration.value(TlsSettings.PEER_SELF_SIGNED)) {
       OF_PEERS.forEach(settings);
     }

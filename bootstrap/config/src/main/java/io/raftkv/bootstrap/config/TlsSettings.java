@@ -95,10 +95,58 @@ public final class TlsSettings {
           "false",
           "encrypt between nodes with certificates that are made at each start; whoever "
               + "reaches the port counts as a node");
+  public static final Setting<Boolean> PEER_SYSTEM_CAS =
+      TABLE.plain(
+          "tls.peer_system_cas",
+          SettingType.BOOL,
+          "false",
+          "without tls.peer_ca_file, trust the JVM's authorities for nodes; anybody can get"
+              + " a certificate from those");
+  public static final Setting<Optional<Path>> PEER_CLIENT_CERTIFICATE =
+      TABLE.plain(
+          "tls.peer_client_cert_file",
+          EdgeTypes.OPTIONAL_PATH,
+          "",
+          "a separate certificate for calls to other nodes; theirs then need only one usage"
+              + " each");
+  public static final Setting<Optional<Path>> PEER_CLIENT_KEY =
+      TABLE.plain(
+          "tls.peer_client_key_file",
+          EdgeTypes.OPTIONAL_PATH,
+          "",
+          "the private key of that certificate");
+  public static final Setting<Optional<Boolean>> PEER_CHECK_ADDRESS =
+      TABLE.plain(
+          "tls.peer_check_address",
+          SettingType.BOOL.orAuto(),
+          "false",
+          "refuse a node that calls from a host that its certificate does not name; auto"
+              + " does so in clusters that were created with this setting");
+  public static final Setting<Boolean> PEER_BIND_SOURCE =
+      TABLE.plain(
+          "tls.peer_bind_source",
+          SettingType.BOOL,
+          "false",
+          "call other nodes from the IP address in raft.raft_addr");
+  public static final Setting<Boolean> PEER_ALLOW_PLAIN =
+      TABLE.plain(
+          "tls.peer_allow_plain",
+          SettingType.BOOL,
+          "false",
+          "also allow plain connections between nodes, and only those if the peers' files"
+              + " are invalid");
 
   private static final List<Setting<?>> OF_CLIENTS = List.of(CRL_FILE, CLIENT_HOSTS);
   private static final List<Setting<?>> OF_PEERS =
-      List.of(PEER_CERTIFICATE, PEER_KEY, PEER_CA_FILE, PEER_CRL_FILE, PEER_NAMES, PEER_HOSTS);
+      List.of(
+          PEER_CERTIFICATE,
+          PEER_KEY,
+          PEER_CLIENT_CERTIFICATE,
+          PEER_CLIENT_KEY,
+          PEER_CA_FILE,
+          PEER_CRL_FILE,
+          PEER_NAMES,
+          PEER_HOSTS);
 
   private TlsSettings() {}
 
@@ -108,12 +156,25 @@ public final class TlsSettings {
         && configuration.value(PEER_ENABLED).orElse(configuration.value(Settings.TLS_ENABLED));
   }
 
+  /** Returns whether the node uses TLS with its peers, and {@link #PEER_ALLOW_PLAIN} is off. */
+  public static boolean requiresPeerTls(Configuration configuration) {
+    return securesPeers(configuration) && !configuration.value(PEER_ALLOW_PLAIN);
+  }
+
+  /** Returns whether the JVM's authorities vouch for the peers. */
+  public static boolean trustsSystemCas(Configuration configuration) {
+    return configuration.value(PEER_SYSTEM_CAS)
+        && configuration.value(PEER_CA_FILE).isEmpty()
+        && !configuration.value(PEER_SELF_SIGNED);
+  }
+
   /** Returns whether clients and peers see the same certificate, and pass the same checks. */
   public static boolean isShared(Configuration configuration) {
     return securesPeers(configuration)
         && configuration.value(Settings.TLS_ENABLED)
         && !configuration.value(SELF_SIGNED)
         && !configuration.value(PEER_SELF_SIGNED)
+        && !trustsSystemCas(configuration)
         && firstSet(configuration, OF_CLIENTS).isEmpty()
         && firstSet(configuration, OF_PEERS).isEmpty();
   }
@@ -162,6 +223,17 @@ public final class TlsSettings {
     }
     if (configuration.value(SELF_SIGNED) && !configuration.value(Settings.TLS_ENABLED)) {
       throw configuration.error(SELF_SIGNED, "TLS is off; set tls.enabled as well");
+    }
+    if (configuration.value(PEER_CLIENT_CERTIFICATE).isPresent()
+        != configuration.value(PEER_CLIENT_KEY).isPresent()) {
+      throw configuration.error(
+          PEER_CLIENT_CERTIFICATE, "set it together with tls.peer_client_key_file");
+    }
+    if (configuration.value(PEER_CHECK_ADDRESS).orElse(false)
+        && (!securesPeers(configuration) || configuration.value(PEER_SELF_SIGNED))) {
+      throw configuration.error(
+          PEER_CHECK_ADDRESS,
+          "no authority vouches for the peers; give them TLS with a file of CAs");
     }
     Optional<Setting<?>> ofPeers = firstSet(configuration, OF_PEERS);
     boolean isSelfSigned = configuration.value(PEER_SELF_SIGNED);

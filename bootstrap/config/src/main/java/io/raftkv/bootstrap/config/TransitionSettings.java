@@ -30,4 +30,9 @@ public final class TransitionSettings {
   public static boolean allowsPlain(Configuration configuration) {
     return configuration.value(Settings.TLS_ENABLED) && configuration.value(ALLOW_PLAIN);
   }
+
+  /** Returns whether a node with TLS for its peers also allows plain connections with them. */
+  public static boolean allowsPlainPeers(Configuration configuration) {
+    return allowsPlain(configuration) || configuration.value(TlsSettings.PEER_ALLOW_PLAIN);
+  }
 }

@@ -55,30 +55,64 @@ final class EtcdTlsTranslation {
         flags.text("cipher-suites", "").replaceAll("POLY1305\\b", "POLY1305_SHA256"));
   }
 
+  /**
+   * A member with an http URL and a certificate accepts TLS too. So a member that has moved to
+   * https reaches all others, and never makes a plain connection.
+   */
   void peers() throws ConfigException {
     String listen = "listen-peer-urls";
+    String advertise = "initial-advertise-peer-urls";
     settings.set(listen, MemberSettings.LISTEN_ADDRS, String.join(",", settings.addresses(listen)));
-    boolean hasTls = flags.peek(listen).contains(HTTPS);
-    if (Stream.of(listen, "initial-advertise-peer-urls", "initial-cluster")
-        .anyMatch(flag -> flags.peek(flag).contains(hasTls ? "http://" : HTTPS))) {
-      throw flags.error(listen, "all peer URLs of a cluster must have the same scheme");
-    }
+    // Peers call only the first URL. If that has https, no port needs to accept plain connections.
+    boolean isPlain =
+        !flags.peek(listen).contains(HTTPS)
+            || (flags.peek(listen).contains("http://")
+                && !flags.peek(flags.has(advertise) ? advertise : listen).startsWith(HTTPS));
+    boolean namesHttps =
+        Stream.of(listen, advertise, "initial-cluster")
+            .anyMatch(flag -> flags.peek(flag).contains(HTTPS));
+    boolean hasTls =
+        namesHttps
+            || (flags.has("peer-cert-file")
+                ? flags.has("peer-key-file")
+                : flags.isOn("peer-auto-tls"));
     settings.set(listen, TlsSettings.PEER_ENABLED, hasTls);
+    String skip = "peer-skip-client-san-verification";
+    settings.set(skip, TlsSettings.PEER_CHECK_ADDRESS, flags.isOn(skip) ? "false" : "auto");
     if (!hasTls) {
       return;
     }
-    flags.refuseMisspelt(EtcdFlagNames.PEER_CHECKS);
-    boolean verifies = flags.isOn("peer-client-cert-auth");
+    settings.set(listen, TlsSettings.PEER_ALLOW_PLAIN, isPlain);
+    peerCertificates(!isPlain && flags.isOn("peer-client-cert-auth"));
+    if (!isPlain) {
+      flags.refuseMisspelt(EtcdFlagNames.PEER_CHECKS);
+      settings.copy("peer-crl-file", TlsSettings.PEER_CRL_FILE);
+      settings.copy("peer-cert-allowed-cn", TlsSettings.PEER_NAMES);
+      settings.copy("peer-cert-allowed-hostname", TlsSettings.PEER_HOSTS);
+    }
+    if (flags.isOn("set-member-localaddr")
+        || flags.peek("feature-gates").matches("(?i).*SetMemberLocalAddr *= *[t1].*")) {
+      settings.imply(TlsSettings.PEER_BIND_SOURCE, true);
+    }
+  }
+
+  private void peerCertificates(boolean verifies) throws ConfigException {
     if (!flags.has("peer-cert-file") && flags.isOn("peer-auto-tls") && !verifies) {
       settings.set("peer-auto-tls", TlsSettings.PEER_SELF_SIGNED, true);
-    } else {
-      require("peer-cert-file", TlsSettings.PEER_CERTIFICATE);
-      require("peer-key-file", TlsSettings.PEER_KEY);
-      require("peer-trusted-ca-file", TlsSettings.PEER_CA_FILE);
+      return;
     }
-    settings.copy("peer-crl-file", TlsSettings.PEER_CRL_FILE);
-    settings.copy("peer-cert-allowed-cn", TlsSettings.PEER_NAMES);
-    settings.copy("peer-cert-allowed-hostname", TlsSettings.PEER_HOSTS);
+    require("peer-cert-file", TlsSettings.PEER_CERTIFICATE);
+    require("peer-key-file", TlsSettings.PEER_KEY);
+    if (verifies || flags.has("peer-trusted-ca-file")) {
+      require("peer-trusted-ca-file", TlsSettings.PEER_CA_FILE);
+    } else {
+      settings.imply(TlsSettings.PEER_SYSTEM_CAS, true);
+    }
+    if (flags.has("peer-client-cert-file")
+        && !flags.peek("peer-client-cert-file").equals(flags.peek("peer-cert-file"))) {
+      settings.copy("peer-client-cert-file", TlsSettings.PEER_CLIENT_CERTIFICATE);
+      require("peer-client-key-file", TlsSettings.PEER_CLIENT_KEY);
+    }
   }
 
   private void require(String flag, Setting<?> setting) throws ConfigException {

@@ -17,8 +17,8 @@ import org.bouncycastle.asn1.x500.style.BCStyle;
 record AllowedNames(List<String> commonNames, List<String> hosts) {
   static final AllowedNames ALL = new AllowedNames(List.of(), List.of());
 
-  private static final int DNS_NAME = 2;
-  private static final int IP_ADDRESS = 7;
+  static final int DNS_NAME = 2;
+  static final int IP_ADDRESS = 7;
 
   void check(X509Certificate certificate) throws CertificateException {
     if (!commonNames.isEmpty() && !commonNames.contains(commonName(certificate))) {

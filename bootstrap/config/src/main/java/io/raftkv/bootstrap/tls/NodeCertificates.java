@@ -9,9 +9,13 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 
 /** A node's TLS toward its clients and toward its peers, which may be the same. Each may be off. */
 public record NodeCertificates(Optional<NodeTls> clients, Optional<NodeTls> peers) {
+  private static final Logger LOG = LogManager.getLogger(NodeCertificates.class);
+
   /**
    * Reads the files that the configuration names.
    *
@@ -25,11 +29,32 @@ public record NodeCertificates(Optional<NodeTls> clients, Optional<NodeTls> peer
     if (TlsSettings.isShared(configuration)) {
       return new NodeCertificates(clients, clients);
     }
-    return new NodeCertificates(
-        clients,
-        TlsSettings.securesPeers(configuration)
-            ? Optional.of(NodeTls.ofPeers(configuration, clock))
-            : Optional.empty());
+    Optional<NodeTls> peers =
+        TlsSettings.securesPeers(configuration) ? ofPeers(configuration, clock) : Optional.empty();
+    if (peers.isPresent() && TlsSettings.trustsSystemCas(configuration)) {
+      LOG.warn(
+          "whoever has a certificate of a public authority can act as a node; set"
+              + " tls.peer_ca_file (--peer-trusted-ca-file)");
+    }
+    if (peers.isPresent() && clients.filter(peers.get()::admitsCallersOf).isPresent()) {
+      LOG.warn(
+          "with tls.peer_client_cert_file, a client's certificate can act as a node, since one"
+              + " authority signs both; give the nodes their own, or set tls.peer_names"
+              + " (--peer-cert-allowed-cn)");
+    }
+    return new NodeCertificates(clients, peers);
+  }
+
+  private static Optional<NodeTls> ofPeers(Configuration configuration, InstantSource clock) {
+    try {
+      return Optional.of(NodeTls.ofPeers(configuration, clock));
+    } catch (TlsException invalid) {
+      if (TlsSettings.requiresPeerTls(configuration)) {
+        throw invalid;
+      }
+      LOG.warn("this node cannot talk to nodes that require TLS: {}", invalid.getMessage());
+      return Optional.empty();
+    }
   }
 
   public List<NodeTls> all() {

@@ -7,6 +7,8 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -32,7 +34,6 @@ public final class NodeTls {
   private final InstantSource clock;
   private final X509ExtendedKeyManager peerKeys;
   private final @Nullable X509ExtendedTrustManager swappableTrust;
-  private final @Nullable X509ExtendedTrustManager peerTrust;
   private volatile SSLContext context;
   private TlsFiles.Texts used;
   private volatile Instant expiresAt;
@@ -52,7 +53,6 @@ public final class NodeTls {
     peerKeys = KeyManagerUtils.createSwappableKeyManager(first.keys());
     swappableTrust =
         first.trust() == null ? null : TrustManagerUtils.createSwappableTrustManager(first.trust());
-    peerTrust = swappableTrust == null ? null : new PeerTrust(swappableTrust);
     warn(first);
     remind();
   }
@@ -109,11 +109,22 @@ public final class NodeTls {
   }
 
   /** Returns the check of other nodes' certificates. Only for a node of a cluster. */
-  public X509ExtendedTrustManager peerTrust() {
-    if (peerTrust == null) {
+  public X509ExtendedTrustManager peerTrust(CallerAddresses addresses) {
+    if (swappableTrust == null) {
       throw new IllegalStateException("a node alone has no peers");
     }
-    return peerTrust;
+    return new PeerTrust(swappableTrust, files.clientCertificate() == null, addresses);
+  }
+
+  /** Returns whether this TLS of the peers would take the certificates of these clients. */
+  boolean admitsCallersOf(NodeTls clients) {
+    return files.clientCertificate() != null
+        && files.names().equals(AllowedNames.ALL)
+        && !Collections.disjoint(cas(), clients.cas());
+  }
+
+  private List<X509Certificate> cas() {
+    return swappableTrust == null ? List.of() : List.of(swappableTrust.getAcceptedIssuers());
   }
 
   /**
@@ -174,11 +185,11 @@ public final class NodeTls {
   }
 
   private void remindOfCas(Instant now) {
-    if (swappableTrust == null || now.isBefore(nextCaReminder)) {
+    if (files.cas() == null || now.isBefore(nextCaReminder)) {
       return;
     }
     nextCaReminder = now.plus(REMIND);
-    for (X509Certificate ca : swappableTrust.getAcceptedIssuers()) {
+    for (X509Certificate ca : cas()) {
       Instant end = ca.getNotAfter().toInstant();
       if (end.isBefore(now.plus(SOON))) {
         LOG.warn(
@@ -201,13 +212,13 @@ public final class NodeTls {
       LOG.error(
           "the certificate in {} expired at {}: no client accepts it any more; renew it; the server"
               + " uses the new one without a restart",
-          files.certificate(),
+          files.certificateNames(),
           expiresAt);
     } else {
       LOG.warn(
           "the certificate in {} expires at {}, in {} days; renew it; the server uses the new one"
               + " without a restart",
-          files.certificate(),
+          files.certificateNames(),
           expiresAt,
           Duration.between(now, expiresAt).toDays());
     }

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tls;
 
+import java.net.InetAddress;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -11,32 +12,33 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * The trust manager for the certificates of peers, which must be valid for a server and for a
- * client. The same CA also signs clients' certificates, so its signature alone does not prove a
- * node. Thread-safe.
+ * The trust manager for the certificates of peers, which normally must be valid for a server and
+ * for a client. The same CA also signs clients' certificates, so its signature alone does not prove
+ * a node. Thread-safe.
  */
 final class PeerTrust extends X509ExtendedTrustManager {
   private static final Logger LOG = LogManager.getLogger(PeerTrust.class);
 
   /** JSSE's name for a key of any kind that signs. */
-  private static final String ANY_KEY = "UNKNOWN";
+  static final String ANY_KEY = "UNKNOWN";
 
   private static final String HOST_CHECK = "HTTPS";
   private static final long WARN_EVERY_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final X509ExtendedTrustManager cas;
+  private final boolean needsBothUsages;
+  private final CallerAddresses addresses;
   private final AtomicLong lastWarned = new AtomicLong(System.nanoTime() - WARN_EVERY_NANOS);
 
-  /** Creates the trust manager, with CAs that may be replaced later. */
-  PeerTrust(X509ExtendedTrustManager cas) {
+  /**
+   * Creates the trust manager, with CAs that may be replaced later.
+   *
+   * @param needsBothUsages false if nodes call with other certificates than they serve with
+   */
+  PeerTrust(X509ExtendedTrustManager cas, boolean needsBothUsages, CallerAddresses addresses) {
     this.cas = cas;
-  }
-
-  /** Checks a node's certificates without a connection. */
-  static void check(X509ExtendedTrustManager cas, X509Certificate[] chain)
-      throws CertificateException {
-    cas.checkClientTrusted(chain, ANY_KEY);
-    cas.checkServerTrusted(chain, ANY_KEY);
+    this.needsBothUsages = needsBothUsages;
+    this.addresses = addresses;
   }
 
   private interface Check {
@@ -56,7 +58,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         LOG.warn(
             "refused {} with the certificate {}: {}; a node's certificate must be signed by"
                 + " tls.ca_file, name the host of its raft.raft_addr, and be for servers and"
-                + " clients",
+                + " clients, unless all nodes have tls.peer_client_cert_file",
             who,
             chain.length == 0 ? "(none)" : chain[0].getSubjectX500Principal(),
             e.getMessage());
@@ -68,12 +70,22 @@ final class PeerTrust extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
+    boolean checksAddress = addresses.areChecked();
+    if (checksAddress && engine.getPeerHost() == null) {
+      // This is not logged: each refused node also tries gRPC, which would hide the real cause.
+      throw new CertificateException("the gRPC of earlier versions tells no caller's address");
+    }
     checked(
         "a caller at the peers' port",
         chain,
         () -> {
           cas.checkClientTrusted(chain, authType, engine);
-          cas.checkServerTrusted(chain, ANY_KEY);
+          if (needsBothUsages) {
+            cas.checkServerTrusted(chain, ANY_KEY);
+          }
+          if (checksAddress) {
+            addresses.check(chain[0], InetAddress.ofLiteral(engine.getPeerHost()));
+          }
         });
   }
 
@@ -88,7 +100,9 @@ final class PeerTrust extends X509ExtendedTrustManager {
         chain,
         () -> {
           cas.checkServerTrusted(chain, authType, engine);
-          cas.checkClientTrusted(chain, ANY_KEY);
+          if (needsBothUsages) {
+            cas.checkClientTrusted(chain, ANY_KEY);
+          }
         });
   }
 

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param key the certificate's private key
  * @param cas the trusted CAs; null if no other party's certificate is checked
  * @param revoked the list of revoked certificates; null if there is none
+ * @param systemCas whether the JVM's CAs stand in place of a file of CAs
+ * @param clientCertificate a separate certificate for calls to peers; null if there is none
  * @param selfSigned what stands in place of the first two files; null if they are read
  */
 record TlsFiles(
@@ -31,6 +33,9 @@ record TlsFiles(
     @Nullable Path cas,
     @Nullable Path revoked,
     AllowedNames names,
+    boolean systemCas,
+    @Nullable Path clientCertificate,
+    @Nullable Path clientKey,
     @Nullable CertifiedKeyPair selfSigned) {
   static TlsFiles ofClients(Configuration settings, Instant now) {
     boolean needsCas =
@@ -44,6 +49,9 @@ record TlsFiles(
         needsCas ? settings.value(Settings.TLS_CA_FILE) : null,
         settings.value(TlsSettings.CRL_FILE).orElse(null),
         new AllowedNames(List.of(), settings.value(TlsSettings.CLIENT_HOSTS)),
+        false,
+        null,
+        null,
         settings.value(TlsSettings.SELF_SIGNED) ? CertifiedKeyPair.selfSigned(now) : null);
   }
 
@@ -55,13 +63,21 @@ record TlsFiles(
             .value(TlsSettings.PEER_CERTIFICATE)
             .orElse(settings.value(Settings.TLS_CERTIFICATE)),
         settings.value(TlsSettings.PEER_KEY).orElse(settings.value(Settings.TLS_KEY)),
-        isSelfSigned
+        isSelfSigned || TlsSettings.trustsSystemCas(settings)
             ? null
             : settings.value(TlsSettings.PEER_CA_FILE).orElse(settings.value(Settings.TLS_CA_FILE)),
         settings.value(TlsSettings.PEER_CRL_FILE).orElse(null),
         new AllowedNames(
             settings.value(TlsSettings.PEER_NAMES), settings.value(TlsSettings.PEER_HOSTS)),
+        TlsSettings.trustsSystemCas(settings),
+        settings.value(TlsSettings.PEER_CLIENT_CERTIFICATE).orElse(null),
+        settings.value(TlsSettings.PEER_CLIENT_KEY).orElse(null),
         isSelfSigned ? CertifiedKeyPair.selfSigned(now) : null);
+  }
+
+  /** Returns the names of the files with the node's certificates. */
+  String certificateNames() {
+    return certificate + (clientCertificate == null ? "" : " or " + clientCertificate);
   }
 
   /** The contents of the files at one moment. */
@@ -70,7 +86,10 @@ record TlsFiles(
       PemText key,
       @Nullable PemText cas,
       @Nullable PemText revoked,
-      AllowedNames names) {
+      AllowedNames names,
+      boolean systemCas,
+      @Nullable PemText clientCertificate,
+      @Nullable PemText clientKey) {
     /** Returns no contents, since a log must not show the key. */
     @Override
     public String toString() {
@@ -94,7 +113,10 @@ record TlsFiles(
             : new PemText(prefix + "self_signed", key.toString(), selfSigned.keyText()),
         cas == null ? null : read(prefix + "ca_file", cas),
         revoked == null ? null : read(prefix + "crl_file", revoked),
-        names);
+        names,
+        systemCas,
+        clientCertificate == null ? null : read(prefix + "client_cert_file", clientCertificate),
+        clientKey == null ? null : read(prefix + "client_key_file", clientKey));
   }
 
   static PemText read(String setting, Path file) {

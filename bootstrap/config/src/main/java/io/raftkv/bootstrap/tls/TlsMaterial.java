@@ -1,6 +1,8 @@
 package io.raftkv.bootstrap.tls;
 
 import io.raftkv.trust.CaTrust;
+import io.raftkv.trust.OwnChain;
+import io.raftkv.trust.OwnKeys;
 import io.raftkv.trust.PemText;
 import io.raftkv.trust.TlsContexts;
 import io.raftkv.trust.TlsException;
@@ -9,6 +11,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -45,31 +48,71 @@ record TlsMaterial(
    * @throws TlsException if a file is invalid; the message names the file
    */
   static TlsMaterial of(TlsFiles.Texts texts, boolean ofPeer, Instant now) {
-    List<X509Certificate> chain = texts.certificate().certificates();
-    X509Certificate own = chain.getFirst();
-    CertifiedKey.requireUsable(own.getPublicKey(), texts.key());
-    X509ExtendedKeyManager keys = texts.certificate().keyManager(texts.key());
-    checkTime(texts.certificate(), chain, now);
-    checkUsage(texts.certificate(), own, ofPeer);
+    OwnChain server = chain(texts.certificate(), texts.key(), now);
+    OwnChain client = server;
+    PemText clientFile = texts.certificate();
+    if (texts.clientCertificate() != null && texts.clientKey() != null) {
+      clientFile = texts.clientCertificate();
+      client = chain(clientFile, texts.clientKey(), now);
+    }
+    if (!allows(texts.certificate(), server, SERVERS)) {
+      throw texts
+          .certificate()
+          .error(
+              "the certificate is not one for servers; its extended key usage must include"
+                  + " serverAuth");
+    }
+    if (ofPeer && !allows(clientFile, client, CLIENTS)) {
+      throw clientFile.error(
+          "a cluster's node also calls others with it, but it is for servers only; its extended key"
+              + " usage must include clientAuth as well");
+    }
     X509ExtendedTrustManager trust = null;
     if (texts.cas() != null) {
       trust = CaTrust.of(texts.cas().certificates());
       if (ofPeer) {
-        checkTrusted(texts.certificate(), chain, trust);
+        checkTrusted(texts.certificate(), server, true, trust);
+        checkTrusted(clientFile, client, false, trust);
       }
-      if (texts.revoked() != null || !texts.names().equals(AllowedNames.ALL)) {
-        trust =
-            new NarrowedTrust(
-                trust,
-                texts.revoked() == null ? List.of() : texts.revoked().revocations(),
-                texts.names(),
-                ofPeer);
-      }
+      trust = narrowed(trust, texts, ofPeer);
+    } else if (texts.systemCas()) {
+      trust =
+          narrowed(
+              CaTrust.of(
+                  List.of(
+                      TrustManagerUtils.createTrustManagerWithJdkTrustedCertificates()
+                          .getAcceptedIssuers())),
+              texts,
+              ofPeer);
     } else if (ofPeer) {
       trust = TrustManagerUtils.createUnsafeTrustManager(); // tls.peer_self_signed
     }
-    Instant expiresAt = chain.stream().map(TlsMaterial::end).min(Instant::compareTo).orElseThrow();
-    return new TlsMaterial(keys, trust, expiresAt, CertifiedKey.warning(own.getPublicKey()));
+    Instant expiresAt =
+        Stream.concat(server.certificates().stream(), client.certificates().stream())
+            .map(TlsMaterial::end)
+            .min(Instant::compareTo)
+            .orElseThrow();
+    return new TlsMaterial(
+        new OwnKeys(server, client),
+        trust,
+        expiresAt,
+        CertifiedKey.warning(server.certificates().getFirst().getPublicKey()));
+  }
+
+  private static OwnChain chain(PemText certificate, PemText key, Instant now) {
+    CertifiedKey.requireUsable(certificate.certificates().getFirst().getPublicKey(), key);
+    OwnChain chain = OwnChain.of(certificate, key);
+    checkTime(certificate, chain.certificates(), now);
+    return chain;
+  }
+
+  private static X509ExtendedTrustManager narrowed(
+      X509ExtendedTrustManager cas, TlsFiles.Texts texts, boolean ofPeer) {
+    return new NarrowedTrust(
+        cas,
+        texts.revoked() == null ? List.of() : texts.revoked().revocations(),
+        texts.names(),
+        ofPeer);
   }
 
   private static Instant end(X509Certificate certificate) {
@@ -89,24 +132,12 @@ record TlsMaterial(
     }
   }
 
-  private static void checkUsage(PemText file, X509Certificate own, boolean ofPeer) {
-    List<String> usages;
+  private static boolean allows(PemText file, OwnChain own, String usage) {
     try {
-      usages = own.getExtendedKeyUsage();
+      List<String> usages = own.certificates().getFirst().getExtendedKeyUsage();
+      return usages == null || usages.contains(ANYTHING) || usages.contains(usage);
     } catch (CertificateParsingException e) {
       throw file.error("the certificate's extended key usage cannot be read; make another");
-    }
-    if (usages == null || usages.contains(ANYTHING)) {
-      return;
-    }
-    if (!usages.contains(SERVERS)) {
-      throw file.error(
-          "the certificate is not one for servers; its extended key usage must include serverAuth");
-    }
-    if (ofPeer && !usages.contains(CLIENTS)) {
-      throw file.error(
-          "a cluster's node also calls others with it, but it is for servers only; its extended key"
-              + " usage must include clientAuth as well");
     }
   }
 
@@ -115,13 +146,18 @@ record TlsMaterial(
    * they would refuse must not start.
    */
   private static void checkTrusted(
-      PemText file, List<X509Certificate> chain, X509ExtendedTrustManager trust) {
+      PemText file, OwnChain own, boolean asServer, X509ExtendedTrustManager trust) {
+    X509Certificate[] chain = own.certificates().toArray(X509Certificate[]::new);
     try {
-      PeerTrust.check(trust, chain.toArray(X509Certificate[]::new));
+      if (asServer) {
+        trust.checkServerTrusted(chain, PeerTrust.ANY_KEY);
+      } else {
+        trust.checkClientTrusted(chain, PeerTrust.ANY_KEY);
+      }
     } catch (CertificateException e) {
       throw file.error(
           "the other nodes would refuse the certificate, since no authority in "
-              + file.setting().replace("cert_file", "ca_file")
+              + file.setting().replaceFirst("(client_)?cert_file", "ca_file")
               + " vouches for it ("
               + e.getMessage()
               + "); add its authority there, and put intermediate certificates behind the node's own");

@@ -148,7 +148,7 @@ final class EtcdCommandLineTest {
     "--data-dri=x, did you mean --data-dir?",
     "--name, needs a value",
     "--auth-token=jwt, its own logins",
-    "--initial-advertise-peer-urls=https://a:1, same scheme",
+    "--initial-advertise-peer-urls=https://a:1, needs --peer-cert-file",
     "--auto-tls false, unexpected argument",
     "--force-new-cluster, raftkv recover",
     "--discovery-srv=x, no discovery",

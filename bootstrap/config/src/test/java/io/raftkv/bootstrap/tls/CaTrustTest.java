@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.trust.CaTrust;
+import io.raftkv.trust.PemText;
 import java.math.BigInteger;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -15,6 +16,10 @@ import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.bouncycastle.asn1.misc.MiscObjectIdentifiers;
+import org.bouncycastle.asn1.misc.NetscapeCertType;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -42,6 +47,14 @@ final class CaTrustTest {
   @ParameterizedTest
   @CsvSource({
     "root root ca=0, ann root,",
+    "root root ca=0, ann root enciphers; other other ca=0,",
+    "root root ca=0, ann root enciphers servers, Extended key usage",
+    "root root ca=0, ann root enciphers expired, validity",
+    "root root ca=0, ann other enciphers, certification path",
+    "root root ca=0 only=a.test, ann root enciphers host=test, name constraints",
+    "root root ca=1, ann mid; mid root ca=0 enciphers, keyCertSign",
+    "root root ca=1, mid root ca=0 signs-certificates, KeyUsage",
+    "root root ca=0, ann root netscape-server, Netscape",
     "root root ca=0 expired, ann root, valid only",
     "root root ca=0 expired; root root ca=0, ann root,",
     "root root ca=0 expired; other other ca=0, ann root; other other ca=0, valid only",
@@ -77,6 +90,43 @@ final class CaTrustTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "root root ca=0, n root host=n.test enciphers",
+    "root root ca=0, n root host=n.test nodes netscape-server",
+    "n n host=n.test enciphers, n n host=n.test enciphers",
+    "root root ca=0, n root host=n.test; old old ca=0 expired; root root ca=0 expired",
+    "root root ca=1, n mid host=n.test; mid root ca=0 expired; root root ca=1; mid root ca=0",
+    "root root ca=1, n mid host=n.test enciphers; mid old ca=0; mid root ca=0",
+    "old old ca=1, n mid host=n.test; mid old ca=0; mid root ca=0"
+  })
+  void filesOfCommonRecipesWorkOnBothSides(String trusted, String shown) throws Exception {
+    PemText own = pem(shown);
+    PemText key =
+        new PemText("key", "key", PemText.block("PRIVATE KEY", key("n").getPrivate().getEncoded()));
+    var texts =
+        new TlsFiles.Texts(
+            own,
+            key,
+            trusted.equals(shown) ? own : pem(trusted),
+            null,
+            AllowedNames.ALL,
+            false,
+            null,
+            null);
+    SSLContext node = TlsMaterial.of(texts, true, Instant.now()).context();
+    EngineHandshake.between(node, node, "n.test", true);
+    assertThrows(SSLException.class, () -> EngineHandshake.between(node, node, "other.test", true));
+  }
+
+  private PemText pem(String certificates) throws Exception {
+    StringBuilder text = new StringBuilder();
+    for (X509Certificate one : certificates(certificates)) {
+      text.append(PemText.block("CERTIFICATE", one.getEncoded()));
+    }
+    return new PemText("cert_file", "file", text.toString());
+  }
+
   private List<X509Certificate> certificates(String text) throws Exception {
     List<X509Certificate> all = new ArrayList<>();
     for (String one : text.split("; ", -1)) {
@@ -108,6 +158,23 @@ final class CaTrustTest {
                 Extension.basicConstraints, true, new BasicConstraints(Integer.parseInt(parts[1])));
         case "signs-data" ->
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
+        case "enciphers" ->
+            builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyEncipherment));
+        case "signs-certificates" ->
+            builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
+        case "netscape-server" ->
+            builder.addExtension(
+                MiscObjectIdentifiers.netscapeCertType,
+                false,
+                new NetscapeCertType(NetscapeCertType.sslServer));
+        case "nodes" ->
+            builder.addExtension(
+                Extension.extendedKeyUsage,
+                false,
+                new ExtendedKeyUsage(
+                    new KeyPurposeId[] {
+                      KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
+                    }));
         case "servers" ->
             builder.addExtension(
                 Extension.extendedKeyUsage,

@@ -7,6 +7,7 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /** A TLS handshake between two engines in memory, as networking libraries use engines. */
 final class EngineHandshake {
@@ -31,6 +32,17 @@ final class EngineHandshake {
    */
   static void between(SSLContext serverSide, SSLContext clientSide, String host, boolean checksHost)
       throws SSLException {
+    between(serverSide, clientSide, host, checksHost, null);
+  }
+
+  /** Runs a handshake whose server knows the client's address, unless that is null. */
+  static void between(
+      SSLContext serverSide,
+      SSLContext clientSide,
+      String host,
+      boolean checksHost,
+      @Nullable String caller)
+      throws SSLException {
     SSLEngine client = clientSide.createSSLEngine(host, 7000);
     client.setUseClientMode(true);
     if (checksHost) {
@@ -38,7 +50,7 @@ final class EngineHandshake {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       client.setSSLParameters(parameters);
     }
-    SSLEngine server = serverSide.createSSLEngine();
+    SSLEngine server = serverSide.createSSLEngine(caller, -1);
     server.setUseClientMode(false);
     server.setNeedClientAuth(true);
     new EngineHandshake(client, server).run();

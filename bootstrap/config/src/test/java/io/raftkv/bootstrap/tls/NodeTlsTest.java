@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -50,6 +51,9 @@ final class NodeTlsTest {
         withCas ? file("ca.pem") : null,
         null,
         AllowedNames.ALL,
+        false,
+        null,
+        null,
         null);
   }
 
@@ -117,7 +121,16 @@ final class NodeTlsTest {
         own.chainText()
             .replaceFirst(
                 "(?s)^(.*?END CERTIFICATE-----\n)(.*?END CERTIFICATE-----\n)(.*)$", "$1$3$2"));
-    assertRefused("tls.cert_file", "are no chain");
+    Files.writeString(
+        file("cert.pem"),
+        OTHER.text() + TestCa.named("authority").text() + own.chainText(),
+        StandardOpenOption.APPEND);
+    assertEquals(
+        own.chain(),
+        List.of(
+            Handshake.between(inCluster().context(), false, AUTHORITY.context(null))
+                .getLocalCertificates()),
+        "the order, repeats and other authorities make no difference");
   }
 
   private void assertRefused(String setting, String why) {
@@ -202,7 +215,11 @@ final class NodeTlsTest {
     tls.reload();
     assertEquals(renewed.chain().getFirst(), certificateOf(tls));
     assertEquals(
-        "CN=other", tls.peerTrust().getAcceptedIssuers()[0].getSubjectX500Principal().getName());
+        "CN=other",
+        tls.peerTrust(PeerTrustTest.ANY_ADDRESS)
+            .getAcceptedIssuers()[0]
+            .getSubjectX500Principal()
+            .getName());
     assertNotNull(Handshake.between(tls.context(), false, OTHER.context(null)));
     assertThrows(
         IOException.class, () -> Handshake.between(tls.context(), false, AUTHORITY.context(null)));

@@ -9,16 +9,25 @@ import io.raftkv.testkit.LogLines;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.testkit.tls.TestIdentity;
+import io.raftkv.trust.TlsContexts;
+import java.net.InetAddress;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests whose certificates a node accepts from other nodes, as a client and as a server. */
 final class PeerTrustTest {
+  static final CallerAddresses ANY_ADDRESS = new CallerAddresses(() -> false, List::of);
+
   private static final TestCa AUTHORITY = TestCa.named("authority");
   private static final TestCa OTHER = TestCa.named("other");
   private static final TestIdentity NODE = AUTHORITY.issue(CertificateSpec.node("n1"));
@@ -27,7 +36,9 @@ final class PeerTrustTest {
   private static SSLContext node(TestIdentity own) throws GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(
-        new KeyManager[] {own.keys()}, new TrustManager[] {new PeerTrust(AUTHORITY.trust())}, null);
+        new KeyManager[] {own.keys()},
+        new TrustManager[] {new PeerTrust(AUTHORITY.trust(), true, ANY_ADDRESS)},
+        null);
     return context;
   }
 
@@ -91,5 +102,42 @@ final class PeerTrustTest {
         SSLException.class,
         () -> EngineHandshake.between(elsewhere, node(NODE), "n2.example", false),
         "a client that does not check the host name must not connect");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.2, 127.0.0.2, true",
+    "127.0.0.2, 127.0.0.3, false",
+    "127.0.0.2, , false",
+    "::1, ::1, true",
+    ", 127.0.0.3, true",
+    "N2.members.test, 127.0.0.2, true",
+    "alias.test, 127.0.0.2, true",
+    "alias.test, 127.0.0.3, false",
+    "*.members.test, 127.0.0.2, true",
+    "*.members.test, 127.0.0.3, false",
+    "*.reverse.test, 127.0.0.3, true",
+    "*.verse.test, 127.0.0.3, false"
+  })
+  void aCallerComesFromAHostOfItsCertificate(
+      @Nullable String named, @Nullable String caller, boolean passes) {
+    CallerAddresses addresses =
+        new CallerAddresses(
+            () -> true,
+            () -> List.of("n2.members.test"),
+            _ -> List.of(InetAddress.ofLiteral("127.0.0.2")),
+            _ -> "a.b.reverse.test");
+    SSLContext server =
+        TlsContexts.of(
+            NODE.keys(), new TrustManager[] {new PeerTrust(AUTHORITY.trust(), true, addresses)});
+    CertificateSpec spec = CertificateSpec.node("n2");
+    SSLContext client =
+        withKeys(AUTHORITY.issue(named == null ? spec.forHosts() : spec.forHosts(named)));
+    Executable call = () -> EngineHandshake.between(server, client, "127.0.0.1", true, caller);
+    if (passes) {
+      assertDoesNotThrow(call);
+    } else {
+      assertThrows(SSLException.class, call);
+    }
   }
 }

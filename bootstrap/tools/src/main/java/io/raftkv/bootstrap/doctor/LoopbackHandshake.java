@@ -1,24 +1,24 @@
 package io.raftkv.bootstrap.doctor;
 
+import io.raftkv.trust.CaTrust;
 import io.raftkv.trust.TlsContexts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TLS handshake of this process with itself, on loopback. It shows whether a JDK client that
- * trusts the certificate accepts it for a host.
+ * A TLS handshake of this process with itself, on loopback. It shows whether a client that trusts
+ * the certificate accepts it for a host.
  */
 final class LoopbackHandshake {
   private static final int TIMEOUT_MILLIS = (int) Duration.ofSeconds(5).toMillis();
@@ -45,8 +45,6 @@ final class LoopbackHandshake {
       }
     } catch (IOException e) {
       return e.getMessage();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has TLS", e);
     }
   }
 
@@ -61,14 +59,7 @@ final class LoopbackHandshake {
     }
   }
 
-  private static SSLContext trusting(X509Certificate own)
-      throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    store.setCertificateEntry("own", own);
-    TrustManagerFactory trust =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(store);
-    return TlsContexts.of(null, trust.getTrustManagers());
+  private static SSLContext trusting(X509Certificate own) {
+    return TlsContexts.of(null, new TrustManager[] {CaTrust.of(List.of(own))});
   }
 }

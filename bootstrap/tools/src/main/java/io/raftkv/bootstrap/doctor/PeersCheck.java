@@ -95,7 +95,7 @@ final class PeersCheck implements Check {
       String advice =
           "set tls.enabled on both nodes; each certificate must name its host, and come from an"
               + " authority in the other node's tls.ca_file";
-      return TransitionSettings.allowsPlain(settings)
+      return TransitionSettings.allowsPlainPeers(settings)
           ? Finding.warn(peer, text + "; the nodes will connect without TLS", advice)
           : Finding.fail(peer, text, advice);
     } catch (SocketTimeoutException e) {

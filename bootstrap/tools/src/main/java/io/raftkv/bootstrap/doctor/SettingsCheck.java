@@ -120,7 +120,7 @@ final class SettingsCheck implements Check {
               + " do",
           "add a node, or remove one");
     }
-    if (isOpen(address) && !TlsSettings.securesPeers(settings)) {
+    if (isOpen(address) && !TlsSettings.requiresPeerTls(settings)) {
       warn(
           Settings.TLS_ENABLED.name(),
           "whoever reaches "
