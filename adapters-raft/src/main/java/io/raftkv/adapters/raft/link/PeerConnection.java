@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.link;
 import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.application.budget.SharedLimit;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -249,9 +250,7 @@ public final class PeerConnection implements AutoCloseable {
     NonBlockingSocket socket = null;
     try {
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-      if (security != null && security.source() != null) {
-        channel.bind(new InetSocketAddress(security.source(), 0));
-      }
+      bindSource(channel);
       channel.socket().connect(address, CONNECT_MILLIS);
       channel.write(opening(engine));
       socket = new NonBlockingSocket(channel, engine);
@@ -265,6 +264,16 @@ public final class PeerConnection implements AutoCloseable {
         socket.close();
       }
       throw e;
+    }
+  }
+
+  private void bindSource(SocketChannel channel) throws IOException {
+    if (security != null && security.source() != null) {
+      try {
+        channel.bind(new InetSocketAddress(security.source(), 0));
+      } catch (BindException behindNat) {
+        LOG.debug("this machine lacks the node's address, so the system chooses one", behindNat);
+      }
     }
   }
 
