@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.link;
 import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.application.budget.SharedLimit;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -232,7 +233,7 @@ public final class PeerConnection implements AutoCloseable {
     NonBlockingSocket plain = dial(null);
     if (!callsPlain.getAndSet(true)) {
       LOG.warn(
-          "the node at {} is called without TLS, as tls.allow_plain permits; it has no tls.enabled"
+          "the node at {} is called without TLS, as the settings permit; it has no certificate"
               + " yet, or a certificate was refused: {}",
           address,
           String.valueOf(refusal));
@@ -249,6 +250,7 @@ public final class PeerConnection implements AutoCloseable {
     NonBlockingSocket socket = null;
     try {
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      bindSource(channel);
       channel.socket().connect(address, CONNECT_MILLIS);
       channel.write(opening(engine));
       socket = new NonBlockingSocket(channel, engine);
@@ -262,6 +264,16 @@ public final class PeerConnection implements AutoCloseable {
         socket.close();
       }
       throw e;
+    }
+  }
+
+  private void bindSource(SocketChannel channel) throws IOException {
+    if (security != null && security.source() != null) {
+      try {
+        channel.bind(new InetSocketAddress(security.source(), 0));
+      } catch (BindException behindNat) {
+        LOG.debug("this machine lacks the node's address, so the system chooses one", behindNat);
+      }
     }
   }
 
