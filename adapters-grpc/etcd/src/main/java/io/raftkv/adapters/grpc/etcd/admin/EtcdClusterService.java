@@ -119,19 +119,30 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
     return new EtcdMembers(cluster, false)
         .list()
         .thenApply(all -> all.stream().filter(member -> !member.getName().isEmpty()).toList())
-        .thenCompose(started -> change.apply(cluster, nodeId(find(started, memberId, unknown))))
+        .thenCompose(
+            started -> change.apply(cluster, nodeId(cluster, find(started, memberId, unknown))))
         .thenAccept(MemberErrors::requireDone);
   }
 
-  private static String nodeId(Member member) {
-    return member.getName().isEmpty() ? "" : Cluster.nodeIdOf(member.getName());
+  /**
+   * Returns the node id; empty before the member's start. After a discovery by DNS, it is not the
+   * name.
+   */
+  private static String nodeId(Cluster cluster, Member member) {
+    return member.getName().isEmpty()
+        ? ""
+        : cluster.lastReported().stream()
+            .map(Cluster.Member::id)
+            .filter(id -> cluster.numberOf(id) == member.getID())
+            .findAny()
+            .orElse(Cluster.nodeIdOf(member.getName()));
   }
 
-  private static Registration registration(Member member, List<String> urls) {
+  private Registration registration(Member member, List<String> urls) {
     if (!Registration.areValid(urls)) {
       throw new EtcdException(MemberErrors.BAD_URLS);
     }
-    return new Registration(member.getID(), nodeId(member), member.getIsLearner(), urls);
+    return new Registration(member.getID(), nodeId(cluster, member), member.getIsLearner(), urls);
   }
 
   @Override
@@ -174,7 +185,7 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
           Member member = find(before, request.getID());
           return member.getName().isEmpty()
               ? cluster.unregister(registration(member, member.getPeerURLsList()))
-              : cluster.remove(nodeId(member));
+              : cluster.remove(nodeId(cluster, member));
         },
         // A node that has removed itself may never get the entry.
         after ->
@@ -213,7 +224,7 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
           if (member.getName().isEmpty()) {
             throw new EtcdException(MemberErrors.LEARNER_NOT_READY);
           }
-          return cluster.promote(nodeId(member));
+          return cluster.promote(nodeId(cluster, member));
         },
         after ->
             MemberPromoteResponse.newBuilder()
