@@ -30,6 +30,31 @@
   <build>
     <plugins>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId></plugin>
+      <!-- The tests play a discovery service. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>--add-modules</arg><arg>jdk.httpserver</arg>
+                <arg>--add-reads</arg><arg>io.raftkv.bootstrap.config=jdk.httpserver</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <argLine>
+            @{coverage.jvm} ${brief.jvm} ${mocks.jvm} --add-modules jdk.httpserver --add-reads io.raftkv.bootstrap.config=jdk.httpserver
+          </argLine>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -44,6 +44,14 @@
 #  addr: ""
 #  listen_urls: ""
 #  metrics_urls: ""
+#  http_urls: ""
+#  gateway: true
+#  cors_origins: ""
+#  allowed_hosts: "*"
+#  max_streams: 20000
+#  keepalive_min_time: 5s
+#  keepalive_interval: 30s
+#  keepalive_timeout: 20s
 #  max_request_bytes: 1572864
 #  advertise_urls: ""
 #  advertise_peer_urls: ""
@@ -91,6 +99,7 @@
 #  admin_key: ""                   # only used at the first start, like the password
 #  admin_password: ""              # if "", the password is admin and works on this machine only
 #  reset_admin: false              # true for one start sets the password of admin to the one above
+#  bcrypt_cost: 10
 #  allow_anonymous: false          # true: requests without credentials are served too, while clients get theirs
 
 #tls:                              # if enabled, all connections use TLS; see docs/security.md

@@ -14,6 +14,7 @@ module io.raftkv.bootstrap.config {
   requires io.raftkv.bootstrap.access;
   requires transitive io.raftkv.time;
   requires transitive io.raftkv.trust;
+  requires java.naming;
   requires jdk.management;
   requires nl.altindag.ssl;
   requires org.apache.logging.log4j;

@@ -2,6 +2,7 @@ package io.raftkv.bootstrap;
 
 import io.raftkv.adapters.backup.AwsCaBundle;
 import io.raftkv.adapters.grpc.etcd.EtcdEndpoint;
+import io.raftkv.bootstrap.config.ConfigException;
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
 import io.raftkv.bootstrap.config.Configuration;
@@ -50,7 +51,7 @@ public final class Main {
               List.of(arguments).subList(1, arguments.length),
               System.getenv(),
               EtcdEndpoint.VERSION);
-      carryOut(ETCD, line.outcome(), line.unused(), arguments);
+      carryOut(ETCD, line, arguments);
       return;
     }
     if (Tools.isMeant(arguments)) {
@@ -61,14 +62,13 @@ public final class Main {
     String[] flags = named ? Arrays.copyOfRange(arguments, 1, arguments.length) : arguments;
     carryOut(
         "kvstore",
-        ConfigSource.load(flags, System.getenv(), onTerminal(), NodeVersion.withCommit()),
-        List.of(),
+        new EtcdCommandLine(
+            ConfigSource.load(flags, System.getenv(), onTerminal(), NodeVersion.withCommit())),
         arguments);
   }
 
-  private static void carryOut(
-      String program, ConfigOutcome outcome, List<String> unused, String[] arguments) {
-    switch (outcome) {
+  private static void carryOut(String program, EtcdCommandLine given, String[] arguments) {
+    switch (given.outcome()) {
       case ConfigOutcome.Print(String text) -> print(System.out, text);
       case ConfigOutcome.Refused(String line) -> refuse(program, line);
       case ConfigOutcome.Run(Configuration configuration) -> {
@@ -80,11 +80,16 @@ public final class Main {
         } catch (IOException e) {
           refuse(program, "the log cannot be written: " + e.getMessage());
         }
-        if (!unused.isEmpty()) {
+        if (!given.unused().isEmpty()) {
           LogManager.getLogger(Main.class)
-              .warn("these have no effect in RaftKV: {}", String.join(", ", unused));
+              .warn("these have no effect in RaftKV: {}", String.join(", ", given.unused()));
         }
-        run(configuration, program.equals(ETCD));
+        given.warnings().forEach(warning -> LogManager.getLogger(Main.class).warn("{}", warning));
+        try {
+          run(given.discovery().complete(configuration), program.equals(ETCD));
+        } catch (ConfigException error) {
+          refuse(program, error.line());
+        }
       }
     }
   }

@@ -104,7 +104,7 @@ public final class GrpcEndpoint {
             List.of(routes, streams, new AuthInterceptor(useCases.admissionControl())));
     GrpcServer.Port port =
         new GrpcServer.Port(
-            options.host(), options.port(), false, (builder, _) -> configure(builder, options));
+            options.host(), options.port(), "", false, (builder, _) -> configure(builder, options));
     GrpcServer server =
         new GrpcServer(api, List.of(port), options.maxConnections(), useCases, observer);
     GrpcEndpoint endpoint = new GrpcEndpoint(server, useCases, health, streams, routes);

@@ -20,11 +20,14 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +113,9 @@ final class Endpoints {
     }
     try {
       if (etcdOptions.get().isPresent()) {
+        for (String socket : etcdSockets()) {
+          StaleSocket.remove(Path.of(socket));
+        }
         etcd =
             EtcdEndpoint.start(
                 etcdOptions.get().get(),
@@ -117,7 +123,10 @@ final class Endpoints {
                 etcdMeters.calls(new GrpcMeters(prometheus)),
                 etcdMeters::scrape,
                 scans);
-        status.listeningForEtcd(etcd.address().getPort());
+        boolean hasTcp =
+            etcdOptions.get().get().clientPorts().stream()
+                .anyMatch(port -> port.socket().isEmpty());
+        status.listeningForEtcd(hasTcp ? etcd.address().getPort() : 0);
         connections.add("etcd", etcd.connections());
       }
     } catch (IOException e) {
@@ -139,9 +148,19 @@ final class Endpoints {
         + (etcd == null ? "" : " etcd=" + joined(etcd.addresses()));
   }
 
-  private static String joined(List<InetSocketAddress> addresses) {
-    return String.join(
-        ",", addresses.stream().map(bound -> HostPort.of(bound).toString()).toList());
+  private String joined(List<InetSocketAddress> addresses) {
+    return Stream.concat(
+            addresses.stream().map(bound -> HostPort.of(bound).toString()),
+            etcdSockets().stream().map(path -> "unix://" + path))
+        .collect(Collectors.joining(","));
+  }
+
+  private List<String> etcdSockets() {
+    EtcdOptions options = etcdOptions.get().orElseThrow();
+    return Stream.concat(options.clientPorts().stream(), options.monitoringPorts().stream())
+        .map(EtcdOptions.Port::socket)
+        .filter(path -> !path.isEmpty())
+        .toList();
   }
 
   /** Checks the number of connections, and updates the status of gRPC's health service. */

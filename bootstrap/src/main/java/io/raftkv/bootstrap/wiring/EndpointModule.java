@@ -6,6 +6,7 @@ import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
+import io.raftkv.adapters.grpc.etcd.options.EtcdOptions.Protocols;
 import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
@@ -56,6 +57,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -219,10 +221,23 @@ interface EndpointModule {
       return Optional.empty();
     }
     ServerTls serverTls = serverTls(configuration, tls);
+    List<ListenUrl> http = configuration.value(EtcdSettings.HTTP_URLS);
+    List<EtcdOptions.Port> ports =
+        new ArrayList<>(
+            http.isEmpty()
+                ? etcdPorts(
+                    EtcdSettings.clientUrls(configuration), narrow, serverTls, Protocols.ALL)
+                : etcdPorts(
+                    configuration.value(EtcdSettings.LISTEN_URLS),
+                    narrow,
+                    serverTls,
+                    Protocols.GRPC));
+    ports.addAll(etcdPorts(http, narrow, serverTls, Protocols.HTTP));
     return Optional.of(
         new EtcdOptions(
-            etcdPorts(EtcdSettings.clientUrls(configuration), narrow, serverTls),
-            etcdPorts(configuration.value(EtcdSettings.METRICS_URLS), narrow, serverTls),
+            ports,
+            etcdPorts(
+                configuration.value(EtcdSettings.METRICS_URLS), narrow, serverTls, Protocols.HTTP),
             connections.grpc(),
             Math.toIntExact(configuration.value(EtcdSettings.MAX_REQUEST_BYTES)),
             configuration.value(Settings.METRICS_ENABLED)
@@ -232,26 +247,40 @@ interface EndpointModule {
                 Math.toIntExact(configuration.value(EtcdSettings.MAX_LEARNERS)),
                 configuration.value(EtcdSettings.PROGRESS_INTERVAL),
                 configuration.value(EtcdSettings.CERTIFICATE_LOGINS),
-                configuration.value(EtcdSettings.RENEW_TOKENS))));
+                configuration.value(EtcdSettings.RENEW_TOKENS)),
+            new EtcdOptions.Grpc(
+                Math.toIntExact(configuration.value(EtcdSettings.MAX_STREAMS)),
+                configuration.value(EtcdSettings.KEEPALIVE_MIN_TIME),
+                configuration.value(EtcdSettings.KEEPALIVE_INTERVAL),
+                configuration.value(EtcdSettings.KEEPALIVE_TIMEOUT)),
+            new EtcdOptions.Http(
+                configuration.value(EtcdSettings.GATEWAY),
+                configuration.value(EtcdSettings.CORS_ORIGINS),
+                configuration.value(EtcdSettings.ALLOWED_HOSTS))));
   }
 
   /** Returns a port for each address. An address that is given with both schemes serves both. */
   private static List<EtcdOptions.Port> etcdPorts(
-      List<ListenUrl> given, UnaryOperator<HostPort> narrow, @Nullable ServerTls tls) {
+      List<ListenUrl> given,
+      UnaryOperator<HostPort> narrow,
+      @Nullable ServerTls tls,
+      Protocols protocols) {
     List<ListenUrl> urls =
         given.stream()
-            .map(url -> new ListenUrl(url.hasTls(), narrow.apply(url.address())))
+            .map(url -> new ListenUrl(url.hasTls(), narrow.apply(url.address()), url.socket()))
             .toList();
     return urls.stream()
-        .map(ListenUrl::address)
+        .map(url -> url.withTls(false))
         .distinct()
         .map(
-            address ->
+            plain ->
                 new EtcdOptions.Port(
-                    address.host(),
-                    address.port(),
-                    urls.contains(new ListenUrl(true, address)) ? tls : null,
-                    urls.contains(new ListenUrl(false, address))))
+                    plain.address().host(),
+                    plain.address().port(),
+                    plain.socket(),
+                    urls.contains(plain.withTls(true)) ? tls : null,
+                    urls.contains(plain),
+                    protocols))
         .toList();
   }
 

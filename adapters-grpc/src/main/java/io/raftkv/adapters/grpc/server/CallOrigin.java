@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The origin of a call: the other end of its connection. Proxies are not believed if they name
  * another client.
  *
- * @param client the peer's address, or null if the connection has none
+ * @param client the peer's address, loopback for a Unix socket, or null if the connection has none
  * @param called the address by which the client called this node or a proxy before it; null if the
  *     client does not send it
  * @param forwarded whether a proxy says that it forwards the call
@@ -34,8 +34,9 @@ public record CallOrigin(
                 instanceof InetSocketAddress address
             ? address.getAddress()
             : null;
+    boolean isUnix = ServerSockets.isUnix(call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
     return new CallOrigin(
-        client,
+        isUnix ? InetAddress.getLoopbackAddress() : client,
         call.getAuthority(),
         headers.containsKey(FORWARDED_FOR) || headers.containsKey(FORWARDED),
         trace);

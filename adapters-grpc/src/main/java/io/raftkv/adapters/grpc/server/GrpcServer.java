@@ -12,6 +12,7 @@ import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.problem.Problem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,7 @@ public final class GrpcServer {
    *
    * @param host the name or address to bind; empty for all of the machine's addresses
    * @param number the port, or 0 for any free port
+   * @param socket the path of a Unix socket in place of host and number; empty for TCP
    * @param isForMonitoring whether the port has a small limit of connections apart from that of
    *     clients, so that neither keeps the other out
    * @param transport sets the size of messages and the negotiation of protocols. It gets the
@@ -69,6 +71,7 @@ public final class GrpcServer {
   public record Port(
       String host,
       int number,
+      String socket,
       boolean isForMonitoring,
       BiConsumer<NettyServerBuilder, List<ServerServiceDefinition>> transport) {}
 
@@ -81,7 +84,7 @@ public final class GrpcServer {
       Api api, List<Port> ports, int maxConnections, UseCases useCases, GrpcObserver observer)
       throws IOException {
     this.ports = List.copyOf(ports);
-    List<InetSocketAddress> addresses = new ArrayList<>();
+    List<SocketAddress> addresses = new ArrayList<>();
     for (Port port : ports) {
       addresses.add(resolve(port));
     }
@@ -116,12 +119,12 @@ public final class GrpcServer {
               .addServices(services)
               .intercept(new WatchBatching(sockets));
       ports.get(i).transport().accept(builder, services);
-      sockets.addTo(builder, ports.get(i).isForMonitoring());
+      sockets.addTo(builder, ports.get(i));
       servers.add(builder.build());
     }
   }
 
-  private static NettyServerBuilder builder(InetSocketAddress address) {
+  private static NettyServerBuilder builder(SocketAddress address) {
     return NettyServerBuilder.forAddress(address)
         .directExecutor() // no call blocks
         // A window that adapts itself costs a ping and its response for most small requests.
@@ -134,7 +137,10 @@ public final class GrpcServer {
         .permitKeepAliveWithoutCalls(true);
   }
 
-  private static InetSocketAddress resolve(Port port) throws IOException {
+  private static SocketAddress resolve(Port port) throws IOException {
+    if (!port.socket().isEmpty()) {
+      return ServerSockets.unixAddress(port.socket());
+    }
     if (port.host().isEmpty()) {
       return new InetSocketAddress(port.number());
     }
@@ -146,7 +152,9 @@ public final class GrpcServer {
   }
 
   private static String cannotListen(Port port) {
-    return "cannot listen on " + port.host() + ":" + port.number() + ": ";
+    return "cannot listen on "
+        + (port.socket().isEmpty() ? port.host() + ":" + port.number() : port.socket())
+        + ": ";
   }
 
   /**
@@ -172,10 +180,12 @@ public final class GrpcServer {
     return sockets.limit();
   }
 
-  /** Returns the bound address of each port, in the order of the ports. */
+  /** Returns the bound address of each TCP port, in the order of the ports. */
   public List<InetSocketAddress> addresses() {
     return servers.stream()
-        .map(server -> (InetSocketAddress) server.getListenSockets().getFirst())
+        .map(server -> server.getListenSockets().getFirst())
+        .filter(InetSocketAddress.class::isInstance)
+        .map(InetSocketAddress.class::cast)
         .toList();
   }
 

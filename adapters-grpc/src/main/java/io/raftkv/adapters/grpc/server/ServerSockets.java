@@ -5,19 +5,25 @@ import io.grpc.Grpc;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.batching.EventLoops;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -73,28 +79,55 @@ final class ServerSockets {
     return null;
   }
 
-  /** Makes the server use a new socket and these threads. */
-  void addTo(NettyServerBuilder builder, boolean isForMonitoring) {
-    builder
-        .channelFactory(() -> listening(isForMonitoring ? monitors : limit))
-        .bossEventLoopGroup(accepting)
-        .workerEventLoopGroup(serving);
+  /** Returns the address of a Unix socket, in the form that the transport needs. */
+  static SocketAddress unixAddress(String path) {
+    return EPOLL ? new DomainSocketAddress(path) : UnixDomainSocketAddress.of(path);
   }
 
-  private ServerChannel listening(ConnectionLimit slots) {
-    ServerChannel channel = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-    channel.pipeline().addLast(new ConnectionLimiter(slots, open));
+  static boolean isUnix(@Nullable SocketAddress address) {
+    return address instanceof DomainSocketAddress || address instanceof UnixDomainSocketAddress;
+  }
+
+  /** Makes the server use a new socket and these threads. */
+  void addTo(NettyServerBuilder builder, GrpcServer.Port port) {
+    builder
+        .channelFactory(() -> listening(port))
+        .bossEventLoopGroup(accepting)
+        .workerEventLoopGroup(serving);
+    if (!port.socket().isEmpty()) { // Netty would warn of this option at each connection
+      builder.withChildOption(ChannelOption.SO_KEEPALIVE, null);
+    }
+  }
+
+  private ServerChannel listening(GrpcServer.Port port) {
+    ServerChannel channel;
+    if (port.socket().isEmpty()) {
+      channel = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    } else {
+      channel = EPOLL ? new EpollServerDomainSocketChannel() : new NioServerDomainSocketChannel();
+    }
+    channel
+        .pipeline()
+        .addLast(new ConnectionLimiter(port.isForMonitoring() ? monitors : limit, open));
     return channel;
   }
 
   /** Closes the connection of a call at once, and drops what was not sent. */
   void disconnect(Attributes call) {
-    for (Channel connection : open) {
-      if (Objects.equals(connection.remoteAddress(), call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
-          && Objects.equals(connection.localAddress(), call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR))) {
-        disconnect(connection);
-      }
-    }
+    open.stream()
+        .filter(connection -> carries(connection, call))
+        .forEach(ServerSockets::disconnect);
+  }
+
+  // All connections of a Unix socket have equal addresses, but each has objects of its own.
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean carries(Channel connection, Attributes call) {
+    SocketAddress local = call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
+    return isUnix(local)
+        ? connection.localAddress() == local
+        : Objects.equals(connection.localAddress(), local)
+            && Objects.equals(
+                connection.remoteAddress(), call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
   }
 
   private static void disconnect(Channel connection) {

@@ -1,8 +1,9 @@
 package io.raftkv.bootstrap.config;
 
-import io.raftkv.application.api.admin.Cluster;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The settings of a node that takes etcd's place: its ports, and the size of requests. */
 public final class EtcdSettings {
@@ -11,7 +12,11 @@ public final class EtcdSettings {
   private static final long REQUEST_BYTES_DEFAULT = 3 << 19;
 
   /** A request must fit into a log entry of 16 MiB, where its encoding may be longer. */
-  private static final long REQUEST_BYTES_MAX = 10 << 20;
+  public static final long REQUEST_BYTES_MAX = 10 << 20;
+
+  public static final long STREAMS_MAX = 20_000;
+  public static final long TXN_OPS_MAX = 1_000_000;
+  public static final long LEARNERS_MAX = 1_000;
 
   public static final Setting<Boolean> ENABLE_HTTP =
       TABLE.plain(
@@ -26,7 +31,7 @@ public final class EtcdSettings {
           ListenUrl.LIST,
           "",
           "the URLs for clients of etcd, in place of etcd.addr; https:// needs tls.enabled, and"
-              + " http:// never asks for a certificate");
+              + " http:// never asks for a certificate; unix:// and unixs:// name sockets");
 
   public static final Setting<List<ListenUrl>> METRICS_URLS =
       TABLE.plain(
@@ -35,6 +40,57 @@ public final class EtcdSettings {
           "",
           "further URLs that serve only etcd's /metrics, /health, /livez and /readyz");
 
+  public static final Setting<List<ListenUrl>> HTTP_URLS =
+      TABLE.plain(
+          "etcd.http_urls",
+          ListenUrl.LIST,
+          "",
+          "URLs for HTTP alone; etcd.listen_urls then serve only gRPC");
+  public static final Setting<Boolean> GATEWAY =
+      TABLE.plain(
+          "etcd.gateway", SettingType.BOOL, "true", "also serve etcd's API as JSON over HTTP");
+  public static final Setting<List<String>> CORS_ORIGINS =
+      TABLE.plain(
+          "etcd.cors_origins",
+          EdgeTypes.TEXTS,
+          "",
+          "origins whose scripts may call these ports; * allows all");
+  public static final Setting<List<String>> ALLOWED_HOSTS =
+      TABLE.plain(
+          "etcd.allowed_hosts",
+          EdgeTypes.TEXTS,
+          "*",
+          "the host names that HTTP requests without TLS may use");
+  public static final Setting<Long> MAX_STREAMS =
+      TABLE.plain(
+          "etcd.max_streams",
+          SettingType.number("calls", 1, STREAMS_MAX),
+          "20000",
+          "the most concurrent calls of one gRPC connection");
+  public static final Setting<Duration> KEEPALIVE_MIN_TIME =
+      TABLE.plain(
+          "etcd.keepalive_min_time",
+          SettingType.POSITIVE_DURATION,
+          "5s",
+          "a client that pings more often is disconnected");
+  public static final Setting<Duration> KEEPALIVE_INTERVAL =
+      TABLE.plain(
+          "etcd.keepalive_interval",
+          SettingType.POSITIVE_DURATION,
+          "30s",
+          "the idle time after which a client is pinged");
+  public static final Setting<Duration> KEEPALIVE_TIMEOUT =
+      TABLE.plain(
+          "etcd.keepalive_timeout",
+          SettingType.POSITIVE_DURATION,
+          "20s",
+          "how long a client may take to answer a ping");
+  public static final Setting<Long> BCRYPT_COST =
+      TABLE.plain(
+          "auth.bcrypt_cost",
+          SettingType.number("cost", 4, 31),
+          "10",
+          "the cost of new password hashes; each step doubles the time of a login");
   public static final Setting<Long> MAX_REQUEST_BYTES =
       TABLE.plain(
           "etcd.max_request_bytes",
@@ -59,13 +115,13 @@ public final class EtcdSettings {
   public static final Setting<Long> MAX_TXN_OPS =
       TABLE.plain(
           "etcd.max_txn_ops",
-          SettingType.number("operations", 1, 1_000_000),
+          SettingType.number("operations", 1, TXN_OPS_MAX),
           "128",
           "the most comparisons, or operations of one branch, in a transaction");
   public static final Setting<Long> MAX_LEARNERS =
       TABLE.plain(
           "etcd.max_learners",
-          SettingType.number("learners", 0, 1_000),
+          SettingType.number("learners", 0, LEARNERS_MAX),
           "1",
           "the number of learners from which etcd's API adds no more");
   public static final Setting<Duration> PROGRESS_INTERVAL =
@@ -92,16 +148,17 @@ public final class EtcdSettings {
           "etcd.name",
           SettingType.TEXT,
           "",
-          "a name in etcd's list of members that is no valid raft.node_id; bin/etcd derives"
-              + " the id from it");
+          "this node's name in etcd's list of members; if empty, raft.node_id");
 
   private EtcdSettings() {}
 
-  /** Returns the URLs for clients of etcd, from either setting; none if they are not served. */
+  /** Returns the URLs for clients of etcd, those of TCP first; none if they are not served. */
   public static List<ListenUrl> clientUrls(Configuration configuration) {
     List<ListenUrl> urls = configuration.value(LISTEN_URLS);
     if (!urls.isEmpty()) {
-      return urls;
+      return Stream.concat(urls.stream(), configuration.value(HTTP_URLS).stream())
+          .sorted(Comparator.comparing(ListenUrl::isUnix))
+          .toList();
     }
     return configuration.value(Settings.ETCD_ADDR).stream()
         .map(address -> new ListenUrl(configuration.value(Settings.TLS_ENABLED), address))
@@ -119,7 +176,11 @@ public final class EtcdSettings {
     return given.isEmpty()
         ? configuration.value(LISTEN_URLS).stream()
             .limit(1)
-            .map(first -> (first.hasTls() ? "https://" : "http://") + reached)
+            .map(
+                first ->
+                    first.isUnix()
+                        ? first.toString()
+                        : (first.hasTls() ? "https://" : "http://") + reached)
             .toList()
         : given.stream().map(ListenUrl::toString).toList();
   }
@@ -149,11 +210,18 @@ public final class EtcdSettings {
   }
 
   static void check(Configuration configuration) throws ConfigException {
-    String name = configuration.value(NAME);
-    if (!name.isEmpty() && !Cluster.nodeIdOf(name).equals(configuration.value(Settings.NODE_ID))) {
-      throw configuration.error(NAME, "raft.node_id must then be " + Cluster.nodeIdOf(name));
+    if (configuration.value(ADVERTISE_PEER_URLS).stream().anyMatch(ListenUrl::isUnix)) {
+      throw configuration.error(ADVERTISE_PEER_URLS, "peers call each other only by TCP");
     }
-    for (Setting<List<ListenUrl>> urls : List.of(LISTEN_URLS, METRICS_URLS)) {
+    List<ListenUrl> grpc =
+        configuration.value(LISTEN_URLS).stream().map(url -> url.withTls(false)).toList();
+    for (ListenUrl url : configuration.value(HTTP_URLS)) {
+      boolean isFixed = url.isUnix() || url.address().port() != 0;
+      if (grpc.isEmpty() || (isFixed && grpc.contains(url.withTls(false)))) {
+        throw configuration.error(HTTP_URLS, "gRPC needs other addresses in etcd.listen_urls");
+      }
+    }
+    for (Setting<List<ListenUrl>> urls : List.of(LISTEN_URLS, HTTP_URLS, METRICS_URLS)) {
       if (configuration.value(urls).stream().anyMatch(ListenUrl::hasTls)
           && !configuration.value(Settings.TLS_ENABLED)) {
         throw configuration.error(urls, "https:// needs a certificate; set tls.enabled as well");

@@ -14,18 +14,31 @@ import java.util.stream.Stream;
  * The result of reading etcd's command line.
  *
  * @param unused the flags, variables and keys that have no effect, without their values
+ * @param warnings the lines about values that have another effect than in etcd
+ * @param discovery the step that must complete the configuration before a node starts
  */
-public record EtcdCommandLine(ConfigOutcome outcome, List<String> unused) {
+public record EtcdCommandLine(
+    ConfigOutcome outcome, List<String> unused, List<String> warnings, Completion discovery) {
   private static final String HELP =
       """
       Usage: etcd [FLAG...] | etcd --config-file PATH | etcd --version
 
       Starts RaftKV with the flags, ETCD_ variables or configuration file of etcd 3.4 to 3.7.
-      The log names those that have no effect. A flag whose promise RaftKV cannot keep refuses
-      the start. --print-config prints the resulting settings, and RAFTKV_ variables set others.
+      The log names those that have no effect. A flag refuses the start if it is unsafe to
+      ignore. --print-config prints the resulting settings, and RAFTKV_ variables set others.
       See docs/etcd-replacement.md. The flags:
 
       """;
+
+  /** Creates a result without flags of etcd. */
+  public EtcdCommandLine(ConfigOutcome outcome) {
+    this(outcome, List.of(), List.of(), configuration -> configuration);
+  }
+
+  /** A step that may read the data folder, and wait for other members. */
+  public interface Completion {
+    Configuration complete(Configuration configuration) throws ConfigException;
+  }
 
   /**
    * Reads and checks all sources. As in etcd, a file replaces the flags and etcd's variables.
@@ -44,6 +57,7 @@ public record EtcdCommandLine(ConfigOutcome outcome, List<String> unused) {
       }
       String file = line.text("config-file", "");
       EtcdFlags flags = file.isEmpty() ? line : EtcdConfigFile.read(Path.of(file));
+      Discovery discovery = new Discovery(flags, environment);
       Configuration configuration = new EtcdTranslation(flags).translate(environment);
       boolean prints = line.isOn("print-config");
       List<String> unused =
@@ -51,16 +65,19 @@ public record EtcdCommandLine(ConfigOutcome outcome, List<String> unused) {
       return prints
           ? print(
               configuration.print()
-                  + unused.stream()
-                      .map(one -> "# no effect: " + one + "\n")
+                  + Stream.concat(
+                          unused.stream().map(one -> "no effect: " + one),
+                          flags.warnings().stream())
+                      .map(one -> "# " + one + "\n")
                       .collect(Collectors.joining()))
-          : new EtcdCommandLine(new ConfigOutcome.Run(configuration), unused);
+          : new EtcdCommandLine(
+              new ConfigOutcome.Run(configuration), unused, flags.warnings(), discovery::complete);
     } catch (ConfigException error) {
-      return new EtcdCommandLine(new ConfigOutcome.Refused(error.line()), List.of());
+      return new EtcdCommandLine(new ConfigOutcome.Refused(error.line()));
     }
   }
 
   private static EtcdCommandLine print(String text) {
-    return new EtcdCommandLine(new ConfigOutcome.Print(text), List.of());
+    return new EtcdCommandLine(new ConfigOutcome.Print(text));
   }
 }

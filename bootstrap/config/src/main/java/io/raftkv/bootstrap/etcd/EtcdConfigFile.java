@@ -33,6 +33,12 @@ final class EtcdConfigFile {
           "socket-");
   private static final Map<String, String> RENAMED =
       Map.of(
+          "discovery-auth.username",
+          "discovery-user",
+          "discovery-auth.password",
+          "discovery-password",
+          "skip-client-san-verification",
+          "client-skip-client-san-verification",
           "allowed-cn",
           "client-cert-allowed-cn",
           "allowed-hostname",
@@ -85,7 +91,7 @@ final class EtcdConfigFile {
 
   private void put(String key, String text, String origin, boolean isSecurity)
       throws ConfigException {
-    String name = RENAMED.getOrDefault(key, key);
+    String name = RENAMED.getOrDefault(key, key.replace("discovery-secure.", "discovery-"));
     boolean isOff = text.matches(OFF);
     // The translation judges ca-file, which old files have beside trusted-ca-file.
     boolean isKnown =

@@ -51,6 +51,15 @@ final class EtcdFlagNames {
           watch-progress-notify-interval
           """);
 
+  /** The switches of etcd's first versions, which it still accepts and ignores. */
+  static final Set<String> OBSOLETE =
+      words(
+          """
+          cluster-active-size cluster-remove-delay cluster-sync-interval config force
+          max-result-buffer max-retry-attempts peer-election-timeout peer-heartbeat-interval
+          retry-interval snapshot test.coverprofile test.outputdir v vv
+          """);
+
   /** The flags without which a port with TLS would admit more clients. */
   static final Set<String> CLIENT_CHECKS =
       words("client-cert-auth trusted-ca-file client-crl-file client-cert-allowed-hostname");

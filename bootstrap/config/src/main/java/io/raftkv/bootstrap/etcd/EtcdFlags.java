@@ -2,8 +2,12 @@ package io.raftkv.bootstrap.etcd;
 
 import io.raftkv.application.syntax.DidYouMean;
 import io.raftkv.bootstrap.config.ConfigException;
+import io.raftkv.time.GoDuration;
+import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +24,7 @@ final class EtcdFlags {
 
   private final Map<String, Given> values = new TreeMap<>();
   private final Set<String> read = new HashSet<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
 
   /** A value, and the flag, variable or line that it comes from. */
   private record Given(String text, String origin) {}
@@ -44,6 +49,9 @@ final class EtcdFlags {
   }
 
   private void readArgument(String argument, Iterator<String> rest) throws ConfigException {
+    if (argument.equals("--") && !rest.hasNext()) {
+      return;
+    }
     if (!argument.startsWith("-")) {
       throw new ConfigException(
           argument.equals("gateway") || argument.equals("grpc-proxy")
@@ -55,7 +63,7 @@ final class EtcdFlags {
     String origin = "flag --" + parts[0];
     boolean needsValue =
         EtcdFlagNames.isCheck(name) && (has(name) || EtcdFlagNames.SWITCHES.contains(name));
-    if (EtcdFlagNames.SWITCHES.contains(name)) {
+    if (EtcdFlagNames.SWITCHES.contains(name) || EtcdFlagNames.OBSOLETE.contains(name)) {
       put(name, parts.length > 1 ? parts[1] : "true", origin);
     } else if (!EtcdFlagNames.WITH_VALUE.contains(name)) {
       String meant = DidYouMean.nearest(name, EtcdFlagNames.all());
@@ -129,13 +137,28 @@ final class EtcdFlags {
     };
   }
 
-  /** Returns the value as a number; 0 if there is none. */
+  /** Returns the value as the nearest long; 0 if there is none. Go and YAML have several forms. */
   long number(String name) throws ConfigException {
-    try {
-      return Long.parseLong(text(name, "0"));
-    } catch (NumberFormatException notANumber) {
-      throw error(name, "it must be a whole number");
+    String text = text(name, "0").replace("_", "");
+    if (text.matches("0[xX]\\p{XDigit}{1,15}")) {
+      return Long.decode(text);
     }
+    if (text.matches("[-+]?\\d+(\\.\\d+)?([eE]\\+?\\d{1,2})?")) {
+      BigDecimal number = new BigDecimal(text).stripTrailingZeros();
+      if (number.scale() <= 0) {
+        return number.abs().min(BigDecimal.valueOf(Long.MAX_VALUE)).longValue() * number.signum();
+      }
+    }
+    throw error(name, "it must be a whole number");
+  }
+
+  /** Returns the value as a duration; zero if there is none. A file has nanoseconds. */
+  Duration duration(String name) throws ConfigException {
+    String text = text(name, "0");
+    return text.matches("-?[0-9][0-9_.e+]*")
+        ? Duration.ofNanos(number(name))
+        : GoDuration.parse(text)
+            .orElseThrow(() -> error(name, "it must be a duration, such as 5s"));
   }
 
   String origin(String name) {
@@ -145,6 +168,15 @@ final class EtcdFlags {
 
   ConfigException error(String name, String what) {
     return new ConfigException(origin(name) + ": " + what);
+  }
+
+  /** Notes that a value has another effect than in etcd. */
+  void warn(String name, String what) {
+    warnings.add(origin(name) + ": " + what);
+  }
+
+  List<String> warnings() {
+    return List.copyOf(warnings);
   }
 
   /** Returns the origins of the values that were never read. */

@@ -8,6 +8,8 @@ import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.LogSettings;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.time.GoDuration;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +21,20 @@ import java.util.stream.Collectors;
 
 /** Translates etcd's flags into RaftKV's settings. Used once. */
 final class EtcdTranslation {
-  private static final String HTTPS = "https://";
+  private static final String ADVERTISE = "initial-advertise-peer-urls";
+  private static final long QUOTA_BYTES_MAX = 1L << 50;
 
   private final EtcdFlags flags;
+  private final String nodeId;
   private final FlagSettings settings;
   private final EtcdTlsTranslation tls;
 
   EtcdTranslation(EtcdFlags flags) {
+    this(flags, Cluster.nodeIdOf(flags.text("name", "default")));
+  }
+
+  EtcdTranslation(EtcdFlags flags, String nodeId) {
+    this.nodeId = nodeId;
     this.flags = flags;
     settings = new FlagSettings(flags);
     tls = new EtcdTlsTranslation(flags, settings);
@@ -40,17 +49,19 @@ final class EtcdTranslation {
     settings.imply(Settings.ENABLE_GRPC, false);
     member();
     clients();
+    http();
+    grpc();
     tls.peers();
     limits();
+    logins();
     compaction();
     log();
     return settings.merge(environment);
   }
 
   private void member() throws ConfigException {
-    String name = Cluster.nodeIdOf(flags.text("name", "default"));
     settings.copy("name", EtcdSettings.NAME);
-    settings.set("name", Settings.NODE_ID, name);
+    settings.set("name", Settings.NODE_ID, nodeId);
     settings.set(
         "data-dir",
         Settings.DATA_DIR,
@@ -58,20 +69,9 @@ final class EtcdTranslation {
     if (flags.has("wal-dir")) {
       settings.set("wal-dir", Settings.RAFT_DIR, flags.text("wal-dir", "") + "/raft");
     }
-    String advertise = "initial-advertise-peer-urls";
-    List<String> own =
-        settings.addresses(flags.has(advertise) ? advertise : "listen-peer-urls").stream()
-            .map(PeerAddress::callable)
-            .toList();
     Map<String, String> members = initialMembers();
-    String listed = members.get(name);
-    settings.set(
-        advertise,
-        Settings.RAFT_ADDR,
-        listed != null && (own.contains(listed) || !flags.has(advertise))
-            ? listed
-            : own.getFirst());
-    settings.copy(advertise, EtcdSettings.ADVERTISE_PEER_URLS);
+    settings.set(ADVERTISE, Settings.RAFT_ADDR, peerAddress(members));
+    settings.copy(ADVERTISE, EtcdSettings.ADVERTISE_PEER_URLS);
     settings.set(
         "initial-cluster-token",
         MemberSettings.CLUSTER_NAME,
@@ -81,7 +81,9 @@ final class EtcdTranslation {
       settings.set("initial-cluster-state", MemberSettings.AWAIT_ADMISSION, true);
     } else if (!state.equals("new")) {
       throw flags.error("initial-cluster-state", "it must be new or existing");
-    } else if (Set.of(name).containsAll(members.keySet())) {
+    } else if (Discovery.replacesList(flags)) {
+      settings.imply(Settings.BOOTSTRAP, false); // only a node with data starts without the list
+    } else if (Set.of(nodeId).containsAll(members.keySet())) {
       // With a random id, a first member that loses its disk cannot pass for the grown cluster.
       settings.set("initial-cluster", Settings.BOOTSTRAP, true);
     } else {
@@ -92,6 +94,24 @@ final class EtcdTranslation {
               .map(member -> member.getKey() + "=" + member.getValue())
               .collect(Collectors.joining(",")));
     }
+  }
+
+  /** Returns the address at which peers call this node. */
+  private String peerAddress(Map<String, String> members) throws ConfigException {
+    String flag = flags.has(ADVERTISE) ? ADVERTISE : "listen-peer-urls";
+    List<String> own = settings.addresses(flag).stream().map(PeerAddress::callable).toList();
+    String listed = members.get(nodeId);
+    String address =
+        listed != null
+                && (own.contains(listed)
+                    || !flags.has(ADVERTISE)
+                    || (members.size() > 1 && SrvRecords.isAmong(listed, own)))
+            ? listed
+            : own.getFirst();
+    if (address.endsWith(":0")) {
+      flags.warn(flag, "with port 0, no other member can call this one");
+    }
+    return address.replaceFirst(":0$", ":2380"); // the port that etcd lists by default
   }
 
   /** Returns the first address of each initial member, by name. */
@@ -111,42 +131,91 @@ final class EtcdTranslation {
 
   private void clients() throws ConfigException {
     List<String> urls = new ArrayList<>(flags.list("listen-client-urls", "http://localhost:2379"));
-    urls.addAll(flags.list("listen-client-http-urls", ""));
     settings.set("listen-client-urls", EtcdSettings.LISTEN_URLS, String.join(",", urls));
     settings.copy("advertise-client-urls", EtcdSettings.ADVERTISE_URLS);
     settings.copy("listen-metrics-urls", EtcdSettings.METRICS_URLS);
+    settings.copy("listen-client-http-urls", EtcdSettings.HTTP_URLS);
+    urls.addAll(flags.list("listen-client-http-urls", ""));
     urls.addAll(flags.list("listen-metrics-urls", ""));
-    if (urls.stream().anyMatch(url -> url.startsWith(HTTPS))) {
+    if (urls.stream().anyMatch(url -> url.matches("(https|unixs):.*"))) {
       tls.clients();
     } else if (flags.has("listen-client-urls")) {
       settings.imply(Settings.TLS_ENABLED, false);
     }
   }
 
+  private void http() throws ConfigException {
+    if (flags.has("enable-grpc-gateway")) {
+      settings.set("enable-grpc-gateway", EtcdSettings.GATEWAY, flags.isOn("enable-grpc-gateway"));
+    }
+    settings.set(
+        "host-whitelist",
+        EtcdSettings.ALLOWED_HOSTS,
+        String.join(",", flags.list("host-whitelist", "*")));
+    List<String> origins = new ArrayList<>(flags.list("cors", ""));
+    // Templates repeat etcd's default, with which any web page could write.
+    if (origins.removeIf("*"::equals)) {
+      flags.warn("cors", "* has no effect; name the origins, or set RAFTKV_ETCD__CORS_ORIGINS=*");
+    }
+    if (!origins.isEmpty()) {
+      settings.set("cors", EtcdSettings.CORS_ORIGINS, String.join(",", origins));
+    }
+  }
+
+  private void grpc() throws ConfigException {
+    settings.copyAtMost(
+        "max-concurrent-streams", EtcdSettings.MAX_STREAMS, EtcdSettings.STREAMS_MAX);
+    settings.copyDuration("grpc-keepalive-min-time", EtcdSettings.KEEPALIVE_MIN_TIME);
+    settings.copyDuration("grpc-keepalive-interval", EtcdSettings.KEEPALIVE_INTERVAL);
+    settings.copyDuration("grpc-keepalive-timeout", EtcdSettings.KEEPALIVE_TIMEOUT);
+    for (String flag : List.of("grpc-keepalive-interval", "grpc-keepalive-timeout")) {
+      if (flags.has(flag) && !flags.duration(flag).isPositive()) { // etcd then has gRPC's default
+        settings.set(flag, EtcdSettings.KEEPALIVE_INTERVAL, "2h");
+      }
+    }
+  }
+
   private void limits() throws ConfigException {
     if (flags.number("quota-backend-bytes") < 0) { // no quota
-      settings.set("quota-backend-bytes", Settings.DISK_QUOTA_BYTES, 1L << 50);
+      settings.set("quota-backend-bytes", Settings.DISK_QUOTA_BYTES, QUOTA_BYTES_MAX);
     } else {
-      settings.copyNumber("quota-backend-bytes", Settings.DISK_QUOTA_BYTES, "");
+      settings.copyAtMost("quota-backend-bytes", Settings.DISK_QUOTA_BYTES, QUOTA_BYTES_MAX);
     }
-    settings.copyNumber("max-request-bytes", EtcdSettings.MAX_REQUEST_BYTES, "");
-    settings.copyNumber("max-txn-ops", EtcdSettings.MAX_TXN_OPS, "");
+    settings.copyAtMost(
+        "max-request-bytes", EtcdSettings.MAX_REQUEST_BYTES, EtcdSettings.REQUEST_BYTES_MAX);
+    settings.copyAtMost("max-txn-ops", EtcdSettings.MAX_TXN_OPS, EtcdSettings.TXN_OPS_MAX);
     settings.copyNumber("snapshot-count", Settings.SNAPSHOT_EVERY, "");
-    settings.copy("max-learners", EtcdSettings.MAX_LEARNERS);
+    if (flags.has("max-learners") && flags.number("max-learners") <= 0) {
+      settings.set("max-learners", EtcdSettings.MAX_LEARNERS, 0);
+    } else {
+      settings.copyAtMost("max-learners", EtcdSettings.MAX_LEARNERS, EtcdSettings.LEARNERS_MAX);
+    }
     settings.copyNumber("election-timeout", Settings.HEARTBEAT_TIMEOUT, "ms");
-    settings.copyNumber("auth-token-ttl", Settings.TOKEN_EXPIRY, "s");
+    settings.copyDuration("watch-progress-notify-interval", EtcdSettings.PROGRESS_INTERVAL);
+  }
+
+  private void logins() throws ConfigException {
+    long cost = flags.number("bcrypt-cost");
+    if (cost >= 4 && cost <= 31) {
+      settings.set("bcrypt-cost", EtcdSettings.BCRYPT_COST, cost);
+    } else if (flags.has("bcrypt-cost")) {
+      flags.warn("bcrypt-cost", "it is not between 4 and 31, so the default applies");
+    }
+    settings.setDuration(
+        "auth-token-ttl",
+        Settings.TOKEN_EXPIRY,
+        Duration.ofSeconds(flags.number("auth-token-ttl")));
     settings.set(
         "auth-token", EtcdSettings.RENEW_TOKENS, !flags.peek("auth-token").startsWith("jwt"));
     for (String option : flags.list("auth-token", "")) {
       if (option.startsWith("ttl=")) {
-        settings.set("auth-token", Settings.TOKEN_EXPIRY, option.substring("ttl=".length()));
+        settings.setDuration(
+            "auth-token",
+            Settings.TOKEN_EXPIRY,
+            GoDuration.parse(option.substring("ttl=".length()))
+                .orElseThrow(
+                    () -> flags.error("auth-token", "ttl must be a duration, such as 5m")));
       }
-    }
-    String progress = "watch-progress-notify-interval";
-    if (flags.peek(progress).matches("\\d+")) { // as a file has it
-      settings.copyNumber(progress, EtcdSettings.PROGRESS_INTERVAL, "ns");
-    } else if (!flags.peek(progress).equals("0s")) {
-      settings.copy(progress, EtcdSettings.PROGRESS_INTERVAL);
     }
   }
 
@@ -158,7 +227,11 @@ final class EtcdTranslation {
           settings.set(flag, Settings.HISTORY_RETENTION, kept.matches("\\d+") ? kept + "h" : kept);
       case "revision" -> {
         settings.set(flag, Settings.HISTORY_RETENTION, "0s");
-        settings.copyNumber(flag, Settings.HISTORY_REVISIONS, "");
+        if (kept.matches(".*[hms]") && !flags.duration(flag).isNegative()) {
+          flags.warn(flag, "a duration has no effect in the mode revision");
+        } else {
+          settings.copyNumber(flag, Settings.HISTORY_REVISIONS, "");
+        }
       }
       default -> throw flags.error("auto-compaction-mode", "it must be periodic or revision");
     }
@@ -170,7 +243,8 @@ final class EtcdTranslation {
         Settings.LOG_LEVEL,
         flags
             .text("log-level", flags.isOn("debug") ? "debug" : "info")
-            .replaceFirst("^(d?panic|fatal)$", "error"));
+            .replaceFirst("(?i)^(d?panic|fatal)$", "error")
+            .replaceFirst("(?i)^warning$", "warn"));
     settings.set(
         "log-format",
         Settings.LOG_FORMAT,
@@ -187,7 +261,7 @@ final class EtcdTranslation {
           "enable-log-rotation", LogSettings.FILE_BYTES, (megabytes == 0 ? 100 : megabytes) << 20);
       settings.set("enable-log-rotation", LogSettings.FILES_KEPT, rotation("maxbackups"));
       if (rotation("maxage") > 0 && rotation("maxbackups") == 0) {
-        throw flags.error(
+        flags.warn(
             "log-rotation-config-json",
             "files are not removed by their age; set maxbackups as well");
       }

@@ -41,7 +41,7 @@ final class EtcdSettingsTest {
   @Test
   void aUrlHasASchemeAndAPortAndNothingElse() {
     for (String url :
-        List.of("a:1", "unix://a:1", "http://a", "http://a:1/b", "http://u@a:1", "http://a:1,")) {
+        List.of("a:1", "unix://", "http://a", "http://a:1/b", "http://u@a:1", "http://a:1,")) {
       assertRefused("http://host:port", "--etcd.listen-urls=" + url);
     }
   }
@@ -51,6 +51,8 @@ final class EtcdSettingsTest {
     assertRefused("set tls.enabled", "--etcd.listen-urls=https://a:1");
     assertRefused("set tls.enabled", "--etcd.addr=:1", "--etcd.metrics-urls=https://a:2");
     assertRefused("set etcd.listen_urls", "--etcd.metrics-urls=http://a:2");
+    assertRefused(
+        "other addresses", "--etcd.listen-urls=http://a:1", "--etcd.http-urls=http://a:1");
     assertRefused("no client", "--server.enable-http=false", "--server.enable-grpc=false");
   }
 

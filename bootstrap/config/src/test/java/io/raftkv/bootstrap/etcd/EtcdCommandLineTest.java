@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.EtcdSettings;
+import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.Setting;
 import io.raftkv.bootstrap.config.Settings;
@@ -150,9 +151,13 @@ final class EtcdCommandLineTest {
     "--auth-token=jwt, its own logins",
     "--initial-advertise-peer-urls=https://a:1, same scheme",
     "--auto-tls false, unexpected argument",
-    "--force-new-cluster, raftkv recover",
-    "--discovery-srv=x, no discovery",
-    "--feature-gates=LeaseCheckpoint=true, no checkpoints",
+    "--discovery-srv=x --initial-cluster=a=http://a:1, keep one",
+    "--discovery-token=x, need each other",
+    "--discovery-token=x --discovery-endpoints=a, HOST:PORT",
+    "--proxy=on, no proxy",
+    "--max-txn-ops=1.5, whole number",
+    "--grpc-keepalive-timeout=soon, a duration",
+    "--listen-client-urls=unixs://a, needs --cert-file",
     "--max-txn-ops=many, flag --max-txn-ops",
     "--listen-peer-urls=unix://a:1, a URL must be",
     "--listen-client-urls=https://a:1, needs --cert-file",
@@ -199,11 +204,68 @@ final class EtcdCommandLineTest {
     assertTrue(value(TLS + " --trusted-ca-file=ca", Settings.TLS_CLIENTS));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --listen-peer-urls=http://127.0.0.1:0 | raft_addr: "127.0.0.1:2380" | no other member
+          --max-request-bytes=33554432 | max_request_bytes: "10485760" | limit of 10485760
+          --max-txn-ops=18446744073709551615 | max_txn_ops: "1000000" | limit of 1000000
+          --quota-backend-bytes=8.589934592e+09 | disk_quota_bytes: "8589934592" |
+          --snapshot-count=0x1_0 | snapshot_every: "16" |
+          --max-learners=0 | max_learners: "0" |
+          --auth-token-ttl=31536000 | token_expiry: "596h31m23s" | instead
+          --watch-progress-notify-interval=5us | progress_interval: "1ms" | instead
+          --auto-compaction-mode=revision --auto-compaction-retention=1h | revisions: "auto" | no effect
+          --enable-log-rotation --log-rotation-config-json={"maxage":1} | kept: "0" | set maxbackups
+          --log-level=WARNING | log_level: "warn" |
+          --enable-v2 -vv -- | no effect: flag --enable-v2 |
+          --feature-gates=PriorityRequest=true | bootstrap: "true" | PriorityRequest has no effect
+          --bcrypt-cost=12 | bcrypt_cost: "12" |
+          --bcrypt-cost=99 | bcrypt_cost: "10" | the default applies
+          --cors=*,https://ui | cors_origins: "https://ui" | name the origins
+          --host-whitelist=a,b | allowed_hosts: "a,b" |
+          --enable-grpc-gateway=false | gateway: "false" |
+          --max-concurrent-streams=3 | max_streams: "3" |
+          --grpc-keepalive-min-time=1s | keepalive_min_time: "1s" |
+          --grpc-keepalive-interval=1m --grpc-keepalive-timeout=0 | keepalive_interval: "2h" |
+          --listen-client-http-urls=http://a:1 | http_urls: "http://a:1" |
+          """)
+  void whatEtcdAcceptsIsHonouredOrNamedInAWarning(
+      String line, String setting, @Nullable String warning) {
+    String printed = read("--print-config " + line).outcome().toString();
+    assertTrue(printed.contains(setting), printed);
+    String warnings = String.join("\n", read(line).warnings());
+    assertTrue(warning == null ? warnings.isEmpty() : warnings.contains(warning), warnings);
+  }
+
   @Test
-  void anAgeForLogFilesNeedsTheirNumber() {
-    String rotation =
-        "--log-outputs=a.log --enable-log-rotation --log-rotation-config-json={\"maxage\":1";
-    aPromiseThatCannotBeKeptRefusesTheStart(rotation + "}", "set maxbackups");
-    assertInstanceOf(ConfigOutcome.Run.class, read(rotation + ",\"maxbackups\":2}").outcome());
+  void aFileHasTheDiscoveryInSections(@TempDir Path folder) throws IOException {
+    String yaml =
+        """
+        discovery-config:
+          token: t
+          client:
+            endpoints: ['a:1', 'b:1']
+            dial-timeout: 2000000000
+            secure: {cacert: ca, insecure-transport: false}
+            auth: {username: u, password: p}
+        """;
+    String line = "--config-file=" + Files.writeString(folder.resolve("etcd.yml"), yaml);
+    assertFalse(value(line, Settings.BOOTSTRAP));
+    assertEquals(List.of(), read(line).unused());
+  }
+
+  @Test
+  void aUnixUrlHasAnAbsoluteOrARelativePath() {
+    assertEquals(
+        List.of("/a/b", "/c", "localhost:1"),
+        value(
+                "--listen-client-urls=unix:///a/b,unix:/c,unix://localhost:1",
+                EtcdSettings.LISTEN_URLS)
+            .stream()
+            .map(ListenUrl::socket)
+            .toList());
   }
 }

@@ -59,8 +59,11 @@ final class PortsCheck implements Check {
         .value(Settings.ETCD_ADDR)
         .filter(_ -> settings.value(EtcdSettings.LISTEN_URLS).isEmpty())
         .ifPresent(hostPort -> addresses.put(Settings.ETCD_ADDR.name(), hostPort));
-    for (var urls : List.of(EtcdSettings.LISTEN_URLS, EtcdSettings.METRICS_URLS)) {
-      settings.value(urls).forEach(url -> addresses.put(urls.name() + " " + url, url.address()));
+    for (var urls :
+        List.of(EtcdSettings.LISTEN_URLS, EtcdSettings.HTTP_URLS, EtcdSettings.METRICS_URLS)) {
+      settings.value(urls).stream()
+          .filter(url -> !url.isUnix())
+          .forEach(url -> addresses.put(urls.name() + " " + url, url.address()));
     }
     if (settings.value(Settings.RAFT_ENABLED)) {
       addresses.put(Settings.RAFT_ADDR.name(), MemberSettings.listenAddresses(settings).getFirst());

@@ -157,25 +157,37 @@ public final class EtcdEndpoint {
           new GrpcServer.Port(
               port.host(),
               port.number(),
+              port.socket(),
               false,
               (builder, services) ->
                   configure(
-                      builder.maxInboundMessageSize(options.maxMessageBytes()),
+                      limited(builder, options),
                       port,
                       new JsonServer(services, useCases, options, metrics),
-                      ready)));
+                      port.protocols() == EtcdOptions.Protocols.HTTP ? null : ready)));
     }
     for (EtcdOptions.Port port : options.monitoringPorts()) {
       ports.add(
           new GrpcServer.Port(
               port.host(),
               port.number(),
+              port.socket(),
               true,
               (builder, _) ->
                   configure(
                       builder, port, new JsonServer(List.of(), useCases, options, metrics), null)));
     }
     return ports;
+  }
+
+  private static NettyServerBuilder limited(NettyServerBuilder builder, EtcdOptions options) {
+    EtcdOptions.Grpc grpc = options.grpc();
+    return builder
+        .maxInboundMessageSize(options.maxMessageBytes())
+        .maxConcurrentCallsPerConnection(grpc.maxStreams())
+        .permitKeepAliveTime(grpc.pingsLeastApart().toMillis(), TimeUnit.MILLISECONDS)
+        .keepAliveTime(grpc.keepalive().toMillis(), TimeUnit.MILLISECONDS)
+        .keepAliveTimeout(grpc.keepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -188,7 +200,14 @@ public final class EtcdEndpoint {
       EtcdOptions.Port port,
       JsonServer json,
       @Nullable CompletableFuture<?> ready) {
-    Consumer<ChannelPipeline> http1 = pipeline -> JsonConnection.addTo(pipeline, json);
+    Consumer<ChannelPipeline> http1 =
+        pipeline -> {
+          if (port.protocols() == EtcdOptions.Protocols.GRPC) {
+            var _ = pipeline.close();
+          } else {
+            JsonConnection.addTo(pipeline, json);
+          }
+        };
     ProtocolNegotiator negotiator = new ProtocolSwitch(null, http1, ready);
     ServerTls tls = port.tls();
     if (tls != null) {
@@ -225,12 +244,12 @@ public final class EtcdEndpoint {
     return server.connections();
   }
 
-  /** Returns the address of the first port for clients. */
+  /** Returns the address of the first TCP port. */
   public InetSocketAddress address() {
     return addresses().getFirst();
   }
 
-  /** Returns the addresses of the ports for clients, and then of those for monitoring. */
+  /** Returns the addresses of the TCP ports for clients, and then of those for monitoring. */
   public List<InetSocketAddress> addresses() {
     return server.addresses();
   }

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class PortsTest {
-  private static final EtcdOptions.Port ANY = new EtcdOptions.Port("127.0.0.1", 0, null, true);
+  private static final EtcdOptions.Port ANY =
+      new EtcdOptions.Port("127.0.0.1", 0, "", null, true, EtcdOptions.Protocols.ALL);
   private static final int FIRST = 0;
   private static final int SECOND = 1;
   private static final int MONITORING = 2;
@@ -32,7 +33,15 @@ final class PortsTest {
   private final ServedEtcd served = new ServedEtcd();
   private final EtcdEndpoint endpoint =
       served.start(
-          new EtcdOptions(List.of(ANY, ANY), List.of(ANY), 1, 3 << 20, true, ServedEtcd.BEHAVIOR));
+          new EtcdOptions(
+              List.of(ANY, ANY),
+              List.of(ANY),
+              1,
+              3 << 20,
+              true,
+              ServedEtcd.BEHAVIOR,
+              ServedEtcd.GRPC,
+              ServedEtcd.HTTP));
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final List<ManagedChannel> channels = new ArrayList<>();
@@ -110,11 +119,15 @@ final class PortsTest {
     EtcdOptions options =
         new EtcdOptions(
             List.of(ANY),
-            List.of(new EtcdOptions.Port("127.0.0.1", taken, null, true)),
+            List.of(
+                new EtcdOptions.Port(
+                    "127.0.0.1", taken, "", null, true, EtcdOptions.Protocols.ALL)),
             1,
             1,
             true,
-            ServedEtcd.BEHAVIOR);
+            ServedEtcd.BEHAVIOR,
+            ServedEtcd.GRPC,
+            ServedEtcd.HTTP);
     String message =
         String.valueOf(assertThrows(IOException.class, () -> served.start(options)).getMessage());
     assertTrue(message.startsWith("cannot listen on 127.0.0.1:" + taken), message);

@@ -31,6 +31,8 @@ final class EtcdMetrics {
     metrics.add("server_quota_backend_bytes", "gauge", quotaBytes(store, isFull));
     metrics.add("mvcc_db_total_size_in_bytes", "gauge", store.memoryBytes());
     metrics.add("mvcc_db_total_size_in_use_in_bytes", "gauge", store.memoryBytes());
+    metrics.add("mvcc_put_total", "counter", store.puts());
+    metrics.add("mvcc_delete_total", "counter", store.deletes());
     metrics.add("debugging_mvcc_keys_total", "gauge", store.keyCount());
     metrics.add(
         "debugging_mvcc_current_revision", "gauge", ResponseHeaders.toEtcd(store.revision()));

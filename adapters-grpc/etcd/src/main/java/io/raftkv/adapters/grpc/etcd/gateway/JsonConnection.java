@@ -52,6 +52,10 @@ public final class JsonConnection extends ChannelDuplexHandler {
 
   private static final String BAD_REQUEST =
       EtcdJson.error(Status.INVALID_ARGUMENT.withDescription("bad request"));
+  private static final String UNKNOWN_HOST =
+      EtcdJson.error(
+          Status.PERMISSION_DENIED.withDescription(
+              "the server does not allow this host name; use TLS, or a name of its host whitelist"));
 
   private static final List<String> HEADERS =
       List.of(
@@ -66,6 +70,7 @@ public final class JsonConnection extends ChannelDuplexHandler {
 
   private final JsonServer server;
   private final JsonRequests requests;
+  private final CorsHeaders cors = new CorsHeaders();
   private final Queue<FullHttpRequest> waiting = new ArrayDeque<>();
   private @Nullable Exchange<?, ?> current;
   private boolean responding; // from a request until its response has left
@@ -85,6 +90,7 @@ public final class JsonConnection extends ChannelDuplexHandler {
         new HttpResponseEncoder(),
         new StandbyHeaders(server.standby()),
         connection.requests,
+        connection.cors,
         new IdleStateHandler(0, 0, IDLE_SECONDS),
         connection);
   }
@@ -118,16 +124,24 @@ public final class JsonConnection extends ChannelDuplexHandler {
     boolean keepsAlive = HttpUtil.isKeepAlive(request) && !closing;
     String path = path(request);
     MethodDescriptor<?, ?> method =
-        path == null || !server.hasApi() ? null : JsonRoutes.method(path);
+        path == null || !server.hasGateway() ? null : JsonRoutes.method(path);
+    String origin = request.headers().get(HttpHeaderNames.ORIGIN);
+    boolean isAllowedPage = origin != null && server.allowsOrigin(origin);
+    cors.allow(isAllowedPage ? origin : null);
     if (request.decoderResult().cause() instanceof EtcdException refusal) {
       respond(context, keepsAlive, 503, EtcdJson.error(refusal.status()));
     } else if (request.decoderResult().isFailure() || path == null) {
       respond(context, false, 400, BAD_REQUEST);
-    } else if (method != null && JsonWebSocket.accepts(context, request, method)) {
+    } else if (context.pipeline().get(SslHandler.class) == null
+        && !server.allowsHost(request.headers().get(HttpHeaderNames.HOST, ""))) {
+      respond(context, keepsAlive, 421, UNKNOWN_HOST);
+    } else if (method != null && JsonWebSocket.accepts(context, request, method, isAllowedPage)) {
       if (!waiting.isEmpty() || !JsonWebSocket.open(context, request, method, server)) {
         respond(context, false, 400, BAD_REQUEST);
       }
-    } else if (request.headers().contains(HttpHeaderNames.ORIGIN)) {
+    } else if (isAllowedPage && request.method().equals(HttpMethod.OPTIONS)) {
+      respond(context, keepsAlive, 200, "");
+    } else if (origin != null && !isAllowedPage) {
       // A page of any site could otherwise make a browser write to a store without credentials.
       respond(
           context,

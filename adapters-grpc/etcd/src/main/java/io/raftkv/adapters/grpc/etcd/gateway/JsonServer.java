@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,10 @@ public final class JsonServer {
   private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
   private static final String LIVE = "/livez";
   private static final String READY = "/readyz";
+  private static final String ALL = "*";
+
+  /** The port, and the brackets of an IPv6 address. */
+  private static final Pattern AROUND_HOST = Pattern.compile("^\\[|]?(:\\d+)?$");
 
   static final Page NOT_FOUND =
       new Page(404, JSON, EtcdJson.error(Status.NOT_FOUND.withDescription("Not Found")));
@@ -71,13 +76,35 @@ public final class JsonServer {
   }
 
   /** Returns whether the port serves more than metrics and probes. */
-  boolean hasApi() {
+  private boolean hasApi() {
     return !methods.isEmpty();
+  }
+
+  /** Returns whether the port serves the API as JSON. */
+  boolean hasGateway() {
+    return hasApi() && options.http().hasGateway();
+  }
+
+  /** Returns whether the web pages of this origin may send requests. */
+  boolean allowsOrigin(String origin) {
+    return hasApi() && lists(options.http().origins(), origin);
+  }
+
+  /** Returns whether a request without TLS may have this header {@code Host}. */
+  boolean allowsHost(String header) {
+    List<String> hosts = options.http().hosts();
+    return !hasApi()
+        || hosts.contains(ALL)
+        || lists(hosts, AROUND_HOST.matcher(header).replaceAll(""));
+  }
+
+  private static boolean lists(List<String> allowed, String name) {
+    return allowed.contains(ALL) || allowed.stream().anyMatch(name::equalsIgnoreCase);
   }
 
   /** Returns the size of the largest body. Base64 takes four bytes for three. */
   int maxBodyBytes() {
-    return hasApi() ? options.maxMessageBytes() / 3 * 4 : ByteBudget.SMALL_BYTES;
+    return hasGateway() ? options.maxMessageBytes() / 3 * 4 : ByteBudget.SMALL_BYTES;
   }
 
   Standby standby() {

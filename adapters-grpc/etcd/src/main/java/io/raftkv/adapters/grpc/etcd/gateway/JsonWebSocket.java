@@ -63,7 +63,10 @@ final class JsonWebSocket extends ChannelInboundHandlerAdapter implements JsonCa
 
   /** Returns whether the request asks for a WebSocket, and may have one. */
   static boolean accepts(
-      ChannelHandlerContext context, FullHttpRequest request, MethodDescriptor<?, ?> method) {
+      ChannelHandlerContext context,
+      FullHttpRequest request,
+      MethodDescriptor<?, ?> method,
+      boolean isAllowedPage) {
     if (method.getType().serverSendsOneMessage()
         || !request.headers().contains(HttpHeaderNames.UPGRADE, "websocket", true)) {
       return false;
@@ -71,7 +74,7 @@ final class JsonWebSocket extends ChannelInboundHandlerAdapter implements JsonCa
     // Some libraries always name the server as the origin. No page comes from this port.
     String origin = request.headers().get(HttpHeaderNames.ORIGIN);
     String host = request.headers().get(HttpHeaderNames.HOST, "");
-    if (origin == null) {
+    if (origin == null || isAllowedPage) {
       return true;
     }
     return context.pipeline().get(SslHandler.class) == null

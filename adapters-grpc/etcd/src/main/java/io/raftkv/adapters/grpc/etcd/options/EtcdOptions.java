@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settings of the ports for etcd's API.
  *
- * @param clientPorts the ports that serve everything; at least one
+ * @param clientPorts the ports that serve the API; at least one
  * @param monitoringPorts the ports that serve only metrics and probes
  * @param maxConnections the most open connections of all client ports; further ones are closed at
  *     once
@@ -21,7 +21,9 @@ public record EtcdOptions(
     int maxConnections,
     int maxRequestBytes,
     boolean hasMetrics,
-    Behavior behavior) {
+    Behavior behavior,
+    Grpc grpc,
+    Http http) {
   /** The longest request by default, in bytes. */
   public static final int REQUEST_BYTES_MAX = 3 << 19;
 
@@ -44,14 +46,46 @@ public record EtcdOptions(
       boolean renewsTokens) {}
 
   /**
+   * The limits of a gRPC connection.
+   *
+   * @param pingsLeastApart the least time between two pings of a client
+   * @param keepalive the idle time after which the server pings a client
+   */
+  public record Grpc(
+      int maxStreams, Duration pingsLeastApart, Duration keepalive, Duration keepaliveTimeout) {}
+
+  /**
+   * The rules for HTTP on the ports for clients. In a list, {@code *} stands for all.
+   *
+   * @param hasGateway whether the API is served as JSON
+   * @param origins the origins of the web pages that may send requests
+   * @param hosts the names by which a client without TLS may call the server
+   */
+  public record Http(boolean hasGateway, List<String> origins, List<String> hosts) {}
+
+  /** The protocols that a port for clients serves. */
+  public enum Protocols {
+    ALL,
+    GRPC,
+    HTTP
+  }
+
+  /**
    * One port.
    *
    * @param host the name or address to bind; empty for all of the machine's addresses
    * @param number the port, or 0 for any free port
+   * @param socket the path of a Unix socket in place of host and number; empty for TCP
    * @param tls the settings of TLS, or null for only plain connections
    * @param allowsPlain whether the port serves plain connections, whatever those settings say
    */
-  public record Port(String host, int number, @Nullable ServerTls tls, boolean allowsPlain) {}
+  public record Port(
+      String host,
+      int number,
+      String socket,
+      @Nullable ServerTls tls,
+      boolean allowsPlain,
+      Protocols protocols) {}
 
   /** Returns the longest message that is read. A write a little too long thus gets etcd's error. */
   public int maxMessageBytes() {
