@@ -2,6 +2,8 @@ package io.raftkv.bootstrap.node;
 
 import io.raftkv.application.port.auth.Passwords;
 import io.raftkv.bootstrap.access.BcryptPasswords;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.EtcdSettings;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.concurrent.CompletableFuture;
@@ -10,18 +12,18 @@ import org.jspecify.annotations.Nullable;
 /** Hashes passwords by threads that start with the first password. Thread-safe. */
 @Singleton
 public final class LazyPasswordHasher implements Passwords, AutoCloseable {
-  /** The least cost that OWASP recommends; a check takes about a tenth of a second. */
-  private static final int BCRYPT_COST = 10;
-
+  private final int cost;
   private @Nullable BcryptPasswords started; // guarded by this
 
   @Inject
-  LazyPasswordHasher() {}
+  LazyPasswordHasher(Configuration configuration) {
+    cost = Math.toIntExact(configuration.value(EtcdSettings.BCRYPT_COST));
+  }
 
   private synchronized BcryptPasswords passwords() {
     BcryptPasswords passwords = started;
     if (passwords == null) {
-      passwords = new BcryptPasswords(BCRYPT_COST);
+      passwords = new BcryptPasswords(cost);
       started = passwords;
     }
     return passwords;
