@@ -21,6 +21,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
+import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Objects;
@@ -175,5 +176,11 @@ public final class NodeState implements NodeStatusProvider {
   @Override
   public CompletableFuture<HistoryReach> awaitHistoryReach() {
     return ShardedStatistics.awaitHistoryReach(shards);
+  }
+
+  @Override
+  public LocalState localState() {
+    StateMachine machine = shards.first().stateMachine();
+    return new LocalState(machine.leases().all(), machine.authState());
   }
 }

@@ -1,6 +1,9 @@
 package io.raftkv.application.api.admin;
 
 import io.raftkv.application.api.Refusal;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.lease.Lease;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -58,5 +61,13 @@ public interface NodeStatusProvider {
   /** Works as {@link #historyReach}, but waits for the first measurement after a start. */
   default CompletableFuture<HistoryReach> awaitHistoryReach() {
     return CompletableFuture.completedFuture(historyReach());
+  }
+
+  /** The leases and the auth state as a node has applied them. The auth state keeps changing. */
+  record LocalState(List<Lease> leases, AuthState auth) {}
+
+  /** Returns what this node has applied, without asking a quorum; null if the node cannot tell. */
+  default @Nullable LocalState localState() {
+    return null;
   }
 }

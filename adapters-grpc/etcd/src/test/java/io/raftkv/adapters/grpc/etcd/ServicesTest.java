@@ -12,12 +12,15 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.raftkv.adapters.grpc.etcd.call.EtcdMethodRules;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.protocol.etcd.AlarmMember;
 import io.raftkv.protocol.etcd.AlarmRequest;
 import io.raftkv.protocol.etcd.AuthGrpc;
+import io.raftkv.protocol.etcd.AuthRoleAddRequest;
 import io.raftkv.protocol.etcd.CampaignRequest;
 import io.raftkv.protocol.etcd.CampaignResponse;
 import io.raftkv.protocol.etcd.ClusterGrpc;
@@ -46,9 +49,11 @@ import io.raftkv.protocol.etcd.WatchGrpc;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -196,6 +201,32 @@ final class ServicesTest {
     assertArrayEquals(
         MessageDigest.getInstance("SHA-256").digest(file),
         Arrays.copyOfRange(all.toByteArray(), file.length, all.size()));
+  }
+
+  private ByteString snapshot() {
+    ByteString file = ByteString.EMPTY;
+    var parts =
+        MaintenanceGrpc.newBlockingStub(served.channel)
+            .snapshot(SnapshotRequest.getDefaultInstance());
+    while (parts.hasNext()) {
+      file = file.concat(parts.next().getBlob());
+    }
+    return file;
+  }
+
+  @Test
+  void aNodeWithoutAQuorumGivesTheSameSnapshot() {
+    var _ = served.live.store().leases().grant(Duration.ofHours(1), 7).join();
+    var _ =
+        KVGrpc.newBlockingStub(served.channel)
+            .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setLease(7).build());
+    var _ =
+        AuthGrpc.newBlockingStub(served.channel)
+            .roleAdd(AuthRoleAddRequest.newBuilder().setName("app").build());
+    ByteString withQuorum = snapshot();
+    served.barrier =
+        () -> CompletableFuture.completedFuture(new ReadBarrier.Reached(Refusal.NO_LEADER));
+    assertEquals(withQuorum, snapshot());
   }
 
   @Test

@@ -11,6 +11,9 @@ import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.adapters.grpc.etcd.lease.EtcdLeaseService;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.admin.NodeStatusProvider;
+import io.raftkv.application.api.kv.LeaseReply;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
@@ -21,6 +24,7 @@ import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.snapshot.MergedState;
 import io.raftkv.protocol.etcd.SnapshotResponse;
@@ -40,6 +44,9 @@ import java.util.zip.CRC32C;
  * Reads of all keys at one revision, for the hashes and snapshots of etcd's Maintenance service.
  */
 public final class FullScan {
+  /** The time for which a snapshot waits for a quorum. It outlasts an election. */
+  private static final Duration FOR_QUORUM = Duration.ofSeconds(3);
+
   private final ResponseHeaders responseHeaders;
   private final UseCases useCases;
   private final Executor scans;
@@ -59,6 +66,11 @@ public final class FullScan {
    * @param revision a revision of etcd; 0 for the current one
    */
   CompletableFuture<PageReply.Page> read(Admission.Granted caller, long revision) {
+    return read(caller, revision, ReadConsistency.LINEARIZABLE);
+  }
+
+  private CompletableFuture<PageReply.Page> read(
+      Admission.Granted caller, long revision, ReadConsistency consistency) {
     PageQuery query =
         new PageQuery(
             List.of(KeyRange.ALL),
@@ -66,7 +78,7 @@ public final class FullScan {
             false,
             Integer.MAX_VALUE,
             Long.MAX_VALUE,
-            ReadConsistency.LINEARIZABLE);
+            consistency);
     return CompletableFuture.runAsync(() -> {}, scans)
         .thenCompose(_ -> caller.store().scan(query))
         .thenApply(
@@ -156,9 +168,53 @@ public final class FullScan {
     return List.copyOf(kept.values());
   }
 
+  /** Returns whether a quorum confirms in time that this node has all acknowledged writes. */
+  private CompletableFuture<Boolean> hasQuorum(Admission.Granted caller) {
+    return caller
+        .store()
+        .leases()
+        .list(Long.MAX_VALUE, 1)
+        .thenApply(
+            reply -> !(reply instanceof LeaseReply.Failed<Leases.Page>(WriteReply.Refused _)))
+        .applyToEither(scheduler.after(FOR_QUORUM).thenApply(_ -> false), confirms -> confirms);
+  }
+
+  private NodeStatusProvider.LocalState local() {
+    NodeStatusProvider.LocalState local = useCases.node().localState();
+    if (local == null) {
+      throw new EtcdException(EtcdErrors.NO_LEADER);
+    }
+    return local;
+  }
+
+  private CompletableFuture<List<Leases.Held>> leases(Admission.Granted caller, boolean isFresh) {
+    return isFresh
+        ? EtcdLeaseService.all(caller.store().leases())
+        : CompletableFuture.completedFuture(
+            local().leases().stream().map(FullScan::renewed).toList());
+  }
+
+  private static Leases.Held renewed(Lease lease) {
+    Duration time = Duration.ofMillis(lease.timeToLiveMillis());
+    return new Leases.Held(lease.id(), time, time);
+  }
+
+  private CompletableFuture<SnapshotAuth> auth(Admission.Granted caller, boolean isFresh) {
+    return isFresh
+        ? SnapshotAuth.read(useCases, caller.caller())
+        : CompletableFuture.completedFuture(
+            SnapshotAuth.local(
+                local().auth(), useCases.admissionControl().checksCredentials(), caller.caller()));
+  }
+
+  /** Starts the stream. Without a quorum it has this node's state, from which a recovery begins. */
   private CompletableFuture<Void> start(
-      SnapshotStream stream, Admission.Granted caller, List<Leases.Held> before) {
-    return read(caller, 0)
+      SnapshotStream stream, Admission.Granted caller, boolean isFresh) {
+    CompletableFuture<List<Leases.Held>> before = leases(caller, isFresh);
+    boolean withUnused = caller.reachesAllKeys() && (isFresh || caller.caller().root() == null);
+    return before
+        .thenCompose(
+            _ -> read(caller, 0, isFresh ? ReadConsistency.LINEARIZABLE : ReadConsistency.STALE))
         .thenApply(
             page -> {
               stream.whenEnded(pin(page));
@@ -166,15 +222,14 @@ public final class FullScan {
             })
         .thenCompose(
             page ->
-                EtcdLeaseService.all(caller.store().leases())
+                leases(caller, isFresh)
                     .thenAcceptBothAsync(
-                        SnapshotAuth.read(useCases, caller.caller()),
+                        auth(caller, isFresh),
                         (after, auth) ->
                             stream.start(
                                 SnapshotFile.of(
                                     page,
-                                    leasesOf(
-                                        page.entries(), before, after, caller.reachesAllKeys()),
+                                    leasesOf(page.entries(), before.join(), after, withUnused),
                                     auth,
                                     responseHeaders.term()),
                                 responseHeaders.of(caller, KeyRange.ALL).at(page.storeRevision())),
@@ -193,8 +248,8 @@ public final class FullScan {
         .enter(
             caller -> {
               var _ =
-                  EtcdLeaseService.all(caller.store().leases())
-                      .thenCompose(before -> start(stream, caller, before))
+                  hasQuorum(caller)
+                      .thenCompose(isFresh -> start(stream, caller, isFresh))
                       .exceptionally(
                           error -> {
                             stream.end();

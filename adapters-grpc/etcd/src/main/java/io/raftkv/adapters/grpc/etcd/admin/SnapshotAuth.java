@@ -10,6 +10,7 @@ import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.problem.AccountProblems;
+import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.Rights;
@@ -49,7 +50,7 @@ record SnapshotAuth(Roles.Status status, List<User> users, List<NamedRole> roles
    * Reads the auth state at one revision. A caller who copies only its own keys gets none of it.
    */
   static CompletableFuture<SnapshotAuth> read(UseCases useCases, Caller caller) {
-    return caller.rights().role() == Role.ADMIN && caller.root() == null
+    return maySee(caller)
         ? useCases.roles().status().thenCompose(status -> read(useCases, caller, status, ATTEMPTS))
         : CompletableFuture.completedFuture(NONE);
   }
@@ -61,9 +62,7 @@ record SnapshotAuth(Roles.Status status, List<User> users, List<NamedRole> roles
   private static CompletableFuture<SnapshotAuth> read(
       UseCases useCases, Caller caller, Roles.Status before, int attempts) {
     if (attempts == 0) {
-      throw new EtcdException(
-          Status.UNAVAILABLE.withDescription(
-              "users or roles keep changing; save the snapshot again"));
+      throw keepsChanging();
     }
     Roles source = useCases.roles();
     return useCases
@@ -81,6 +80,27 @@ record SnapshotAuth(Roles.Status status, List<User> users, List<NamedRole> roles
                             after.equals(before)
                                 ? CompletableFuture.completedFuture(auth)
                                 : read(useCases, caller, after, attempts - 1)));
+  }
+
+  /** Reads the auth state that this node has applied, at one revision. */
+  static SnapshotAuth local(AuthState state, boolean isEnabled, Caller caller) {
+    long revision = state.revision();
+    SnapshotAuth auth =
+        new SnapshotAuth(new Roles.Status(isEnabled, revision), state.users(), state.roles());
+    if (state.revision() != revision) {
+      throw keepsChanging();
+    }
+    return maySee(caller) ? auth : NONE;
+  }
+
+  private static boolean maySee(Caller caller) {
+    return caller.rights().role() == Role.ADMIN && caller.root() == null;
+  }
+
+  private static EtcdException keepsChanging() {
+    return new EtcdException(
+        Status.UNAVAILABLE.withDescription(
+            "users or roles keep changing; save the snapshot again"));
   }
 
   private static <T> T done(AccountReply<T> reply) {
