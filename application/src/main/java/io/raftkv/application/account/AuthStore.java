@@ -11,6 +11,7 @@ import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.auth.AuditLog;
+import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.AccessRefusal;
@@ -26,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +110,31 @@ public final class AuthStore {
                 reached.refusal() == null && !now().hasAdmin()
                     ? Refusal.RECOVERING
                     : reached.refusal());
+  }
+
+  /** Works as {@link #whenCaughtUp}, and gives a converted state its secret for tokens. */
+  CompletableFuture<@Nullable Refusal> whenTokensCanBeSigned(RandomGenerator random) {
+    return whenCaughtUp()
+        .thenCompose(
+            refusal ->
+                refusal == null && now().lacksTokenSecret()
+                    ? whenSecretIsAdded(random)
+                    : CompletableFuture.<@Nullable Refusal>completedFuture(refusal));
+  }
+
+  private CompletableFuture<@Nullable Refusal> whenSecretIsAdded(RandomGenerator random) {
+    return readGate
+        .whenCurrent(() -> addTokenSecret(random), ReadBarrier.Reached::new)
+        .<@Nullable Refusal>thenApply(_ -> now().lacksTokenSecret() ? Refusal.NO_LEADER : null);
+  }
+
+  /** Proposes a secret, and waits until this node has applied it or that of another node. */
+  private CompletableFuture<ReadBarrier.Reached> addTokenSecret(RandomGenerator random) {
+    return now().lacksTokenSecret()
+        ? groupCommit
+            .submit(new Command.ChangeAccess(RoleService.enablingWithNewSecret(random)))
+            .thenCompose(_ -> readGate.whenReadable(ReadConsistency.LINEARIZABLE))
+        : readGate.whenCaughtUp();
   }
 
   Auditor audit() {

@@ -162,15 +162,8 @@ public final class RoleService implements Roles {
     if (authStore.alwaysRequiresCredentials()) {
       return authStore.managed(caller, () -> new AccountReply.Done<>(authStore.now().revision()));
     }
-    byte[] secret = new byte[SECRET_BYTES];
-    random.nextBytes(secret);
-    String text = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
     return authStore.change(
-        caller,
-        "demand_credentials",
-        "",
-        new AccessChange.EnableAuth(new AuthEnabled(text)),
-        AuthState::revision);
+        caller, "demand_credentials", "", enablingWithNewSecret(random), AuthState::revision);
   }
 
   @Override
@@ -187,5 +180,12 @@ public final class RoleService implements Roles {
             "",
             new AccessChange.DisableAuth(),
             AuthState::revision);
+  }
+
+  static AccessChange enablingWithNewSecret(RandomGenerator random) {
+    byte[] secret = new byte[SECRET_BYTES];
+    random.nextBytes(secret);
+    return new AccessChange.EnableAuth(
+        new AuthEnabled(Base64.getUrlEncoder().withoutPadding().encodeToString(secret)));
   }
 }

@@ -70,7 +70,7 @@ public final class SessionService implements Sessions {
             enabled ->
                 enabled
                     ? authStore
-                        .whenCaughtUp()
+                        .whenTokensCanBeSigned(environment.secureRandom())
                         .thenCompose(r -> login(r, origin, name, password, isRenewable))
                     : CompletableFuture.completedFuture(new AccountReply.NotNeeded<>()));
   }

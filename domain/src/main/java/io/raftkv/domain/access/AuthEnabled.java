@@ -5,7 +5,7 @@ package io.raftkv.domain.access;
  * if the auth state has this entry.
  *
  * @param tokenSecret the secret with which nodes sign tokens if their configuration has none:
- *     random text of {@link #SECRET_CHARS_MIN} characters or more
+ *     random text of {@link #SECRET_CHARS_MIN} characters or more; empty in {@link #WITHOUT_SECRET}
  */
 public record AuthEnabled(String tokenSecret) implements AuthEntry {
   /** The least length of the secret. That many digits of Base64 have 256 bits. */
@@ -13,9 +13,15 @@ public record AuthEnabled(String tokenSecret) implements AuthEntry {
 
   private static final int SECRET_CHARS_MAX = 255;
 
+  /**
+   * The switch in a state that several members have converted from etcd, each by itself. They could
+   * not agree on a secret then. No token is valid until the first login adds one.
+   */
+  public static final AuthEnabled WITHOUT_SECRET = new AuthEnabled("");
+
   /** Rejects a secret that could be guessed, and one that does not fit into the formats. */
   public AuthEnabled {
-    if (tokenSecret.length() < SECRET_CHARS_MIN
+    if ((!tokenSecret.isEmpty() && tokenSecret.length() < SECRET_CHARS_MIN)
         || tokenSecret.length() > SECRET_CHARS_MAX
         || tokenSecret.chars().anyMatch(c -> c <= ' ' || c > '~')) {
       throw new IllegalArgumentException("impossible secret");

@@ -296,4 +296,9 @@ public final class AuthState {
       case AuthEnabled authEnabled -> content.authEnabled(authEnabled);
     }
   }
+
+  /** Returns whether authentication is enabled, but no secret signs tokens yet. */
+  public boolean lacksTokenSecret() {
+    return AuthEnabled.WITHOUT_SECRET.equals(authEnabled());
+  }
 }

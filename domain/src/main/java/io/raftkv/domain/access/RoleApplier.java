@@ -143,6 +143,10 @@ final class RoleApplier {
   }
 
   private @Nullable AccessRefusal enableAuth(AuthEnabled authEnabled) {
+    if (AuthEnabled.WITHOUT_SECRET.equals(content.authEnabled())) {
+      content.authEnabled(authEnabled);
+      return null;
+    }
     User root = content.users.get(ROOT_USER);
     if (root == null || root.disabled()) {
       return AccessRefusal.NO_ROOT_USER;

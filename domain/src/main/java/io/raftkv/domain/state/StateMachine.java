@@ -602,7 +602,10 @@ public final class StateMachine {
    * is enabled. The command was then proposed before its node knew of that.
    */
   private boolean isAnonymous(Command command) {
-    return authState.isAuthEnabled() && CommandPolicy.needsSender(command);
+    return authState.isAuthEnabled()
+        && CommandPolicy.needsSender(command)
+        && !(command instanceof Command.ChangeAccess(AccessChange.EnableAuth _)
+            && authState.lacksTokenSecret());
   }
 
   /**

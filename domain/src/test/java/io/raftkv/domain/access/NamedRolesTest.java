@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -160,5 +161,14 @@ final class NamedRolesTest {
     assertEquals(
         AccessRefusal.USERS_EXIST,
         open.apply(new AccessChange.CreateFirstAdmin(ADMIN, null), true));
+  }
+
+  @Test
+  void aConvertedStateKeepsTheFirstSecretThatItGets() {
+    authState.load(AuthEnabled.WITHOUT_SECRET);
+    assertTrue(authState.isAuthEnabled() && authState.lacksTokenSecret());
+    apply(new AccessChange.EnableAuth(AUTH_ENABLED));
+    var _ = authState.apply(new AccessChange.EnableAuth(new AuthEnabled("y".repeat(43))), true);
+    assertEquals(AUTH_ENABLED, authState.authEnabled());
   }
 }

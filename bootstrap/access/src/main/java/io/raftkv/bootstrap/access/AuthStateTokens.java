@@ -33,10 +33,10 @@ public final class AuthStateTokens implements Tokens {
     this.clock = clock;
   }
 
-  /** Returns the tokens of the present secret, or null while authentication is disabled. */
+  /** Returns the tokens of the present secret, or null while there is none. */
   private @Nullable JwtTokens tokens() {
     AuthEnabled authEnabled = authState.get().authEnabled();
-    if (authEnabled == null) {
+    if (authEnabled == null || authEnabled.equals(AuthEnabled.WITHOUT_SECRET)) {
       return null;
     }
     Signer signer = latest;
