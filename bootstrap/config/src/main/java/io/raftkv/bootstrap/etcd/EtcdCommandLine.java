@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  *
  * @param unused the flags, variables and keys that have no effect, without their values
  */
-public record EtcdCommandLine(ConfigOutcome outcome, List<String> unused) {
+public record EtcdCommandLine(ConfigOutcome outcome, List<String> unused, EtcdDataFlags data) {
   private static final String HELP =
       """
       Usage: etcd [FLAG...] | etcd --config-file PATH | etcd --version
@@ -45,6 +45,7 @@ public record EtcdCommandLine(ConfigOutcome outcome, List<String> unused) {
       String file = line.text("config-file", "");
       EtcdFlags flags = file.isEmpty() ? line : EtcdConfigFile.read(Path.of(file));
       Configuration configuration = new EtcdTranslation(flags).translate(environment);
+      EtcdDataFlags data = EtcdDataFlags.of(flags);
       boolean prints = line.isOn("print-config");
       List<String> unused =
           Stream.concat(flags.unused().stream(), line.unused().stream()).distinct().toList();
@@ -54,13 +55,14 @@ public record EtcdCommandLine(ConfigOutcome outcome, List<String> unused) {
                   + unused.stream()
                       .map(one -> "# no effect: " + one + "\n")
                       .collect(Collectors.joining()))
-          : new EtcdCommandLine(new ConfigOutcome.Run(configuration), unused);
+          : new EtcdCommandLine(new ConfigOutcome.Run(configuration), unused, data);
     } catch (ConfigException error) {
-      return new EtcdCommandLine(new ConfigOutcome.Refused(error.line()), List.of());
+      return new EtcdCommandLine(
+          new ConfigOutcome.Refused(error.line()), List.of(), EtcdDataFlags.NONE);
     }
   }
 
   private static EtcdCommandLine print(String text) {
-    return new EtcdCommandLine(new ConfigOutcome.Print(text), List.of());
+    return new EtcdCommandLine(new ConfigOutcome.Print(text), List.of(), EtcdDataFlags.NONE);
   }
 }

@@ -36,12 +36,6 @@ final class UnsupportedFlags {
     refuseIf(flags, "enable-v2", flags.isOn("enable-v2"), NO_V2);
     refuseIf(flags, "proxy", !flags.peek("proxy").matches("|off|false"), NO_V2);
     refuseIf(
-        flags,
-        "force-new-cluster",
-        flags.isOn("force-new-cluster"),
-        "run raftkv recover --force-new-cluster on the data folder instead; then start with"
-            + " --initial-cluster-state=new, and only this member in --initial-cluster");
-    refuseIf(
         flags, "enable-lease-checkpoint", flags.isOn("enable-lease-checkpoint"), NO_CHECKPOINTS);
     refuseIf(
         flags,

@@ -150,7 +150,6 @@ final class EtcdCommandLineTest {
     "--auth-token=jwt, its own logins",
     "--initial-advertise-peer-urls=https://a:1, same scheme",
     "--auto-tls false, unexpected argument",
-    "--force-new-cluster, raftkv recover",
     "--discovery-srv=x, no discovery",
     "--feature-gates=LeaseCheckpoint=true, no checkpoints",
     "--max-txn-ops=many, flag --max-txn-ops",
