@@ -9,8 +9,10 @@ import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.etcd.EtcdCommandLine;
+import io.raftkv.bootstrap.etcd.EtcdDataFlags;
 import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.node.Node;
+import io.raftkv.bootstrap.tools.EtcdStart;
 import io.raftkv.bootstrap.tools.Tools;
 import io.raftkv.bootstrap.wiring.NodeComponent;
 import io.raftkv.trust.TlsException;
@@ -50,7 +52,7 @@ public final class Main {
               List.of(arguments).subList(1, arguments.length),
               System.getenv(),
               EtcdEndpoint.VERSION);
-      carryOut(ETCD, line.outcome(), line.unused(), arguments);
+      carryOut(ETCD, line.outcome(), line.unused(), line.data(), arguments);
       return;
     }
     if (Tools.isMeant(arguments)) {
@@ -63,11 +65,16 @@ public final class Main {
         "kvstore",
         ConfigSource.load(flags, System.getenv(), onTerminal(), NodeVersion.withCommit()),
         List.of(),
+        EtcdDataFlags.NONE,
         arguments);
   }
 
   private static void carryOut(
-      String program, ConfigOutcome outcome, List<String> unused, String[] arguments) {
+      String program,
+      ConfigOutcome outcome,
+      List<String> unused,
+      EtcdDataFlags data,
+      String[] arguments) {
     switch (outcome) {
       case ConfigOutcome.Print(String text) -> print(System.out, text);
       case ConfigOutcome.Refused(String line) -> refuse(program, line);
@@ -84,7 +91,7 @@ public final class Main {
           LogManager.getLogger(Main.class)
               .warn("these have no effect in RaftKV: {}", String.join(", ", unused));
         }
-        run(configuration, program.equals(ETCD));
+        run(configuration, data, program.equals(ETCD));
       }
     }
   }
@@ -105,7 +112,7 @@ public final class Main {
     stream.flush();
   }
 
-  private static void run(Configuration configuration, boolean asEtcd) {
+  private static void run(Configuration configuration, EtcdDataFlags flags, boolean asEtcd) {
     // In TLS 1.2 a client could repeat the server's costly part of the handshake at will, and
     // change its identity within a connection. JSSE has only this switch against it.
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
@@ -116,15 +123,25 @@ public final class Main {
     exceptionPolicy.starting(data);
     AtomicBoolean ending = new AtomicBoolean(); // set by the thread that ends the process
     try {
-      Node node = NodeComponent.createNode(configuration);
+      EtcdStart folder =
+          new EtcdStart(configuration, flags, LogManager.getLogger(Main.class)::warn);
+      String unprepared = folder.prepare(asEtcd);
+      if (unprepared != null) {
+        exceptionPolicy.cannotStart(unprepared, CANNOT_RUN);
+      }
+      String advice = folder.advice();
+      Node node = NodeComponent.createNode(folder.configuration());
       // Registered before the start, because the start may read a log for minutes.
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, ending), "raftkv-stop"));
       node.guardHeap(exceptionPolicy);
       String reason = node.start();
       if (reason != null && ending.compareAndSet(false, true)) {
-        exceptionPolicy.cannotStart(reason, CANNOT_RUN);
+        exceptionPolicy.cannotStart(advice == null ? reason : reason + "; " + advice, CANNOT_RUN);
       }
       ServiceStatus service = new ServiceStatus(node::status);
+      if ((asEtcd || advice != null) && service.awaitReady(advice)) {
+        folder.served();
+      }
       service.announceOnceReady(System.getenv("NOTIFY_SOCKET"), asEtcd);
       if (configuration.value(MemberSettings.STOP_WHEN_REMOVED)) {
         service.awaitRemoval();

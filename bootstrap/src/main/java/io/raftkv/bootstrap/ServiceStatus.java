@@ -25,14 +25,8 @@ final class ServiceStatus {
    * @param asEtcd whether to log the line for which scripts around etcd wait
    */
   void announceOnceReady(@Nullable String socket, boolean asEtcd) {
-    if (socket == null && !asEtcd) {
+    if ((socket == null && !asEtcd) || !awaitReady(null)) {
       return;
-    }
-    while (status.get().notReady() != null) {
-      if (isRemoved()) {
-        return;
-      }
-      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
     }
     if (asEtcd) {
       LOG.info("ready to serve client requests");
@@ -40,6 +34,24 @@ final class ServiceStatus {
     if (socket != null && !SystemdSocket.send(socket, "READY=1")) {
       LOG.warn("systemd could not be told at {} that the node is ready", socket);
     }
+  }
+
+  /**
+   * Waits until the node is ready. Returns false if it was removed instead.
+   *
+   * @param advice a warning to log every ten seconds meanwhile; null for none
+   */
+  boolean awaitReady(@Nullable String advice) {
+    for (long polls = 1; status.get().notReady() != null; polls++) {
+      if (isRemoved()) {
+        return false;
+      }
+      if (advice != null && polls % 200 == 0) {
+        LOG.warn(advice);
+      }
+      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+    }
+    return true;
   }
 
   void awaitRemoval() {

@@ -207,4 +207,26 @@ public final class OfflineRaftMember implements OfflineMember {
     DurableFiles.rename(path, aside);
     return aside.toString();
   }
+
+  @Override
+  public boolean isNew() throws IOException {
+    Member member = member();
+    return member.pending() && Files.notExists(presentLog(member));
+  }
+
+  /** Returns whether the node would start under this name as the only member of its cluster. */
+  public boolean isOnlyMember(String nodeId) throws IOException {
+    Member member = member();
+    return !member.removed()
+        && member.peers().isEmpty()
+        && ConfigurationFile.namesOnly(log(group(member)), nodeId);
+  }
+
+  /** Moves the identity of a node that {@link #isNew} aside, with the beginnings of its log. */
+  public void forgetNewIdentity() throws IOException {
+    if (Files.exists(group(member()))) {
+      var _ = setLogAside();
+    }
+    var _ = setIdentityAside();
+  }
 }

@@ -154,4 +154,9 @@ public final class EtcdDatabase implements Closeable {
   public void close() throws IOException {
     file.close();
   }
+
+  /** Returns whether etcd has given up its first start before it could store any key. */
+  public boolean isBlank() throws IOException {
+    return reader.backwards("key") == null;
+  }
 }

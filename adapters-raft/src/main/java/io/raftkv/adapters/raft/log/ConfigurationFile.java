@@ -1,9 +1,11 @@
 package io.raftkv.adapters.raft.log;
 
+import io.raftkv.adapters.raft.message.RegistrationText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -40,5 +42,18 @@ public final class ConfigurationFile {
     } catch (IOException missingOrDamaged) {
       return Map.of();
     }
+  }
+
+  /** Returns whether the node is the only member, also among those that are only registered. */
+  public static boolean namesOnly(Path log, String nodeId) throws IOException {
+    if (!members(log).keySet().equals(Set.of(nodeId))) {
+      return false;
+    }
+    var members =
+        LogEntryProto.parseFrom(Files.readAllBytes(log.resolve(NAME))).getConfigurationEntry();
+    return members.getOldPeersCount() == 0
+        && members.getPeersList().stream()
+            .flatMap(peer -> RegistrationText.parse(peer.getAdminAddress()).stream())
+            .allMatch(registration -> registration.nodeId().equals(nodeId));
   }
 }

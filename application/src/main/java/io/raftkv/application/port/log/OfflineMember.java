@@ -144,4 +144,9 @@ public interface OfflineMember {
    * @return the new path of the file
    */
   String setIdentityAside() throws IOException;
+
+  /** Returns whether the node has stored its identity, but has not created its log yet. */
+  default boolean isNew() throws IOException {
+    return false;
+  }
 }

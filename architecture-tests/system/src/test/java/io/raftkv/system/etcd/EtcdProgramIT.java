@@ -1,8 +1,6 @@
 package io.raftkv.system.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterProcesses;
@@ -104,14 +102,10 @@ final class EtcdProgramIT {
       assertEquals(1, first.call("cluster/member/remove", byId).objects("members").size());
       assertEquals(0, joining.exitCode());
     }
-    assertRecoversAsAdvised(first);
+    assertTheToolRecovers(first);
   }
 
-  private void assertRecoversAsAdvised(Member member) throws Exception {
-    try (ServerProcess refused = launch(member, "new", "--force-new-cluster")) {
-      assertNotEquals(0, refused.exitCode());
-      assertTrue(refused.err().contains("run raftkv recover --force-new-cluster"), refused::err);
-    }
+  private void assertTheToolRecovers(Member member) throws Exception {
     ToolRun.of("recover", "--force-new-cluster", folder.resolve(member.name()).toString())
         .assertSucceeded();
     Files.delete(log(member));

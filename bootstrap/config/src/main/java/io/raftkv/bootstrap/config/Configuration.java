@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.config;
 import io.raftkv.time.GoDuration;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 
 /** The merged values of all settings. Immutable. */
@@ -37,6 +38,17 @@ public final class Configuration {
   @SuppressWarnings("unchecked") // each value was read by its own setting's type
   public <T> T value(Setting<T> setting) {
     return (T) assigned(setting).value();
+  }
+
+  /** Returns these settings with a value that follows from the data folder. */
+  public Configuration with(Setting<?> setting, String text) {
+    Map<String, Assigned> changed = new HashMap<>(values);
+    try {
+      changed.put(setting.name(), new Assigned(text, setting.read(text), "the data folder"));
+    } catch (SettingType.BadValueException e) {
+      throw new IllegalArgumentException(setting.name() + " must be " + e.getMessage(), e);
+    }
+    return new Configuration(changed);
   }
 
   String origin(Setting<?> setting) {

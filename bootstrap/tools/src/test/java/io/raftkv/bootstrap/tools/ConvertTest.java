@@ -62,6 +62,10 @@ final class ConvertTest {
 
   @BeforeEach
   void unpack() throws IOException {
+    unpackInto(folder);
+  }
+
+  static void unpackInto(Path folder) throws IOException {
     try (var zip =
         new ZipInputStream(Files.newInputStream(Path.of("src/test/resources/etcd/folders.zip")))) {
       for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {

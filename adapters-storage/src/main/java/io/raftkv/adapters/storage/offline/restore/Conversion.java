@@ -9,6 +9,8 @@ import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.value.ValueFormat;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.MasterKeys;
+import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.application.port.log.OfflineMember;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateSource;
@@ -44,6 +46,14 @@ public final class Conversion {
     ConversionMark mark = ConversionMark.of(folder);
     if (mark != null && !mark.isComplete()) {
       return "the conversion of " + folder + " was interrupted; run raftkv convert again";
+    }
+    if (new MemberFolder(folder, null).exists()) {
+      return folder
+          + " is a data folder of bin/etcd; name "
+          + MemberFolder.dataIn(folder)
+          + " as storage.data_dir, and "
+          + MemberFolder.raftIn(folder)
+          + " as raft.raft_dir";
     }
     if (!etcd.exist()) {
       return null;
@@ -117,6 +127,11 @@ public final class Conversion {
    * Fails if the folder has data of RaftKV. A conversion that no server has used may be replaced.
    */
   public void requireUnused() throws IOException {
+    if (new MemberFolder(folder, null).exists()) {
+      throw new IOException(
+          MemberFolder.dataIn(folder)
+              + " holds data of RaftKV; nothing was changed: convert into a new folder");
+    }
     List<String> existing = ownData();
     if (!existing.isEmpty()) {
       throw new IOException(
@@ -168,6 +183,58 @@ public final class Conversion {
       throws IOException {
     try (Closeable _ = lock()) {
       new ConversionMark(newestSnapshot(), fingerprint, members, origin).write(folder);
+    }
+  }
+
+  /** Returns whether the folder has a complete conversion of these files as they are now. */
+  public boolean isOf(EtcdFiles source) throws IOException {
+    ConversionMark mark = ConversionMark.of(folder);
+    return mark != null && mark.isComplete() && mark.fingerprint().equals(source.fingerprint());
+  }
+
+  /** Returns whether a conversion was begun and not completed. */
+  public boolean isInterrupted() throws IOException {
+    ConversionMark mark = ConversionMark.of(folder);
+    return mark != null && !mark.isComplete();
+  }
+
+  /** Returns whether the folder has a snapshot, or has belonged to a cluster. */
+  public boolean hasState() throws IOException {
+    return newestSnapshot() > 0 || !ownData().isEmpty();
+  }
+
+  /** Returns whether the node has nothing but a conversion, because it has never had a leader. */
+  public boolean isDisposable(OfflineMember member) throws IOException, UnreadableBytesException {
+    if (isInterrupted() || ownData().isEmpty()) {
+      return true;
+    }
+    return seedMark().isComplete()
+        && (member.identity() == null
+            || member.isNew()
+            || (member.read(Long.MAX_VALUE, _ -> {}) instanceof OfflineMember.Log.Sound log
+                && log.last() < log.first()));
+  }
+
+  /** Removes the identity and the empty log of a node that {@link #isDisposable}. */
+  public void discard(OfflineMember member, Path raftFolder)
+      throws IOException, UnreadableBytesException {
+    try (Closeable _ = lock()) {
+      ConversionMark.BEGUN.write(folder);
+      OfflineMember.Identity identity = member.identity();
+      if (identity != null) {
+        WorkFolder.remove(raftFolder.resolve(identity.clusterId()));
+        NioFolder.at(raftFolder).sync();
+      }
+      Files.deleteIfExists(folder.resolve(DataFolderNames.MEMBER));
+      Files.deleteIfExists(folder.resolve(DataFolderNames.MEMBER + ".tmp"));
+    }
+  }
+
+  /** Leaves the initial members to the settings. */
+  public void forgetMembers() throws IOException {
+    ConversionMark mark = seedMark();
+    if (!mark.members().isEmpty()) {
+      complete(mark.fingerprint(), Map.of(), mark.origin());
     }
   }
 

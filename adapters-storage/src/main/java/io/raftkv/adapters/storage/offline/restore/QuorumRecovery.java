@@ -39,6 +39,7 @@ public final class QuorumRecovery {
   private final boolean takesShards;
   private final List<SnapshotFolder.Stored> bad = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+  private boolean takesEmptyStore;
 
   private QuorumRecovery(
       Path dataFolder, DataKeys keys, OfflineMember member, SeedState state, boolean takesShards) {
@@ -98,6 +99,16 @@ public final class QuorumRecovery {
       return recover(new QuorumRecovery(dataFolder, keys, member, state, false), dryRun, progress);
     } catch (UnreadableBytesException e) {
       return new Result.Refused(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Works as {@link #of}, but also for a store that has never had a write. It gets no snapshot. */
+  public static Result evenIfEmpty(Path dataFolder, DataKeys keys, OfflineMember member)
+      throws IOException, UnreadableBytesException {
+    try (SeedState state = new SeedState(keys)) {
+      QuorumRecovery node = new QuorumRecovery(dataFolder, keys, member, state, false);
+      node.takesEmptyStore = true;
+      return recover(node, false, Progress.NONE);
     }
   }
 
@@ -229,7 +240,7 @@ public final class QuorumRecovery {
         return gap(reached + 1, stored.index(), log);
       }
     }
-    return state.view().appliedIndex() == 0
+    return state.view().appliedIndex() == 0 && (!takesEmptyStore || log.hasLostItsEnd(covered))
         ? "the node has no data: neither a snapshot nor a write in " + log.folder()
         : null;
   }
@@ -250,6 +261,9 @@ public final class QuorumRecovery {
    * see the class description.
    */
   private Kept writeSeed() throws IOException {
+    if (state.view().appliedIndex() == 0) {
+      return new Kept("", member.setLogAside(), member.setIdentityAside());
+    }
     SnapshotFolder snapshots =
         new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys));
     snapshots.removeUnfinished();

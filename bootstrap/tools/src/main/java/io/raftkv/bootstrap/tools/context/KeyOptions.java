@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.tools.context;
 import io.raftkv.adapters.keys.KeySources;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.keyring.StoredKeys;
+import io.raftkv.adapters.storage.offline.restore.MemberFolder;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.UnreadableBytesException;
 import java.io.IOException;
@@ -50,7 +51,7 @@ public final class KeyOptions {
   /** Returns the keys of a data folder, which need not be encrypted. */
   public StoredKeys ofFolder(Path dataDir) throws IOException {
     try {
-      return StoredKeys.of(dataDir, masters());
+      return StoredKeys.of(MemberFolder.dataIn(dataDir), masters());
     } catch (UnreadableBytesException e) {
       throw new ToolException(ToolException.FAILED, String.valueOf(e.getMessage()));
     }

@@ -47,9 +47,6 @@ public final class ConvertCommand implements Callable<Integer> {
   private static final int SECRET_BYTES = 32;
   private static final int SECRET_BYTES_MAX = 128;
 
-  /** The history may take this part of the heap. */
-  private static final int HISTORY_PARTS = 4;
-
   private static final String RESTART =
       "start etcd on all members without clients, put any key, stop etcd with SIGTERM, and convert again";
 
@@ -132,7 +129,7 @@ public final class ConvertCommand implements Callable<Integer> {
     conversion.requireUnused();
     String sourceBefore = source.fingerprint();
     String targetBefore = target.fingerprint();
-    EtcdLog log = source.exist() ? stoppedLog(source) : null;
+    EtcdLog log = source.exist() ? EtcdLog.ofStopped(source, walDir) : null;
     try (EtcdDatabase database =
         new EtcdDatabase(FileChannel.open(log == null ? from : source.database()), log == null)) {
       if (log == null && EtcdDatabase.lacksHash(Files.size(from))) {
@@ -142,14 +139,14 @@ public final class ConvertCommand implements Callable<Integer> {
       if (log == null && !database.isFollowedByItsHash(_ -> {})) {
         throw new DamagedFileException("its checksum is wrong");
       }
-      StoppedEtcd etcd = log == null ? null : StoppedEtcd.check(source, log, database, RESTART);
+      StoppedEtcd etcd =
+          log == null ? null : StoppedEtcd.check(source, log, database, false, RESTART);
       if (target.exist() && !Files.isSameFile(from, dataDir)) {
         etcd = checkReplaced(target, database);
       }
       Map<String, String> members = members(etcd);
       AuthEnabled auth = EtcdUsers.isAuthEnabled(database) ? authEnabled(members.size()) : null;
-      EtcdState converted =
-          EtcdState.of(database, auth, Runtime.getRuntime().maxMemory() / HISTORY_PARTS);
+      EtcdState converted = EtcdState.of(database, auth);
       conversion.write(converted.state(), converted.history(), key.masters());
       if (!source.fingerprint().equals(sourceBefore)
           || !target.fingerprint().equals(targetBefore)) {
@@ -166,20 +163,11 @@ public final class ConvertCommand implements Callable<Integer> {
     }
   }
 
-  private EtcdLog stoppedLog(EtcdFiles files) throws IOException {
-    EtcdLog log =
-        new EtcdLog(walDir != null && Files.notExists(files.log()) ? walDir : files.log());
-    if (log.isInUse()) {
-      throw failed("etcd is running with " + files.dataFolder() + "; stop it with SIGTERM first");
-    }
-    return log;
-  }
-
   /** Checks the files of etcd in the new data folder, whose place other data are about to take. */
   private StoppedEtcd checkReplaced(EtcdFiles target, EtcdDatabase source) throws IOException {
     String advice = "to give its data up, move " + target.member() + " away";
     try {
-      return StoppedEtcd.check(target, stoppedLog(target), source, advice);
+      return StoppedEtcd.check(target, EtcdLog.ofStopped(target, walDir), source, false, advice);
     } catch (DamagedFileException | InvalidProtocolBufferException e) {
       throw failed(dataDir + " holds a damaged etcd: " + e.getMessage() + "; " + advice);
     }

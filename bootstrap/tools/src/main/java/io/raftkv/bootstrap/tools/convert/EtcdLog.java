@@ -2,12 +2,14 @@ package io.raftkv.bootstrap.tools.convert;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkv.adapters.storage.offline.restore.EtcdFiles;
 import io.raftkv.bolt.DamagedFileException;
 import io.raftkv.bootstrap.tools.context.ToolException;
 import io.raftkv.protocol.etcd.WalEntry;
 import io.raftkv.protocol.etcd.WalMetadata;
 import io.raftkv.protocol.etcd.WalRecord;
 import io.raftkv.protocol.etcd.WalSnapshot;
+import io.raftkv.protocol.etcd.WalVote;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A reader of etcd's write-ahead log, which holds one record in memory at a time. Used once.
@@ -47,13 +50,14 @@ final class EtcdLog {
   private int crc;
   private long memberId;
   private long lastIndex;
+  private long commitIndex;
 
   /** A receiver of entries. An entry replaces all earlier ones with the same or a higher index. */
   interface Entries {
     void add(WalEntry entry) throws IOException;
   }
 
-  EtcdLog(Path folder) throws IOException {
+  private EtcdLog(Path folder) throws IOException {
     this.folder = folder;
     try (Stream<Path> all = Files.notExists(folder) ? Stream.empty() : Files.list(folder)) {
       files =
@@ -69,8 +73,24 @@ final class EtcdLog {
     }
   }
 
+  /**
+   * Opens the log of a data folder, and fails if etcd runs.
+   *
+   * @param walFolder the log's folder if the data folder has none
+   */
+  static EtcdLog ofStopped(EtcdFiles files, @Nullable Path walFolder) throws IOException {
+    EtcdLog log =
+        new EtcdLog(walFolder != null && Files.notExists(files.log()) ? walFolder : files.log());
+    if (log.isInUse()) {
+      throw new ToolException(
+          ToolException.FAILED,
+          "etcd is running with " + files.dataFolder() + "; stop it with SIGTERM first");
+    }
+    return log;
+  }
+
   /** Returns whether etcd runs. It locks the files that it still needs. */
-  boolean isInUse() throws IOException {
+  private boolean isInUse() throws IOException {
     try (FileChannel last = FileChannel.open(files.getLast())) {
       return last.tryLock(0, Long.MAX_VALUE, true) == null;
     } catch (OverlappingFileLockException e) {
@@ -148,7 +168,8 @@ final class EtcdLog {
         }
         lastIndex = Math.max(lastIndex, index);
       }
-      case VOTE, EARLIER_CRC -> {}
+      case VOTE -> commitIndex = WalVote.parseFrom(record.getData()).getCommit();
+      case EARLIER_CRC -> {}
       default -> {
         return false;
       }
@@ -159,6 +180,11 @@ final class EtcdLog {
   /** Returns the index of the last entry, once the log is read. */
   long lastIndex() {
     return lastIndex;
+  }
+
+  /** Returns the last entry that the member knew to be committed, once the log is read. */
+  long commitIndex() {
+    return commitIndex;
   }
 
   private static boolean hasOnlyZeros(InputStream in) throws IOException {

@@ -26,22 +26,23 @@ import org.jspecify.annotations.Nullable;
  * @param history the newest revision first
  */
 record EtcdState(StateSource state, List<Changes> history) {
+  /** The history may take this part of the heap. */
+  private static final int HISTORY_PARTS = 4;
+
   /**
    * Reads the database.
    *
    * @param authEnabled null if authentication is off
-   * @param historyBytes the memory for the history
    * @throws IllegalArgumentException if the database has something that RaftKV cannot have
    */
-  static EtcdState of(EtcdDatabase database, @Nullable AuthEnabled authEnabled, long historyBytes)
-      throws IOException {
+  static EtcdState of(EtcdDatabase database, @Nullable AuthEnabled authEnabled) throws IOException {
     List<AuthEntry> auth = new ArrayList<>(EtcdUsers.entries(database));
     if (authEnabled != null) {
       auth.add(authEnabled);
     }
     List<Lease> leases = new ArrayList<>();
     database.leases().forEach((id, seconds) -> leases.add(lease(id, seconds)));
-    EtcdKeys keys = new EtcdKeys(database, historyBytes);
+    EtcdKeys keys = new EtcdKeys(database, Runtime.getRuntime().maxMemory() / HISTORY_PARTS);
     // A new cluster's id comes from the index and the state hash, and the hash does not cover the
     // revision. With the revision as the index, exactly the members with the same state agree.
     // etcd's own index would differ after each election during its shutdown.

@@ -20,9 +20,11 @@ record StoppedEtcd(long memberId, List<EtcdMember> members) {
    * Checks that the folder has no write which the source lacks.
    *
    * @param source the database to convert: the folder's own, another member's, or a snapshot
+   * @param onlyCommitted whether to give up the other writes, as etcd does for a new cluster
    * @param advice what to do if the source lacks writes
    */
-  static StoppedEtcd check(EtcdFiles files, EtcdLog log, EtcdDatabase source, String advice)
+  static StoppedEtcd check(
+      EtcdFiles files, EtcdLog log, EtcdDatabase source, boolean onlyCommitted, String advice)
       throws IOException {
     try (EtcdDatabase own = new EtcdDatabase(FileChannel.open(files.database()), false)) {
       if (own.revision() > source.revision()) {
@@ -40,6 +42,9 @@ record StoppedEtcd(long memberId, List<EtcdMember> members) {
       log.read(own.appliedIndex(), unapplied);
       if (log.lastIndex() < own.appliedIndex()) {
         throw new DamagedFileException("the end of its log is missing");
+      }
+      if (onlyCommitted) {
+        unapplied.forgetAfter(log.commitIndex());
       }
       if (unapplied.count() > 0) {
         throw new ToolException(

@@ -87,6 +87,10 @@ final class UnappliedWrites implements EtcdLog.Entries {
     return new Write("lease " + id, leases.contains(id) == exists);
   }
 
+  void forgetAfter(long index) {
+    writes.tailMap(index, false).clear();
+  }
+
   long count() {
     Map<String, Write> last = new HashMap<>();
     writes.values().forEach(write -> last.put(write.subject(), write));

@@ -4,6 +4,7 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.inspect.Dump;
 import io.raftkv.adapters.storage.offline.inspect.DumpSink;
+import io.raftkv.adapters.storage.offline.restore.MemberFolder;
 import io.raftkv.adapters.storage.offline.restore.StoredShards;
 import io.raftkv.bootstrap.tools.context.KeyOptions;
 import io.raftkv.bootstrap.tools.context.TerminalProgress;
@@ -154,7 +155,7 @@ public final class DumpCommand implements Callable<Integer> {
     DumpSink sink = new DumpPrinter(json ? new JsonFormat(out) : new TextFormat(out), values);
     Path file = location.file;
     return file == null
-        ? Dump.ofFolder(dataDir(), keys, range, sink, progress)
+        ? Dump.ofFolder(MemberFolder.dataIn(dataDir()), keys, range, sink, progress)
         : Dump.ofFile(file, keys, range, sink, progress);
   }
 

@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.tools.folder;
 
 import io.raftkv.adapters.storage.offline.IoErrors;
+import io.raftkv.adapters.storage.offline.restore.MemberFolder;
 import io.raftkv.adapters.storage.offline.restore.StandaloneToCluster;
 import io.raftkv.bootstrap.tools.context.KeyOptions;
 import io.raftkv.bootstrap.tools.context.TerminalProgress;
@@ -54,7 +55,9 @@ public final class MigrateCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     StandaloneToCluster.Result result;
     try (TerminalProgress progress = tools.progress("Migrating")) {
-      result = StandaloneToCluster.of(dataDir, key.ofFolder(dataDir).keys(), progress);
+      result =
+          StandaloneToCluster.of(
+              MemberFolder.dataIn(dataDir), key.ofFolder(dataDir).keys(), progress);
     } catch (IOException e) {
       throw new ToolException(
           ToolException.FAILED,

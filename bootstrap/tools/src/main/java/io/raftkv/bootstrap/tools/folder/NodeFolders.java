@@ -4,6 +4,7 @@ import io.raftkv.adapters.raft.OfflineRaftMember;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
+import io.raftkv.adapters.storage.offline.restore.MemberFolder;
 import io.raftkv.application.port.log.OfflineMember;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,11 +19,21 @@ import org.jspecify.annotations.Nullable;
  * has folders like those of a node, below {@code shards/}.
  *
  * @param shard the id of the shard; 0 for the first group
- * @param raft the folder of the Raft log; null for the server's default
+ * @param raft the folder of the Raft log
  * @param keys the keys of the node's files
  */
-record NodeFolders(long shard, Path data, @Nullable Path raft, DataKeys keys) {
+record NodeFolders(long shard, Path data, Path raft, DataKeys keys) {
   private static final String SHARDS = "shards";
+
+  /**
+   * Returns the first group's folders in a data folder of kvstore or bin/etcd.
+   *
+   * @param raft null for the server's default
+   */
+  static NodeFolders of(Path folder, @Nullable Path raft, DataKeys keys) {
+    return new NodeFolders(
+        0, MemberFolder.dataIn(folder), raft == null ? MemberFolder.raftIn(folder) : raft, keys);
+  }
 
   /** Returns the folders of all shards beside this first group, in the order of their numbers. */
   List<NodeFolders> shards() throws IOException {
@@ -41,7 +52,7 @@ record NodeFolders(long shard, Path data, @Nullable Path raft, DataKeys keys) {
                         new NodeFolders(
                             Long.parseLong(id),
                             shards.resolve(id),
-                            logs().resolve(SHARDS).resolve(id),
+                            raft.resolve(SHARDS).resolve(id),
                             keys)));
       }
     }
@@ -50,11 +61,7 @@ record NodeFolders(long shard, Path data, @Nullable Path raft, DataKeys keys) {
 
   OfflineMember member() {
     return new OfflineRaftMember(
-        MemberSnapshots.memberFile(data), logs(), new StorageBatchCodec(), keys);
-  }
-
-  private Path logs() {
-    return raft == null ? data.resolve("raft") : raft;
+        MemberSnapshots.memberFile(data), raft, new StorageBatchCodec(), keys);
   }
 
   /** Returns the lines, indented below the name of the shard. */

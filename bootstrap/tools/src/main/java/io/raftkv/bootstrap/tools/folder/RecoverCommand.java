@@ -123,8 +123,8 @@ public final class RecoverCommand implements Callable<Integer> {
 
   private NodeFolders node(int index) throws IOException {
     Path data = dataDirs.get(index);
-    return new NodeFolders(
-        0, data, raftDirs.isEmpty() ? null : raftDirs.get(index), key.ofFolder(data).keys());
+    return NodeFolders.of(
+        data, raftDirs.isEmpty() ? null : raftDirs.get(index), key.ofFolder(data).keys());
   }
 
   private void toBackup(Path file) throws IOException {

@@ -75,7 +75,7 @@ public final class VerifyCommand implements Callable<Integer> {
       tools.print(
           List.of("encrypted with the master key " + Quoted.line(stored.status().masterKey())));
     }
-    NodeFolders first = new NodeFolders(0, dataDir, raftDir, stored.keys());
+    NodeFolders first = NodeFolders.of(dataDir, raftDir, stored.keys());
     List<ToolException> errors = new ArrayList<>(verify(first));
     for (String error : stored.defects()) {
       errors.add(
@@ -140,7 +140,7 @@ public final class VerifyCommand implements Callable<Integer> {
   /** Returns a line for each shard in the shard map that this node has no files of. */
   private List<String> absentShards(NodeFolders first, String nodeId) throws IOException {
     List<Long> here = first.shards().stream().map(NodeFolders::shard).toList();
-    return StoredShards.shardMap(dataDir, first.keys(), first.member()).live().stream()
+    return StoredShards.shardMap(first.data(), first.keys(), first.member()).live().stream()
         .filter(shard -> !here.contains(shard.id()))
         .map(
             shard ->

@@ -1,0 +1,243 @@
+package io.raftkv.bootstrap.tools;
+
+import io.raftkv.adapters.raft.OfflineRaftMember;
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.codec.StorageBatchCodec;
+import io.raftkv.adapters.storage.keyring.StoredKeys;
+import io.raftkv.adapters.storage.member.MemberSnapshots;
+import io.raftkv.adapters.storage.offline.IoErrors;
+import io.raftkv.adapters.storage.offline.restore.Conversion;
+import io.raftkv.adapters.storage.offline.restore.MemberFolder;
+import io.raftkv.adapters.storage.offline.restore.QuorumRecovery;
+import io.raftkv.application.port.MasterKeys;
+import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.application.port.log.OfflineMember;
+import io.raftkv.bolt.DamagedFileException;
+import io.raftkv.bolt.EtcdDatabase;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.EncryptionSettings;
+import io.raftkv.bootstrap.config.MemberSettings;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.etcd.EtcdDataFlags;
+import io.raftkv.bootstrap.tools.context.ToolException;
+import io.raftkv.bootstrap.tools.convert.StartConversion;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work on the data folder at a start with etcd's flags: it finds the node's files, converts
+ * those of etcd, and forces a new cluster. Each step can be interrupted and repeated.
+ *
+ * <p>Files of etcd stay in place until the node has served. So etcd can take over again if the
+ * members do not agree. Used once, by one thread.
+ */
+public final class EtcdStart {
+  private static final String UNTIL_SERVED =
+      "this member was converted from etcd, and serves once a majority runs RaftKV with the same state."
+          + " Swap the program on all members. If their lines 'state:' differ and none serves, run etcd itself"
+          + " once more on all of them without clients, and swap again. If the others serve, remove this member,"
+          + " wipe it, and add it again";
+
+  private final MemberFolder folder;
+  private final boolean forcesNewCluster;
+  private final Consumer<String> log;
+  private Configuration configuration;
+  private boolean usesMemberFolder;
+  private boolean hasFilesOfEtcd;
+
+  public EtcdStart(Configuration given, EtcdDataFlags flags, Consumer<String> log) {
+    this.folder = new MemberFolder(given.value(Settings.DATA_DIR), flags.walFolder());
+    this.forcesNewCluster = flags.forcesNewCluster();
+    this.log = log;
+    this.configuration = given;
+  }
+
+  /** Returns the settings with the folders that {@code bin/etcd} has created, if it has. */
+  static Configuration located(Configuration given) {
+    MemberFolder folder = new MemberFolder(given.value(Settings.DATA_DIR), null);
+    return folder.exists() ? within(folder, given) : given;
+  }
+
+  private static Configuration within(MemberFolder folder, Configuration given) {
+    Configuration moved = given.with(Settings.DATA_DIR, folder.data().toString());
+    // --print-config names the default of the Raft log's folder as if it were set.
+    return given.raftFolder().equals(folder.root().resolve("raft"))
+            || !given.isSet(Settings.RAFT_DIR)
+        ? moved.with(Settings.RAFT_DIR, folder.raft().toString())
+        : moved;
+  }
+
+  /**
+   * Prepares the folder. Returns why the node cannot start, and what to do; null if it can.
+   *
+   * @param asEtcd false for kvstore, which only continues with a folder that bin/etcd has created
+   */
+  public @Nullable String prepare(boolean asEtcd) {
+    try {
+      usesMemberFolder = folder.exists() || (asEtcd && !folder.hasDataInRoot());
+      if (usesMemberFolder) {
+        if (folder.hasDataInRoot()) {
+          return "both "
+              + folder.root()
+              + " and "
+              + folder.etcd().member()
+              + " hold data of RaftKV; move that folder away, or everything beside it";
+        }
+        configuration = within(folder, configuration);
+        convertIfNeeded();
+      }
+      if (forcesNewCluster) {
+        forceNewCluster();
+      }
+      return null;
+    } catch (ToolException e) {
+      return e.text();
+    } catch (UnreadableBytesException | UncheckedIOException e) {
+      return String.valueOf(e.getMessage());
+    } catch (IOException e) {
+      return "the data folder " + folder.root() + " cannot be prepared: " + IoErrors.describe(e);
+    }
+  }
+
+  /** Returns the settings with which the node runs, after {@link #prepare}. */
+  public Configuration configuration() {
+    return configuration;
+  }
+
+  /** Returns what to do if a converted node finds no cluster; null for all other nodes. */
+  public @Nullable String advice() {
+    return hasFilesOfEtcd ? UNTIL_SERVED : null;
+  }
+
+  /** Ends the start, once the node serves. From then on, files of etcd lack writes. */
+  public void served() {
+    try {
+      if (usesMemberFolder) {
+        folder.lockOutEtcd();
+      }
+    } catch (IOException e) { // a node with a full disk must still serve
+      log.accept(
+          "etcd could still be started with "
+              + folder.root()
+              + ", and would lose writes: "
+              + IoErrors.describe(e));
+    }
+  }
+
+  private void convertIfNeeded() throws IOException, UnreadableBytesException {
+    Conversion conversion = new Conversion(data());
+    List<Path> files = folder.filesOfEtcd();
+    if (files.isEmpty() || (files.size() == 1 && removeBlankDatabase())) {
+      return;
+    }
+    hasFilesOfEtcd = true;
+    // Peers may know the node's identity, so a conversion with one stays if it can.
+    boolean isCurrent = conversion.isOf(folder.etcd()) && !folder.keepsOriginal();
+    if (isCurrent && !forcesNewCluster && Files.exists(MemberSnapshots.memberFile(data()))) {
+      return;
+    }
+    OfflineMember member = member(conversion.isInterrupted() ? DataKeys.none() : keys());
+    if (conversion.isDisposable(member)) {
+      convert(member, files);
+      String address = conversion.initialMembers().get(configuration.value(Settings.NODE_ID));
+      configuration = configuration.with(Settings.RAFT_ADDR, Objects.requireNonNull(address));
+    } else if (!isCurrent) {
+      throw refused(
+          "both etcd and RaftKV have written to "
+              + folder.root()
+              + "; nothing was changed. To continue with etcd's data, move "
+              + data()
+              + " and "
+              + configuration.raftFolder()
+              + " away; to continue with RaftKV's, move these away: "
+              + files);
+    }
+  }
+
+  private void convert(OfflineMember member, List<Path> files)
+      throws IOException, UnreadableBytesException {
+    if (Files.notExists(folder.etcd().database())) {
+      throw refused(
+          folder.etcd().database()
+              + " is missing; bring it back, or wipe the member by removing these too: "
+              + files);
+    }
+    log.accept("converting the data of etcd in " + folder.root() + "; its files are kept");
+    new StartConversion(folder, configuration, forcesNewCluster)
+        .run(member, EncryptionSettings.isEnabled(configuration) ? masters() : null)
+        .forEach(log);
+  }
+
+  /**
+   * Removes the database that a refused start of etcd leaves, and returns whether there was one.
+   */
+  private boolean removeBlankDatabase() throws IOException {
+    Path file = folder.etcd().database();
+    try (EtcdDatabase database = new EtcdDatabase(FileChannel.open(file), false)) {
+      return database.isBlank() && Files.deleteIfExists(file);
+    } catch (NoSuchFileException | DamagedFileException refusedLater) {
+      return false;
+    }
+  }
+
+  /** Makes the node the only member. As in etcd, the flag does nothing to a node without data. */
+  private void forceNewCluster() throws IOException, UnreadableBytesException {
+    Conversion conversion = new Conversion(data());
+    if (!conversion.hasState() || conversion.startRejectionReason() != null) {
+      return;
+    }
+    DataKeys keys = keys();
+    OfflineRaftMember member = member(keys);
+    if (member.identity() != null && member.isNew()) {
+      member.forgetNewIdentity();
+    }
+    if (member.identity() == null) {
+      conversion.forgetMembers();
+    } else if (!member.isOnlyMember(configuration.value(Settings.NODE_ID))) {
+      if (QuorumRecovery.evenIfEmpty(data(), keys, member)
+          instanceof QuorumRecovery.Result.Refused(String reason)) {
+        throw refused("--force-new-cluster: " + reason);
+      }
+      log.accept(
+          "--force-new-cluster: this node is now the only member; wipe the others before you add them again, and remove the flag");
+    }
+    configuration =
+        configuration
+            .with(Settings.INITIAL_CLUSTER, "")
+            .with(Settings.JOIN_ADDR, "")
+            .with(MemberSettings.AWAIT_ADMISSION, "false")
+            .with(Settings.BOOTSTRAP, "true");
+  }
+
+  private Path data() {
+    return configuration.value(Settings.DATA_DIR);
+  }
+
+  private @Nullable MasterKeys masters() {
+    return EncryptionSettings.retryingMasterKeys(configuration, System.getenv(), log);
+  }
+
+  private DataKeys keys() throws IOException, UnreadableBytesException {
+    return StoredKeys.of(data(), masters()).keys();
+  }
+
+  private OfflineRaftMember member(DataKeys keys) {
+    return new OfflineRaftMember(
+        MemberSnapshots.memberFile(data()),
+        configuration.raftFolder(),
+        new StorageBatchCodec(),
+        keys);
+  }
+
+  private static ToolException refused(String why) {
+    return new ToolException(ToolException.FAILED, why);
+  }
+}

@@ -1,0 +1,228 @@
+package io.raftkv.bootstrap.tools;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.adapters.storage.offline.restore.Conversion;
+import io.raftkv.bootstrap.config.ConfigOutcome;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.etcd.EtcdCommandLine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the preparation of data folders for bin/etcd, with the files of {@link ConvertTest}. */
+final class EtcdStartTest {
+  private static final String LOG = "0000000000000000-0000000000000000.wal";
+  private static final String FORCE = "--force-new-cluster";
+
+  @TempDir private Path folder;
+  private final List<String> logged = new ArrayList<>();
+
+  @BeforeEach
+  void unpack() throws IOException {
+    ConvertTest.unpackInto(folder);
+  }
+
+  private EtcdStart start(String name, String... flags) {
+    List<String> all =
+        new ArrayList<>(List.of("--name=" + name, "--data-dir=" + folder.resolve(name)));
+    all.addAll(List.of(flags));
+    EtcdCommandLine line = EtcdCommandLine.read(all, Map.of(), "3.7.0");
+    logged.clear();
+    return new EtcdStart(
+        assertInstanceOf(ConfigOutcome.Run.class, line.outcome()).configuration(),
+        line.data(),
+        logged::add);
+  }
+
+  private EtcdStart prepared(String name, String... flags) {
+    EtcdStart start = start(name, flags);
+    assertNull(start.prepare(true));
+    return start;
+  }
+
+  /** Returns the state that a start converts; empty if it converts nothing. */
+  private String converted(String name, String... flags) {
+    var _ = prepared(name, flags);
+    return logged.stream().filter(line -> line.startsWith("state:")).findAny().orElse("");
+  }
+
+  private Path data(String name) {
+    return folder.resolve(name + "/member/snap/raftkv");
+  }
+
+  private List<String> listing() throws IOException {
+    try (Stream<Path> all = Files.walk(folder)) {
+      return all.map(file -> file + " " + file.toFile().lastModified()).sorted().toList();
+    }
+  }
+
+  private void assertRefused(String why, String name, String... flags) throws IOException {
+    List<String> before = listing();
+    String reason = String.valueOf(start(name, flags).prepare(true));
+    assertTrue(reason.contains(why), reason);
+    assertEquals(before, listing());
+  }
+
+  private Path create(String name) throws IOException {
+    Path file = folder.resolve(name);
+    Files.createDirectories(Objects.requireNonNull(file.getParent()));
+    return Files.createFile(file);
+  }
+
+  /** Stores an identity as a node does, and returns the folder of its log. */
+  private Path join(String name) throws IOException {
+    UUID id = UUID.randomUUID();
+    Files.writeString(
+        data(name).resolve("member.properties"),
+        "format=1\nnode_id=%s\ncluster_id=%s\nincarnation=%s\n".formatted(name, id, id));
+    return Files.createDirectories(folder.resolve(name + "/member/wal/raft/" + id + "/current"));
+  }
+
+  private void letEtcdCatchUp() throws IOException {
+    Files.write(
+        folder.resolve("behind/member/snap/db"),
+        Files.readAllBytes(folder.resolve("ahead/member/snap/db")));
+    Files.write(
+        folder.resolve("behind/member/wal/" + LOG),
+        Files.readAllBytes(folder.resolve("ahead/member/wal/" + LOG)));
+  }
+
+  @Test
+  void membersWithAuthenticationGetOneStateAndTheirStoredAddresses() {
+    String state = converted("m1");
+    assertTrue(state.startsWith("state: 12-"), state);
+    assertEquals(state, converted("m2"));
+    assertEquals(
+        "127.0.0.1:23202", prepared("m2").configuration().value(Settings.RAFT_ADDR).toString());
+    assertEquals(0, Ended.of(new byte[0], "verify", "--data-dir=" + folder.resolve("m2")).code());
+  }
+
+  @Test
+  void aRestoredMemberTakesItsNameAndAddressFromTheFlags() throws IOException {
+    var _ = prepared("bumped", "--initial-advertise-peer-urls=http://127.0.0.1:9");
+    assertEquals(Map.of("bumped", "127.0.0.1:9"), new Conversion(data("bumped")).initialMembers());
+  }
+
+  @Test
+  void aRefusalChangesNothing() throws IOException {
+    assertRefused("has 1 write that", "killed-3.7");
+    assertRefused("know it as m1", "m1", "--name=m2");
+    Files.delete(folder.resolve("m1/member/snap/db"));
+    assertRefused("db is missing", "m1");
+    Files.delete(folder.resolve("m2/member/wal/" + LOG));
+    assertRefused("--wal-dir", "m2");
+    var _ = prepared("3.7");
+    create("3.7/member.properties");
+    assertRefused("hold data of RaftKV", "3.7");
+  }
+
+  @Test
+  void anInterruptedConversionIsRepeated() throws IOException {
+    create("m1/member/snap/raftkv/wal/LOCK");
+    String state = converted("m1");
+    Path mark = data("m1").resolve("etcd-conversion.properties");
+    for (String left :
+        List.of(
+            "etcd-conversion.properties.tmp",
+            "snapshots/snapshot-00000000000000000012.rkv.tmp",
+            "member.properties.tmp")) {
+      Files.writeString(mark, "index=0");
+      Path file = Files.createFile(data("m1").resolve(left));
+      assertEquals(state, converted("m1"));
+      assertFalse(Files.exists(file), left);
+    }
+    Files.writeString(mark, "index=0");
+    Files.delete(join("m1"));
+    assertEquals(state, converted("m1"));
+    assertNull(new Conversion(data("m1")).startRejectionReason());
+  }
+
+  @Test
+  void anInterruptedMoveOfTheOriginalIsFinished() throws IOException {
+    Path wal = Files.move(folder.resolve("m1/member/wal"), folder.resolve("wal"));
+    Path database = folder.resolve("m1/member/snap/db");
+    Path original = Files.copy(database, folder.resolve("copy"));
+    var _ = prepared("m1", "--wal-dir=" + wal);
+    join("m1");
+    Files.move(wal.resolve(LOG), Files.createDirectory(wal.resolve("etcd")).resolve(LOG));
+    prepared("m1", "--wal-dir=" + wal).served();
+    assertEquals(List.of(), logged);
+    assertEquals(-1, Files.mismatch(original, database.resolveSibling("etcd/db")));
+    assertTrue(Files.exists(wal.resolve("raftkv.wal")));
+    assertNull(prepared("m1", "--wal-dir=" + wal).advice());
+    Files.copy(original, database);
+    assertRefused("both etcd and RaftKV", "m1", "--wal-dir=" + wal);
+  }
+
+  @Test
+  void aNodeThatNeverHadALeaderFollowsLaterWritesOfEtcd() throws IOException {
+    assertTrue(converted("behind", FORCE).startsWith("state: 2-"));
+    Path log = join("behind");
+    assertEquals("", converted("behind"));
+    letEtcdCatchUp();
+    assertTrue(converted("behind", FORCE).startsWith("state: 4-"));
+    assertFalse(Files.exists(log));
+  }
+
+  @Test
+  void writesOfBothProgramsAreRefused() throws IOException {
+    var _ = prepared("behind", FORCE);
+    Path log = join("behind");
+    letEtcdCatchUp();
+    Path later = create("behind/member/snap/raftkv/snapshots/snapshot-00000000000000000099.rkv");
+    assertRefused("both etcd and RaftKV", "behind");
+    Files.delete(later);
+    Files.delete(log); // it may be on a disk that is not mounted
+    assertRefused("both etcd and RaftKV", "behind", FORCE);
+  }
+
+  @Test
+  void aNewClusterIsForcedOnlyWithData() throws IOException {
+    String existing = "--initial-cluster-state=existing";
+    assertFalse(prepared("empty", FORCE, existing).configuration().value(Settings.BOOTSTRAP));
+    assertTrue(prepared("m1", FORCE, existing).configuration().value(Settings.BOOTSTRAP));
+    assertEquals(Map.of(), new Conversion(data("m1")).initialMembers());
+  }
+
+  @Test
+  void onlyFilesOfRaftKvKeepTheDataOutOfMember() throws IOException {
+    for (String foreign :
+        List.of(
+            "name",
+            "config",
+            "member_id",
+            "member.bak/snap/db",
+            "snapshots/daily.db",
+            "lost+found/1")) {
+      create("new/" + foreign);
+    }
+    assertEquals(data("new"), prepared("new").configuration().value(Settings.DATA_DIR));
+    for (String own :
+        List.of(
+            "member.properties",
+            "wal/wal-00000000000000000001.log",
+            "snapshots/snapshot-00000000000000000001.rkv",
+            "raft/log")) {
+      Path file = create("old/" + own);
+      EtcdStart start = prepared("old");
+      start.served();
+      assertEquals(folder.resolve("old"), start.configuration().value(Settings.DATA_DIR));
+      assertFalse(Files.exists(folder.resolve("old/member")));
+      Files.delete(file);
+    }
+  }
+}
