@@ -239,10 +239,13 @@ final class EtcdRecoveryIT {
 
     m1.flags.clear(); // etcd's guide starts the members without any initial flags
     for (Member member : all) {
-      member.restore(member.memberOf(all));
+      List<String> options = new ArrayList<>(member.memberOf(all));
+      options.addAll(List.of("--bump-revision=1000000000", "--mark-compacted"));
+      member.restore(options);
       member.start();
     }
     assertEquals("of etcd", m2.value());
+    assertTrue(m2.ctl("get", "key", "-w", "json").contains("\"revision\":1000000002"));
     m3.ready().ctl("put", "key", "of RaftKV");
     assertEquals("of RaftKV", m1.value());
 
