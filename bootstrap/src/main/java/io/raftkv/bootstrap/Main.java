@@ -10,8 +10,10 @@ import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.etcd.EtcdCommandLine;
+import io.raftkv.bootstrap.etcd.EtcdDataFlags;
 import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.node.Node;
+import io.raftkv.bootstrap.tools.EtcdStart;
 import io.raftkv.bootstrap.tools.Tools;
 import io.raftkv.bootstrap.wiring.NodeComponent;
 import io.raftkv.trust.TlsException;
@@ -86,7 +88,7 @@ public final class Main {
         }
         given.warnings().forEach(warning -> LogManager.getLogger(Main.class).warn("{}", warning));
         try {
-          run(given.discovery().complete(configuration), program.equals(ETCD));
+          run(given.discovery().complete(configuration), given.data(), program.equals(ETCD));
         } catch (ConfigException error) {
           refuse(program, error.line());
         }
@@ -110,7 +112,7 @@ public final class Main {
     stream.flush();
   }
 
-  private static void run(Configuration configuration, boolean asEtcd) {
+  private static void run(Configuration configuration, EtcdDataFlags flags, boolean asEtcd) {
     // In TLS 1.2 a client could repeat the server's costly part of the handshake at will, and
     // change its identity within a connection. JSSE has only this switch against it.
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
@@ -121,15 +123,25 @@ public final class Main {
     exceptionPolicy.starting(data);
     AtomicBoolean ending = new AtomicBoolean(); // set by the thread that ends the process
     try {
-      Node node = NodeComponent.createNode(configuration);
+      EtcdStart folder =
+          new EtcdStart(configuration, flags, LogManager.getLogger(Main.class)::warn);
+      String unprepared = folder.prepare(asEtcd);
+      if (unprepared != null) {
+        exceptionPolicy.cannotStart(unprepared, CANNOT_RUN);
+      }
+      String advice = folder.advice();
+      Node node = NodeComponent.createNode(folder.configuration());
       // Registered before the start, because the start may read a log for minutes.
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, ending), "raftkv-stop"));
       node.guardHeap(exceptionPolicy);
       String reason = node.start();
       if (reason != null && ending.compareAndSet(false, true)) {
-        exceptionPolicy.cannotStart(reason, CANNOT_RUN);
+        exceptionPolicy.cannotStart(advice == null ? reason : reason + "; " + advice, CANNOT_RUN);
       }
       ServiceStatus service = new ServiceStatus(node::status, node::hasPeers);
+      if ((asEtcd || advice != null) && service.awaitReady(advice)) {
+        folder.served();
+      }
       service.announceOnceReady(System.getenv("NOTIFY_SOCKET"), asEtcd);
       if (configuration.value(MemberSettings.STOP_WHEN_REMOVED)) {
         service.awaitRemoval();

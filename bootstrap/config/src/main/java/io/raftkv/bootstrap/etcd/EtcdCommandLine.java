@@ -18,7 +18,11 @@ import java.util.stream.Stream;
  * @param discovery the step that must complete the configuration before a node starts
  */
 public record EtcdCommandLine(
-    ConfigOutcome outcome, List<String> unused, List<String> warnings, Completion discovery) {
+    ConfigOutcome outcome,
+    List<String> unused,
+    List<String> warnings,
+    Completion discovery,
+    EtcdDataFlags data) {
   private static final String HELP =
       """
       Usage: etcd [FLAG...] | etcd --config-file PATH | etcd --version
@@ -32,7 +36,7 @@ public record EtcdCommandLine(
 
   /** Creates a result without flags of etcd. */
   public EtcdCommandLine(ConfigOutcome outcome) {
-    this(outcome, List.of(), List.of(), configuration -> configuration);
+    this(outcome, List.of(), List.of(), configuration -> configuration, EtcdDataFlags.NONE);
   }
 
   /** A step that may read the data folder, and wait for other members. */
@@ -59,6 +63,7 @@ public record EtcdCommandLine(
       EtcdFlags flags = file.isEmpty() ? line : EtcdConfigFile.read(Path.of(file));
       Discovery discovery = new Discovery(flags, environment);
       Configuration configuration = new EtcdTranslation(flags).translate(environment);
+      EtcdDataFlags data = EtcdDataFlags.of(flags);
       boolean prints = line.isOn("print-config");
       List<String> unused =
           Stream.concat(flags.unused().stream(), line.unused().stream()).distinct().toList();
@@ -71,7 +76,11 @@ public record EtcdCommandLine(
                       .map(one -> "# " + one + "\n")
                       .collect(Collectors.joining()))
           : new EtcdCommandLine(
-              new ConfigOutcome.Run(configuration), unused, flags.warnings(), discovery::complete);
+              new ConfigOutcome.Run(configuration),
+              unused,
+              flags.warnings(),
+              discovery::complete,
+              data);
     } catch (ConfigException error) {
       return new EtcdCommandLine(new ConfigOutcome.Refused(error.line()));
     }
