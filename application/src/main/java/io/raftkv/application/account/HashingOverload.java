@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionException;
 
 /** Turns the overload of password hashing into a reply to the caller. */
 final class HashingOverload {
-  private static final Duration RETRY = Duration.ofSeconds(1);
+  static final Duration RETRY = Duration.ofSeconds(1);
 
   private HashingOverload() {}
 

@@ -33,6 +33,7 @@ public final class SessionService implements Sessions {
   private final Passwords passwords;
   private final Tokens tokens;
   private final AttemptLimiter limiter;
+  private final PasswordAttempts attempts;
   private final AuthObserver observer;
   private final Duration tokenLife;
   private final InstantSource clock;
@@ -55,6 +56,7 @@ public final class SessionService implements Sessions {
     this.passwords = passwords;
     this.tokens = tokens;
     this.limiter = limiter;
+    this.attempts = new PasswordAttempts(passwords, limiter, environment.scheduler());
     this.observer = observer;
     this.tokenLife = tokenLife;
     this.clock = environment.clock();
@@ -88,16 +90,18 @@ public final class SessionService implements Sessions {
    */
   private CompletableFuture<AccountReply<Session>> checkLogin(
       Origin origin, String name, String password, boolean isRenewable) {
-    Duration wait = limiter.admit(name, origin);
-    if (wait.isPositive()) {
-      return CompletableFuture.completedFuture(throttled(name, origin, wait));
-    }
     User user = authStore.now().user(name);
     String hash = user == null ? "" : user.passwordHash();
     return HashingOverload.asThrottled(
-        passwords
-            .matches(password, hash)
-            .thenApply(matches -> loggedIn(origin, name, hash, matches, isRenewable)));
+        attempts.check(
+            name,
+            origin,
+            password,
+            hash,
+            matches ->
+                CompletableFuture.completedFuture(
+                    loggedIn(origin, name, hash, matches, isRenewable)),
+            wait -> throttled(name, origin, wait)));
   }
 
   private <T> AccountReply<T> throttled(String name, Origin origin, Duration wait) {
@@ -238,18 +242,17 @@ public final class SessionService implements Sessions {
     if (user == null) {
       return CompletableFuture.completedFuture(new AccountReply.Denied<>(Denial.NO_USER));
     }
-    Duration wait = limiter.admit(user.name(), caller.origin());
-    if (wait.isPositive()) {
-      return CompletableFuture.completedFuture(throttled(user.name(), caller.origin(), wait));
-    }
     return HashingOverload.asThrottled(
-        passwords
-            .matches(oldPassword, user.passwordHash())
-            .thenCompose(
-                matches ->
-                    matches
-                        ? changed(caller, user, newPassword)
-                        : CompletableFuture.completedFuture(wrong(caller, user))));
+        attempts.check(
+            user.name(),
+            caller.origin(),
+            oldPassword,
+            user.passwordHash(),
+            matches ->
+                matches
+                    ? changed(caller, user, newPassword)
+                    : CompletableFuture.completedFuture(wrong(caller, user)),
+            wait -> throttled(user.name(), caller.origin(), wait)));
   }
 
   private AccountReply<User> wrong(Caller.Known caller, User user) {

@@ -16,10 +16,12 @@ public final class CountedAttempts implements AttemptLimiter {
   }
 
   @Override
-  public Duration admit(String userName, Origin origin) {
-    return attempts.merge(userName, 1, Integer::sum) > failuresMax
-        ? Duration.ofSeconds(7)
-        : Duration.ZERO;
+  public synchronized Duration admit(String userName, Origin origin) {
+    if (attempts.getOrDefault(userName, 0) >= failuresMax) {
+      return Duration.ofSeconds(7);
+    }
+    attempts.merge(userName, 1, Integer::sum);
+    return Duration.ZERO;
   }
 
   @Override

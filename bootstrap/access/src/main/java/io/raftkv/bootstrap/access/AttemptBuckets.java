@@ -64,7 +64,7 @@ public final class AttemptBuckets implements AttemptLimiter {
   }
 
   @Override
-  public Duration admit(String userName, Origin origin) {
+  public synchronized Duration admit(String userName, Origin origin) {
     List<Bucket> drawn = new ArrayList<>();
     for (Supplier<Bucket> next : bucketsOf(countedName(userName), origin)) {
       Bucket bucket = next.get();
@@ -93,11 +93,19 @@ public final class AttemptBuckets implements AttemptLimiter {
   private List<Supplier<Bucket>> bucketsOf(String name, Origin origin) {
     List<Supplier<Bucket>> all = new ArrayList<>();
     all.add(() -> bucket(List.of("address", origin.network()), PER_ADDRESS));
-    all.add(() -> bucket(List.of("pair", name, origin.network()), PER_NAME_AND_ADDRESS));
+    all.add(() -> pairBucket(name, origin));
     if (isUnknown(name, origin)) {
-      all.add(() -> bucket(List.of("name", name), PER_NAME));
+      all.add(() -> nameBucket(name));
     }
     return all;
+  }
+
+  private Bucket pairBucket(String name, Origin origin) {
+    return bucket(List.of("pair", name, origin.network()), PER_NAME_AND_ADDRESS);
+  }
+
+  private Bucket nameBucket(String name) {
+    return bucket(List.of("name", name), PER_NAME);
   }
 
   private boolean isUnknown(String name, Origin origin) {
@@ -110,9 +118,16 @@ public final class AttemptBuckets implements AttemptLimiter {
   }
 
   @Override
-  public void succeeded(String userName, Origin origin) {
+  public synchronized void succeeded(String userName, Origin origin) {
     String name = countedName(userName);
     bucketsOf(name, origin).forEach(bucket -> bucket.get().addTokens(1));
+    // The other attempts from a new address will end as those of a known one, which owe the name
+    // nothing.
+    long others =
+        PER_NAME_AND_ADDRESS.getCapacity() - pairBucket(name, origin).getAvailableTokens();
+    if (others > 0 && isUnknown(name, origin)) {
+      nameBucket(name).addTokens(others);
+    }
     known.put(List.of(name, origin.network()), true);
   }
 

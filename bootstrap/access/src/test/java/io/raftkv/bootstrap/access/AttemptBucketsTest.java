@@ -265,4 +265,14 @@ final class AttemptBucketsTest {
     assertEquals(STRANGERS_MAX, sumOfThreads(8, () -> guessFromManyAddresses("bob")));
     assertEquals(ADDRESS_MAX, sumOfThreads(8, () -> admittedForManyNames(HOME)));
   }
+
+  @Test
+  void simultaneousLoginsFromNewAddressesDoNotCount() {
+    for (int n = 0; n < 10; n++) {
+      assertEquals(PAIR_MAX, admitted(PAIR_MAX, "alice", unknownOrigin(n)));
+      for (int i = 0; i < PAIR_MAX; i++) {
+        attempts.succeeded("alice", unknownOrigin(n));
+      }
+    }
+  }
 }
