@@ -129,6 +129,9 @@ final class Authenticator {
       }
       case Credentials.Bearer(String text, boolean isRenewedByUse) -> {
         Tokens.Claims claims = text.length() > TOKEN_CHARS_MAX ? null : tokens.verify(text);
+        if (claims == null && isRenewedByUse && text.length() <= TOKEN_CHARS_MAX) {
+          yield external(text, now); // only clients of etcd ask for renewals
+        }
         if (claims == null || !isValidNow(claims, isRenewedByUse)) {
           yield null;
         }
@@ -144,6 +147,20 @@ final class Authenticator {
             : new Identified(new Actor(user.id(), new Credential.Certificate()));
       }
     };
+  }
+
+  private @Nullable Identified external(String token, AuthState now) {
+    Tokens.ExternalClaims claims = tokens.verifyExternal(token);
+    if (claims == null || claims.expiresMillis() <= clock.millis()) {
+      return null;
+    }
+    User user = now.user(claims.userName());
+    return user == null || claims.authRevision() < now.revision()
+        ? null
+        : new Identified(
+            new Actor(user.id(), new Credential.Token(claims.id(), user.epoch())),
+            claims.expiresMillis(),
+            null);
   }
 
   private static String whyUnknown(Credentials credentials) {

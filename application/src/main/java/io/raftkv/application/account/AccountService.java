@@ -222,16 +222,27 @@ public final class AccountService implements Accounts {
       return CompletableFuture.completedFuture(weak);
     }
     return HashingOverload.asThrottled(
-        hash(newPassword)
-            .thenCompose(
-                hash ->
-                    changed(
-                        caller,
-                        "reset_password",
-                        id,
-                        new AccessChange.SetPassword(
-                            id, hash, AccessChange.SetPassword.ANY_EPOCH, clock.millis()),
-                        now -> now.user(id))));
+        hash(newPassword).thenCompose(hash -> storeHash(caller, id, hash)));
+  }
+
+  @Override
+  public CompletableFuture<AccountReply<User>> setPasswordHash(
+      Caller caller, UUID id, String hash) {
+    Denial why = authStore.denial(caller, Action.MANAGE_ACCESS);
+    AccountReply<User> refusal =
+        why == null ? PasswordRules.invalidHash(hash) : new AccountReply.Denied<>(why);
+    return refusal == null
+        ? storeHash(caller, id, hash)
+        : CompletableFuture.completedFuture(refusal);
+  }
+
+  private CompletableFuture<AccountReply<User>> storeHash(Caller caller, UUID id, String hash) {
+    return changed(
+        caller,
+        "reset_password",
+        id,
+        new AccessChange.SetPassword(id, hash, AccessChange.SetPassword.ANY_EPOCH, clock.millis()),
+        now -> now.user(id));
   }
 
   /** Changes a user, and records the action under the user's name. */

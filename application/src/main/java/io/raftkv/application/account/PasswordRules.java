@@ -36,6 +36,15 @@ final class PasswordRules {
         : null;
   }
 
+  /**
+   * Returns why the hash is not allowed, or null if it is. A costly one would hold up all logins.
+   */
+  static <T> @Nullable AccountReply<T> invalidHash(String hash) {
+    return hash.matches("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}")
+        ? null
+        : invalid("the hash of a password is one of bcrypt, with a cost from 4 to 14");
+  }
+
   private static <T> AccountReply<T> invalid(String reason) {
     return new AccountReply.Invalid<>("weak_password", reason);
   }

@@ -48,6 +48,7 @@ public final class AlarmRules {
   private final StallTimer leaderless = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private long refused;
   private long fullFrom = FULL;
+  private boolean isDisarmed;
   private Map<String, StallTimer> silences = new HashMap<>();
 
   /** The members that had another secret when they last answered. */
@@ -77,6 +78,7 @@ public final class AlarmRules {
     if (refusedForRoom > refused && share >= FULL_FOR_SOME) {
       fullFrom = Math.min(share, fullFrom);
     }
+    isDisarmed &= refusedForRoom <= refused && share >= FULL_FOR_SOME - SLACK;
     refused = refusedForRoom;
     String taken =
         "keys and values take "
@@ -87,7 +89,7 @@ public final class AlarmRules {
                 : store.limitBytes() / MIB + " MiB")
             + " that they may take; ";
     String advice = "delete keys, or " + cure;
-    boolean full = exceeds(AlarmCode.STORE_FULL, share, fullFrom);
+    boolean full = !isDisarmed && exceeds(AlarmCode.STORE_FULL, share, fullFrom);
     fullFrom = full ? fullFrom : FULL;
     boolean almost =
         exceeds(AlarmCode.STORE_ALMOST_FULL, share, ALMOST_FULL)
@@ -98,6 +100,14 @@ public final class AlarmRules {
     alarms.set(
         AlarmCode.STORE_ALMOST_FULL,
         almost ? taken + "writes that no longer fit will be refused; " + advice : null);
+  }
+
+  /**
+   * Ends the alarm about a full store at its next evaluation, until a write is refused or the store
+   * fills anew.
+   */
+  public void disarmStoreFull() {
+    isDisarmed = true;
   }
 
   /** Evaluates the room on the disk. Both numbers are -1 while unknown. */

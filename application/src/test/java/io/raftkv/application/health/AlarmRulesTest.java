@@ -185,4 +185,14 @@ final class AlarmRulesTest {
             "INFO the cluster has a leader again (alarm no_leader is over)"),
         lines);
   }
+
+  @Test
+  void aDisarmedAlarmReturnsWithTheNextRefusedWrite() {
+    rules.store(store(100), 1, CURE);
+    rules.disarmStoreFull();
+    rules.store(store(100), 1, CURE);
+    assertEquals("store_almost_full", codes());
+    rules.store(store(100), 2, CURE);
+    assertTrue(codes().contains("store_full"));
+  }
 }

@@ -35,6 +35,7 @@ public final class ScriptedCluster implements Cluster {
   public volatile List<Member> members = List.of();
 
   public volatile List<Registration> registrations = List.of();
+  public volatile List<String> unsteady = List.of();
   public volatile List<Election> elections = List.of();
 
   /** The reply to each change. */
@@ -114,5 +115,10 @@ public final class ScriptedCluster implements Cluster {
   public CompletableFuture<ChangeReply> transfer(String nodeId) {
     requests.add("transfer " + nodeId);
     return reply;
+  }
+
+  @Override
+  public boolean isSteady(String nodeId) {
+    return !unsteady.contains(nodeId);
   }
 }

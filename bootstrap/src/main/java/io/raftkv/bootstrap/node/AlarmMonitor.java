@@ -101,6 +101,10 @@ final class AlarmMonitor {
 
   /** Evaluates all alarms, and publishes the node's condition. */
   void tick() {
+    CompletableFuture<Void> disarm = condition.takeDisarm();
+    if (disarm != null) {
+      rules.disarmStoreFull();
+    }
     DiskMeters disk = room;
     StoreStatistics statistics = ShardedStatistics.of(groups);
     long freeBytes = disk == null ? -1 : disk.freeBytes();
@@ -131,6 +135,9 @@ final class AlarmMonitor {
             leaderPreference,
             statistics.limitBytes(),
             NodeVersion.commit()));
+    if (disarm != null) {
+      disarm.complete(null);
+    }
   }
 
   private void compare() {

@@ -176,4 +176,21 @@ public final class NodeState implements NodeStatusProvider {
   public CompletableFuture<HistoryReach> awaitHistoryReach() {
     return ShardedStatistics.awaitHistoryReach(shards);
   }
+
+  @Override
+  public CompletableFuture<@Nullable Refusal> whenCurrent() {
+    return readGate
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .<@Nullable Refusal>thenApply(ReadBarrier.Reached::refusal);
+  }
+
+  @Override
+  public long compactedRevision() {
+    return shards.first().stateMachine().compacted();
+  }
+
+  @Override
+  public CompletableFuture<Void> disarmStoreFull() {
+    return condition.requestDisarm();
+  }
 }

@@ -32,8 +32,10 @@ import io.raftkv.application.standby.StandbyAuth;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.bootstrap.access.AttemptBuckets;
 import io.raftkv.bootstrap.access.AuthStateTokens;
+import io.raftkv.bootstrap.access.ExternalTokens;
 import io.raftkv.bootstrap.access.JwtTokens;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.metrics.AuthMeters;
@@ -41,7 +43,13 @@ import io.raftkv.bootstrap.metrics.MeteredStore;
 import io.raftkv.bootstrap.node.LazyPasswordHasher;
 import io.raftkv.bootstrap.node.SecurityGuard;
 import io.raftkv.domain.state.StateMachine;
+import io.raftkv.trust.TlsException;
 import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -77,9 +85,26 @@ final class AccessModule {
       Configuration configuration, StateMachine stateMachine, InstantSource clock) {
     List<String> secrets = configuration.value(Settings.JWT_SECRET);
     Duration life = configuration.value(Settings.TOKEN_EXPIRY);
-    return secrets.isEmpty()
-        ? new AuthStateTokens(stateMachine::authState, life, clock)
-        : new JwtTokens(secrets, life, clock);
+    Tokens own =
+        secrets.isEmpty()
+            ? new AuthStateTokens(stateMachine::authState, life, clock)
+            : new JwtTokens(secrets, life, clock);
+    Path file = configuration.value(EtcdSettings.TOKEN_KEY_FILE).orElse(null);
+    if (file == null) {
+      return own;
+    }
+    String method = configuration.value(EtcdSettings.TOKEN_ALGORITHM);
+    try {
+      return new ExternalTokens(
+          own, Files.readString(file, StandardCharsets.ISO_8859_1), method, clock);
+    } catch (IOException | GeneralSecurityException e) {
+      throw new TlsException(
+          EtcdSettings.TOKEN_KEY_FILE.name(),
+          file.toString(),
+          e instanceof IOException
+              ? "it is missing or cannot be read"
+              : "no key for " + method + ": " + e.getMessage());
+    }
   }
 
   @Provides

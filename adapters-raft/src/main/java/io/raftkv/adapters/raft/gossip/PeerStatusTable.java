@@ -13,12 +13,15 @@ public final class PeerStatusTable {
   /** The greatest age of a report that shows that a node is alive. */
   private static final Duration RECENT = Duration.ofSeconds(3);
 
+  /** The time from the first to the fifth report of a node. */
+  private static final Duration STEADY = Duration.ofSeconds(4);
+
   private final ConcurrentMap<String, Received> received = new ConcurrentHashMap<>();
   private final InboundReachability reachability = new InboundReachability();
   private final LongSupplier nanoTime;
   private volatile long skippedNanos;
 
-  private record Received(PeerStatus report, long atNanos) {}
+  private record Received(PeerStatus report, long atNanos, long sinceNanos) {}
 
   public PeerStatusTable() {
     this(System::nanoTime);
@@ -36,7 +39,16 @@ public final class PeerStatusTable {
   }
 
   void add(PeerStatus report) {
-    received.put(report.nodeId(), new Received(report, nanoTime.getAsLong()));
+    long now = nanoTime.getAsLong();
+    Received last = recent(report.nodeId()) == null ? null : received.get(report.nodeId());
+    received.put(
+        report.nodeId(), new Received(report, now, last == null ? now : last.sinceNanos()));
+  }
+
+  /** Returns whether the node has had a {@link #recent} report throughout the last seconds. */
+  public boolean isSteady(String nodeId) {
+    Received last = recent(nodeId) == null ? null : received.get(nodeId);
+    return last != null && nanoTime.getAsLong() - last.sinceNanos() >= STEADY.toNanos();
   }
 
   /** Returns in which directions the calls for reports get through. */

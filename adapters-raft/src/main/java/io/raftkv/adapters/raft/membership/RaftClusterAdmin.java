@@ -326,4 +326,9 @@ public final class RaftClusterAdmin implements Cluster {
   public CompletableFuture<ChangeReply> transfer(String nodeId) {
     return changes.change(ChangeKind.TRANSFER, nodeId, "");
   }
+
+  @Override
+  public boolean isSteady(String nodeId) {
+    return reports.isSteady(nodeId);
+  }
 }

@@ -1,8 +1,10 @@
 package io.raftkv.adapters.raft.gossip;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
@@ -100,5 +102,17 @@ final class IdleRoundsTest {
     assertEquals("PP", run(2));
     assertNull(reports.recent("n2"));
     assertEquals("PPPPPP", run(6));
+  }
+
+  @Test
+  void aMemberIsSteadyAfterSomeSecondsWithoutAGap() {
+    for (int start = 0; start < 2; start++) {
+      var _ = run(3);
+      assertFalse(reports.isSteady("n2"));
+      var _ = run(2);
+      assertTrue(reports.isSteady("n2"));
+      second += 10;
+      assertFalse(reports.isSteady("n2"));
+    }
   }
 }

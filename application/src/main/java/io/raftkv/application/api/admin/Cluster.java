@@ -116,6 +116,11 @@ public interface Cluster {
         | 1;
   }
 
+  /** Returns whether another member has been in contact with this node for about five seconds. */
+  default boolean isSteady(String nodeId) {
+    return true;
+  }
+
   /** Returns whether this node is a member without a vote. */
   default boolean isLearner() {
     return false;

@@ -42,6 +42,27 @@ public interface NodeStatusProvider {
     return CompletableFuture.completedFuture(true);
   }
 
+  /**
+   * Returns a future that completes once {@link #revision} includes every write that any node has
+   * acknowledged before the call. Its result is null then, or the reason why the node cannot know.
+   */
+  default CompletableFuture<@Nullable Refusal> whenCurrent() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Returns the revision of the first group's last compaction; -1 if there was none. */
+  default long compactedRevision() {
+    return -1;
+  }
+
+  /**
+   * Ends this node's alarm about a full store, until the node refuses another write. The future
+   * completes once {@link #condition} shows that.
+   */
+  default CompletableFuture<Void> disarmStoreFull() {
+    return CompletableFuture.completedFuture(null);
+  }
+
   /** Returns whether the node has caught up since its start. Its revision only rises from then. */
   default boolean hasCaughtUp() {
     return true;

@@ -96,6 +96,13 @@ public interface Accounts {
   CompletableFuture<AccountReply<User>> setPassword(
       Caller caller, UUID id, @Nullable String newPassword);
 
+  /** Works as {@link #setPassword}, for a caller who has only the password's bcrypt hash. */
+  default CompletableFuture<AccountReply<User>> setPasswordHash(
+      Caller caller, UUID id, String hash) {
+    return CompletableFuture.completedFuture(
+        new AccountReply.Invalid<>("invalid_password", "send the password, and not its hash"));
+  }
+
   /** Returns the same accounts without the rules for passwords. Clients of etcd know no rules. */
   Accounts withAnyPassword();
 

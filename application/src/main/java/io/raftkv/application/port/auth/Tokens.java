@@ -46,4 +46,17 @@ public interface Tokens {
    * node with the same secret. This method does not check whether the token has expired.
    */
   @Nullable Claims verify(String token);
+
+  /**
+   * The claims in a token that a trusted issuer has signed for a client of etcd.
+   *
+   * @param authRevision the last revision of the auth state at which the token is valid
+   * @param expiresMillis {@link Long#MAX_VALUE} if the token names no end
+   */
+  record ExternalClaims(UUID id, String userName, long authRevision, long expiresMillis) {}
+
+  /** Works as {@link #verify}, for the tokens of a trusted issuer. */
+  default @Nullable ExternalClaims verifyExternal(String token) {
+    return null;
+  }
 }

@@ -152,4 +152,9 @@ public final class ShardedCluster implements Cluster {
   public CompletableFuture<ChangeReply> transfer(String nodeId) {
     return first.transfer(nodeId);
   }
+
+  @Override
+  public boolean isSteady(String nodeId) {
+    return first.isSteady(nodeId);
+  }
 }

@@ -109,4 +109,17 @@ final class EtcdNodesIT {
       assertTrue(responses.contains("\"compact_revision\":\"" + last + "\""), responses);
     }
   }
+
+  @Test
+  void aHeaderIncludesTheLastWriteOfAnotherNode() throws IOException {
+    for (int i = 1; i <= ROUNDS / 4; i++) {
+      String message = "{\"ID\":%d,\"lease\":%d,\"TTL\":60,\"name\":\"bA==\"}".formatted(i, i);
+      for (String method :
+          List.of("lease/grant", "lock/lock", "maintenance/status", "lease/revoke")) {
+        long written = put(i, "v");
+        Fields header = call(i + 1, method, message).json().object("header");
+        assertTrue(Long.parseLong(header.text("revision")) >= written, method);
+      }
+    }
+  }
 }

@@ -121,7 +121,7 @@ public final class JwtTokens implements Tokens {
   }
 
   /** Returns the decoded token, unverified, or null if the text is not one of our tokens. */
-  private static @Nullable DecodedJWT decoded(String token) {
+  static @Nullable DecodedJWT decoded(String token) {
     try {
       DecodedJWT decoded = JWT.decode(token);
       // The library accepts JSON's null for the header and the claims, and fails on it later.
@@ -153,7 +153,7 @@ public final class JwtTokens implements Tokens {
     }
   }
 
-  private static ByteBuffer digest(String token) {
+  static ByteBuffer digest(String token) {
     return ByteBuffer.wrap(Sha256.create().digest(token.getBytes(StandardCharsets.UTF_8)));
   }
 
@@ -187,7 +187,7 @@ public final class JwtTokens implements Tokens {
   }
 
   /** Returns the time in milliseconds since 1970, or null if it is missing or out of range. */
-  private static @Nullable Long millis(@Nullable Instant instant) {
+  static @Nullable Long millis(@Nullable Instant instant) {
     try {
       return instant == null ? null : instant.toEpochMilli();
     } catch (ArithmeticException _) {

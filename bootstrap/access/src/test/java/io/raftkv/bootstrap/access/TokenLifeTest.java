@@ -1,10 +1,15 @@
 package io.raftkv.bootstrap.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.auth0.jwt.JWT;
+import com.auth0.jwt.algorithms.Algorithm;
 import io.raftkv.application.access.ApiKeyUsage;
 import io.raftkv.application.access.TenantQuotas;
 import io.raftkv.application.access.UserAuth;
@@ -34,14 +39,20 @@ import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.testkit.InMemoryReplicatedLog;
 import io.raftkv.testkit.time.RealTime;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.interfaces.ECKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Caching a verified token must never extend its validity. */
@@ -217,5 +228,55 @@ final class TokenLifeTest {
             new AccessChange.Revoke(new RevokedToken(TOKEN, USER, START + 2 * HOUR)), true));
     assertRefused("the token was revoked", useAt(START + HOUR - 1));
     assertRefused("the token is not valid, or has expired", useAt(START + HOUR));
+  }
+
+  private static KeyPair newKeys() throws GeneralSecurityException {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(256);
+    return generator.generateKeyPair();
+  }
+
+  private static String signed(String user, Algorithm algorithm) {
+    return JWT.create()
+        .withClaim("username", user)
+        .withClaim("revision", 2)
+        .withExpiresAt(Instant.ofEpochMilli(START + HOUR))
+        .sign(algorithm);
+  }
+
+  @Test
+  void anIssuersTokenServesClientsOfEtcdUntilItsTimeOrAChangeOfUsers()
+      throws GeneralSecurityException {
+    KeyPair keys = newKeys();
+    String pem =
+        "-----BEGIN PUBLIC KEY-----\n"
+            + Base64.getMimeEncoder().encodeToString(keys.getPublic().getEncoded())
+            + "\n-----END PUBLIC KEY-----\n";
+    assertThrows(
+        GeneralSecurityException.class, () -> new ExternalTokens(tokens, pem, "rs256", clock));
+    UserAuth trusting = access(new ExternalTokens(tokens, pem, "es256", clock));
+    Predicate<String> admits =
+        text ->
+            trusting.authenticate(
+                    new Credentials.Bearer(text, true), Origin.of("192.0.2.1", false, "r"))
+                instanceof AuthReply.Admitted;
+    assertTrue(admits.test(token), "the token of a login");
+    Algorithm issuer = Algorithm.ECDSA256((ECKey) keys.getPrivate());
+    token = signed("admin", issuer);
+    assertTrue(admits.test(token));
+    assertInstanceOf(AuthReply.Rejected.class, reply(trusting), "at another API");
+    assertFalse(admits.test(signed("nobody", issuer)));
+    for (Algorithm other :
+        List.of(
+            Algorithm.none(),
+            Algorithm.HMAC256(pem),
+            Algorithm.ECDSA256((ECKey) newKeys().getPrivate()))) {
+      assertFalse(admits.test(signed("admin", other)), other.getName());
+    }
+    millis.set(START + HOUR);
+    assertFalse(admits.test(token));
+    millis.set(START);
+    assertNull(authState.apply(new AccessChange.SetPassword(USER, "other", 3, START), true));
+    assertFalse(admits.test(token));
   }
 }

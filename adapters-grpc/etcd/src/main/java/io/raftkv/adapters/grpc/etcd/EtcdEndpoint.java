@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdEndpoint {
 
   /** The version of etcd that the server reports. */
-  public static final String VERSION = EtcdVersion.API;
+  public static final String VERSION = EtcdVersion.SERVER;
 
   /** The time without a leader in which streams that need one wait. */
   private static final Duration LEADER_WAIT = Duration.ofSeconds(2);
@@ -138,8 +138,7 @@ public final class EtcdEndpoint {
     return List.of(
         new EtcdKvService(responseHeaders, reads, options),
         new EtcdLeaseService(responseHeaders),
-        new EtcdClusterService(
-            responseHeaders, useCases.cluster(), options.behavior().maxLearners()),
+        new EtcdClusterService(responseHeaders, useCases.cluster(), options.behavior()),
         new EtcdMaintenanceService(responseHeaders, useCases, fullScan),
         new EtcdLockService(responseHeaders, options.maxRequestBytes()),
         new EtcdElectionService(responseHeaders, reads, options.maxRequestBytes()),

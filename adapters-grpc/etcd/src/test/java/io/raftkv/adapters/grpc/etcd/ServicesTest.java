@@ -245,4 +245,35 @@ final class ServicesTest {
           maintenance.status(StatusRequest.getDefaultInstance()).getErrorsList());
     }
   }
+
+  private void raise(String code) {
+    served.condition =
+        new NodeCondition(0, 0, 0, 0, 0, 0, 0, "", List.of(new Alarm(code, "text", 0)), List.of());
+  }
+
+  @Test
+  void aWarningIsNoErrorOfTheStatus() {
+    raise("member_silent");
+    assertEquals(
+        List.of(),
+        MaintenanceGrpc.newBlockingStub(served.channel)
+            .status(StatusRequest.getDefaultInstance())
+            .getErrorsList());
+  }
+
+  @Test
+  void disarmingReturnsOnlyTheAlarmThatHasEnded() {
+    var maintenance = MaintenanceGrpc.newBlockingStub(served.channel);
+    raise("store_full");
+    AlarmMember raised = maintenance.alarm(AlarmRequest.getDefaultInstance()).getAlarms(0);
+    AlarmRequest.Builder disarm =
+        AlarmRequest.newBuilder()
+            .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+            .setAlarm(raised.getAlarm());
+    assertEquals(0, maintenance.alarm(disarm.setMemberID(7).build()).getAlarmsCount());
+    assertEquals(
+        List.of(raised),
+        maintenance.alarm(disarm.setMemberID(raised.getMemberID()).build()).getAlarmsList());
+    assertEquals(0, maintenance.alarm(AlarmRequest.getDefaultInstance()).getAlarmsCount());
+  }
 }

@@ -7,6 +7,7 @@ import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
 import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Registration;
@@ -46,12 +47,13 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
 
   private final ResponseHeaders responseHeaders;
   private final Cluster cluster;
-  private final int maxLearners;
+  private final EtcdOptions.Behavior behavior;
 
-  public EtcdClusterService(ResponseHeaders responseHeaders, Cluster cluster, int maxLearners) {
+  public EtcdClusterService(
+      ResponseHeaders responseHeaders, Cluster cluster, EtcdOptions.Behavior behavior) {
     this.responseHeaders = responseHeaders;
     this.cluster = cluster;
-    this.maxLearners = maxLearners;
+    this.behavior = behavior;
   }
 
   /** Returns the members for the current call. */
@@ -123,6 +125,18 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
         .thenAccept(MemberErrors::requireDone);
   }
 
+  /** Refuses a change after which the quorum would depend on a new or unsteady member. */
+  private void requireSteadyQuorum(int added, int removed) {
+    List<String> voters = cluster.voters();
+    String self = cluster.leadership().nodeId();
+    long steady = voters.stream().filter(id -> id.equals(self) || cluster.isSteady(id)).count();
+    if (behavior.isReconfigStrict()
+        && voters.size() > 1
+        && steady - removed <= (voters.size() + added - removed) / 2) {
+      throw new EtcdException(MemberErrors.UNHEALTHY);
+    }
+  }
+
   private static String nodeId(Member member) {
     return member.getName().isEmpty() ? "" : Cluster.nodeIdOf(member.getName());
   }
@@ -152,9 +166,10 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
             throw new EtcdException(MemberErrors.URL_EXISTS);
           }
           if (added.getIsLearner()
-              && before.stream().filter(Member::getIsLearner).count() >= maxLearners) {
+              && before.stream().filter(Member::getIsLearner).count() >= behavior.maxLearners()) {
             throw new EtcdException(MemberErrors.TOO_MANY_LEARNERS);
           }
+          requireSteadyQuorum(1, 0);
           return cluster.register(registration);
         },
         after ->
@@ -172,6 +187,11 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
         client,
         before -> {
           Member member = find(before, request.getID());
+          // The removal of a dead member only helps the quorum.
+          if (cluster.lastReported().stream()
+              .anyMatch(one -> one.id().equals(nodeId(member)) && one.voter() && one.responds())) {
+            requireSteadyQuorum(0, 1);
+          }
           return member.getName().isEmpty()
               ? cluster.unregister(registration(member, member.getPeerURLsList()))
               : cluster.remove(nodeId(member));
@@ -220,14 +240,5 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
                 .setHeader(responseHeaders.bare())
                 .addAllMembers(after)
                 .build());
-  }
-
-  /** Refuses a change that RaftKV does not support, once the caller is authorized. */
-  static <R> void refuse(StreamObserver<R> client, String reason) {
-    EtcdResponder.of(
-        client,
-        _ -> {
-          throw EtcdErrors.unsupported(reason);
-        });
   }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.grpc.etcd.admin;
 
 import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.etcd.call.CallContext;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
 import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
@@ -12,8 +13,8 @@ import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.SnapshotReply;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.problem.Problems;
+import io.raftkv.domain.access.Action;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.protocol.etcd.AlarmMember;
 import io.raftkv.protocol.etcd.AlarmRequest;
@@ -37,15 +38,13 @@ import io.raftkv.protocol.etcd.StatusRequest;
 import io.raftkv.protocol.etcd.StatusResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * etcd's Maintenance service: the status of a node, its alarms, and hashes and snapshots of the
  * whole store.
  */
 public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
-  /** The compaction of a hash that covers only the newest version of each key. */
-  private static final long NO_COMPACTION = -1;
-
   private final ResponseHeaders responseHeaders;
   private final UseCases useCases;
   private final FullScan store;
@@ -61,8 +60,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
   public void status(StatusRequest request, StreamObserver<StatusResponse> client) {
     EtcdResponder.of(
         client,
-        responseHeaders.inCallerShard(
-            ReadConsistency.STALE,
+        responseHeaders.afterBriefCatchUp(
             caller -> CompletableFuture.completedFuture(status(caller.statusFilter()))));
   }
 
@@ -73,14 +71,14 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
     StatusResponse.Builder status =
         StatusResponse.newBuilder()
             .setHeader(responseHeaders.now())
-            .setVersion(EtcdVersion.API)
+            .setVersion(EtcdVersion.SERVER)
             .setStorageVersion(EtcdVersion.API)
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
             .setIsLearner(useCases.cluster().isLearner())
             .setDbSize(bytes)
             .setDbSizeInUse(bytes)
             .setDbSizeQuota(memory.quotaBytes())
-            .setRaftIndex(shownIndex(leadership.commitIndex()))
+            .setRaftIndex(shownIndex(Math.max(leadership.commitIndex(), leadership.appliedIndex())))
             .setRaftTerm(responseHeaders.term())
             .setRaftAppliedIndex(shownIndex(leadership.appliedIndex()));
     String leader = leadership.leaderId();
@@ -89,13 +87,10 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
     } else {
       status.setLeader(useCases.cluster().numberOf(leader));
     }
+    // Installers replace a member that has any error, so mere warnings must stay out.
     for (AlarmMember alarm : alarms(AlarmType.NONE).getAlarmsList()) {
       status.addErrors(
           "memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:" + alarm.getAlarm());
-    }
-    NodeCondition condition = filter.of(useCases.node().condition());
-    if (condition != null) {
-      condition.alarms().forEach(alarm -> status.addErrors(alarm.message()));
     }
     return status.build();
   }
@@ -107,16 +102,39 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
 
   @Override
   public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> client) {
-    if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
-      EtcdClusterService.refuse(client, "nodes raise their alarms by themselves");
-      return;
+    if (request.getAction() == AlarmRequest.AlarmAction.GET) {
+      EtcdResponder.of(
+          client,
+          responseHeaders.afterBriefCatchUp(
+              _ -> CompletableFuture.completedFuture(alarms(request.getAlarm()))));
+    } else {
+      CallContext.requiring(Action.MANAGE_CLUSTER)
+          .run(
+              () ->
+                  EtcdResponder.of(
+                      client, responseHeaders.inCallerShard(_ -> changeAlarm(request))));
     }
-    // An alarm ends as soon as its reason is gone, so there is nothing to do for DEACTIVATE.
-    EtcdResponder.of(
-        client,
-        responseHeaders.inCallerShard(
-            ReadConsistency.STALE,
-            _ -> CompletableFuture.completedFuture(alarms(request.getAlarm()))));
+  }
+
+  /** Disarms this node's alarm about a full store. All other alarms end only with their causes. */
+  private CompletableFuture<AlarmResponse> changeAlarm(AlarmRequest request) {
+    if (request.getAction() != AlarmRequest.AlarmAction.DEACTIVATE
+        && request.getAlarm() != AlarmType.NONE) {
+      throw EtcdErrors.unsupported("nodes raise their alarms by themselves");
+    }
+    AlarmResponse.Builder ended = AlarmResponse.newBuilder().setHeader(responseHeaders.now());
+    AlarmMember alarm =
+        AlarmMember.newBuilder()
+            .setMemberID(request.getMemberID())
+            .setAlarmValue(request.getAlarmValue())
+            .build();
+    BooleanSupplier isRaised = () -> alarms(AlarmType.NOSPACE).getAlarmsList().contains(alarm);
+    return alarm.getMemberID() == responseHeaders.memberId() && isRaised.getAsBoolean()
+        ? useCases
+            .node()
+            .disarmStoreFull()
+            .thenApply(_ -> (isRaised.getAsBoolean() ? ended : ended.addAlarms(alarm)).build())
+        : CompletableFuture.completedFuture(ended.build());
   }
 
   private AlarmResponse alarms(AlarmType requested) {
@@ -215,7 +233,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
                             responseHeaders.of(caller, KeyRange.ALL).at(page.currentRevision()))
                         .setHash(hash)
                         .setHashRevision(ResponseHeaders.toEtcd(page.storeRevision()))
-                        .setCompactRevision(NO_COMPACTION)
+                        .setCompactRevision(responseHeaders.compactedRevision(caller))
                         .build()));
   }
 
@@ -240,6 +258,26 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
 
   @Override
   public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> client) {
-    EtcdClusterService.refuse(client, "this is no etcd; docs/upgrades.md tells how to go back");
+    EtcdResponder.of(
+        client,
+        _ -> {
+          if (request.getAction() != DowngradeRequest.DowngradeAction.CANCEL) {
+            throw downgradeError(request.getVersion());
+          }
+          return CompletableFuture.completedFuture(
+              DowngradeResponse.newBuilder()
+                  .setHeader(responseHeaders.now())
+                  .setVersion(EtcdVersion.CLUSTER)
+                  .build());
+        });
+  }
+
+  private static EtcdException downgradeError(String target) {
+    if (!target.matches("\\d+\\.\\d+(\\.\\d+([-+].*)?)?")) {
+      return new EtcdException(EtcdErrors.MALFORMED_DOWNGRADE);
+    }
+    return (target + ".").startsWith(EtcdVersion.PREVIOUS + ".")
+        ? EtcdErrors.unsupported("this is no etcd; docs/upgrades.md tells how to go back")
+        : new EtcdException(EtcdErrors.INVALID_DOWNGRADE);
   }
 }

@@ -18,7 +18,7 @@ final class MemberErrors {
       refusal("can only promote a learner member which is in sync with leader");
   private static final Status NOT_ENOUGH_STARTED =
       refusal("re-configuration failed due to not enough started members");
-  private static final Status UNHEALTHY =
+  static final Status UNHEALTHY =
       Status.UNAVAILABLE.withDescription("etcdserver: unhealthy cluster");
 
   private MemberErrors() {}

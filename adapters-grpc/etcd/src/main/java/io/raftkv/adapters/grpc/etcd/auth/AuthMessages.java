@@ -1,11 +1,15 @@
 package io.raftkv.adapters.grpc.etcd.auth;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
+import io.raftkv.application.api.auth.Roles;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the permissions of roles to and from etcd's messages. */
@@ -53,5 +57,23 @@ final class AuthMessages {
       message.setRangeEnd(to == null ? TO_THE_END : EtcdMessages.bytes(to));
     }
     return message.build();
+  }
+
+  /** Returns the hash of a password, which clients send in Base64. */
+  static String hash(String encoded) {
+    try {
+      return new String(Base64.getDecoder().decode(encoded), StandardCharsets.ISO_8859_1);
+    } catch (IllegalArgumentException _) {
+      throw new EtcdException(
+          Status.INVALID_ARGUMENT.withDescription("etcdserver: hashedPassword is not Base64"));
+    }
+  }
+
+  /**
+   * Returns the auth revision, which begins with 1. Enabling authentication is counted in advance:
+   * it is no change in etcd, so tokens that were signed for the revision before it must be valid.
+   */
+  static long revision(Roles.Status status) {
+    return 1 + status.revision() + (status.enabled() || status.revision() == 0 ? 0 : 1);
   }
 }

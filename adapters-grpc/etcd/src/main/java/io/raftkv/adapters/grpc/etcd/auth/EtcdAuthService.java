@@ -14,7 +14,6 @@ import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.api.auth.Sessions;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Role;
@@ -97,7 +96,7 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
                     AuthStatusResponse.newBuilder()
                         .setHeader(responseHeaders.now())
                         .setEnabled(status.enabled())
-                        .setAuthRevision(1 + status.revision()) // etcd begins with 1
+                        .setAuthRevision(AuthMessages.revision(status))
                         .build()));
   }
 
@@ -107,8 +106,15 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
     CallContext callContext = CallContext.CURRENT.get();
     EtcdResponder.send(
         client,
-        sessions
-            .login(callContext.origin(), request.getName(), request.getPassword(), renewsTokens)
+        responseHeaders
+            .tryCatchUp() // another node may just have set the password
+            .thenCompose(
+                _ ->
+                    sessions.login(
+                        callContext.origin(),
+                        request.getName(),
+                        request.getPassword(),
+                        renewsTokens))
             .thenCompose(reply -> loggedIn(callContext, EtcdAuthErrors.done(reply).token())));
   }
 
@@ -120,7 +126,7 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
                 .setToken(token)
                 .build());
     return callContext.holderOf(token) instanceof Admission.Granted caller
-        ? responseHeaders.inCallerShard(ReadConsistency.STALE, _ -> response).apply(caller)
+        ? responseHeaders.inCallerShard(_ -> response).apply(caller)
         : response;
   }
 
@@ -132,7 +138,6 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
     EtcdResponder.of(
         client,
         responseHeaders.inCallerShard(
-            ReadConsistency.STALE,
             granted ->
                 request
                     .apply(granted.caller())
@@ -227,8 +232,11 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
                 caller,
                 request.getName(),
                 user -> {
-                  if (!request.getHashedPassword().isEmpty()) {
-                    throw EtcdErrors.unsupported("send the password, and not its hash");
+                  if (request.getPassword().isEmpty()
+                      && !request.getHashedPassword().isEmpty()
+                      && !user.passwordHash().isEmpty()) {
+                    return accounts.setPasswordHash(
+                        caller, user.id(), AuthMessages.hash(request.getHashedPassword()));
                   }
                   return accounts.setPassword(
                       caller, user.id(), user.passwordHash().isEmpty() ? null : password);

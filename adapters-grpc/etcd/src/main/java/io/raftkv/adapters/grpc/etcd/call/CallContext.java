@@ -7,6 +7,7 @@ import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Denial;
@@ -64,6 +65,26 @@ public final class CallContext {
         EtcdMethodRules.isCopying(method) ? granted.copyingOwnStore() : granted;
     return new CallContext(
         admissionControl, credentials, origin, action, method, needsLeader, effective);
+  }
+
+  /** Returns the current context, for a request that needs more rights than its method. */
+  public static Context requiring(Action needed) {
+    CallContext call = CURRENT.get();
+    return Context.current()
+        .withValue(
+            CURRENT,
+            new CallContext(
+                call.admissionControl,
+                call.credentials,
+                call.origin,
+                needed,
+                call.method,
+                call.needsLeader,
+                null));
+  }
+
+  public Scheduler scheduler() {
+    return admissionControl.scheduler();
   }
 
   /** Returns whether the client wants an error rather than silence while there is no leader. */

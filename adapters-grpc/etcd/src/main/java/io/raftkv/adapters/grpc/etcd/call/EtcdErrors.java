@@ -25,6 +25,10 @@ public final class EtcdErrors {
       error(Status.INVALID_ARGUMENT, "duplicate key given in txn request");
   public static final Status TOO_LARGE = error(Status.INVALID_ARGUMENT, "request is too large");
   public static final Status INVALID_SORT = error(Status.INVALID_ARGUMENT, "invalid sort option");
+  public static final Status MALFORMED_DOWNGRADE =
+      error(Status.INVALID_ARGUMENT, "wrong downgrade target version format");
+  public static final Status INVALID_DOWNGRADE =
+      error(Status.INVALID_ARGUMENT, "invalid downgrade target version");
   public static final Status NO_USER = error(Status.INVALID_ARGUMENT, "user name is empty");
   public static final Status WRONG_PASSWORD =
       error(Status.INVALID_ARGUMENT, "authentication failed, invalid user ID or password");

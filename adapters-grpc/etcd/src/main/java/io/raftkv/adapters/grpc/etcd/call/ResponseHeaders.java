@@ -13,6 +13,7 @@ import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.KeyAccess;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.protocol.etcd.ResponseHeader;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -30,7 +31,11 @@ public final class ResponseHeaders {
   /** The time for which a term is taken as current. Each call would otherwise ask Raft for it. */
   private static final long TERM_NANOS = 20_000_000;
 
+  /** The time for which a request that needs no quorum waits for one. */
+  private static final Duration QUORUM_WAIT = Duration.ofMillis(500);
+
   private final Cluster cluster;
+  private final NodeStatusProvider node;
   private final Scheduler scheduler;
   private final Map<Long, ResponseHeaders> shards =
       new ConcurrentHashMap<>(); // only the first group has any
@@ -45,14 +50,19 @@ public final class ResponseHeaders {
 
   /** Creates the headers of the first group, which lead to all others. */
   public ResponseHeaders(Cluster cluster, NodeStatusProvider node, Scheduler scheduler) {
-    this(cluster, scheduler, node::revision, true);
+    this(cluster, node, scheduler, node::revision, true);
   }
 
   private ResponseHeaders(
-      Cluster cluster, Scheduler scheduler, LongSupplier applied, boolean isOfOneGroup) {
+      Cluster cluster,
+      NodeStatusProvider node,
+      Scheduler scheduler,
+      LongSupplier applied,
+      boolean isOfOneGroup) {
     this.scheduler = scheduler;
     this.termReadNanos = scheduler.nanoTime() - TERM_NANOS;
     this.cluster = cluster;
+    this.node = node;
     this.isOfOneGroup = isOfOneGroup;
     this.readYourWrites = new ReadYourWrites(applied, scheduler);
     this.memberId = cluster.numberOf(cluster.leadership().nodeId());
@@ -98,16 +108,15 @@ public final class ResponseHeaders {
         group,
         _ ->
             group == CallerShards.SEVERAL
-                ? new ResponseHeaders(cluster, scheduler, readYourWrites::last, false)
-                : new ResponseHeaders(cluster, scheduler, () -> 0, true));
+                ? new ResponseHeaders(cluster, node, scheduler, readYourWrites::last, false)
+                : new ResponseHeaders(cluster, node, scheduler, () -> 0, true));
   }
 
   /**
    * Returns work whose response has the current revision of the caller's shard, if the caller's
    * keys are all in one. This is for requests that the first group serves.
    */
-  public <R extends Message> EtcdResponder.Work<R> inCallerShard(
-      ReadConsistency consistency, EtcdResponder.Work<R> work) {
+  public <R extends Message> EtcdResponder.Work<R> inCallerShard(EtcdResponder.Work<R> work) {
     return caller -> {
       List<KeyRange> readable =
           caller.callerShards().owningGroup() == CallerShards.FIRST
@@ -127,9 +136,43 @@ public final class ResponseHeaders {
           .thenCompose(_ -> work.apply(caller))
           .thenCompose(
               made ->
-                  current(caller, callerRange, consistency)
+                  current(caller, callerRange, ReadConsistency.LINEARIZABLE)
                       .thenApply(header -> with(made, header)));
     };
+  }
+
+  /**
+   * Works as {@link #inCallerShard}, for work that does not learn the current revision by itself. A
+   * follower may lack writes that other nodes have acknowledged, so it first catches up.
+   */
+  public <R extends Message> EtcdResponder.Work<R> afterCatchUp(EtcdResponder.Work<R> work) {
+    return inCallerShard(caller -> whenCurrent().thenCompose(_ -> work.apply(caller)));
+  }
+
+  /** Works as {@link #afterCatchUp}, but also without a quorum. */
+  public <R extends Message> EtcdResponder.Work<R> afterBriefCatchUp(EtcdResponder.Work<R> work) {
+    return inCallerShard(caller -> tryCatchUp().thenCompose(_ -> work.apply(caller)));
+  }
+
+  private CompletableFuture<Void> whenCurrent() {
+    return node.whenCurrent()
+        .thenAccept(
+            refusal -> {
+              if (refusal != null) {
+                throw new EtcdException(EtcdErrors.of(refusal));
+              }
+            });
+  }
+
+  /**
+   * Completes once the first group has all acknowledged writes, or no quorum has answered in time.
+   */
+  public CompletableFuture<?> tryCatchUp() {
+    if (cluster.leadership().leaderId() == null) {
+      return CompletableFuture.completedFuture(false);
+    }
+    CompletableFuture<Boolean> ended = node.whenCurrent().handle((_, _) -> true);
+    return ended.isDone() ? ended : scheduler.completeOnTimeout(ended, false, QUORUM_WAIT);
   }
 
   /** Returns the current header of the group that has the range. */
@@ -213,6 +256,14 @@ public final class ResponseHeaders {
    */
   public ResponseHeader now() {
     return at(readYourWrites.last());
+  }
+
+  /**
+   * Returns etcd's revision of the last compaction; -1 if there was none, or the store has shards.
+   */
+  public long compactedRevision(Admission.Granted caller) {
+    long compacted = node.compactedRevision();
+    return compacted < 0 || !caller.callerShards().map().live().isEmpty() ? -1 : toEtcd(compacted);
   }
 
   /** Returns a header without a revision. */

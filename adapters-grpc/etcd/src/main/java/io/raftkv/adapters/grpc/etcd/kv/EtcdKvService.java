@@ -17,7 +17,6 @@ import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.RangeDeletionReply;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.budget.Reservation;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.command.Comparison;
@@ -145,15 +144,15 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
     checkSize(request.getSerializedSize());
     KeyRange range = EtcdMessages.range(request.getKey(), request.getRangeEnd());
     KeyValueStore store = CallContext.store(caller, Action.WRITE_KEYS, range);
-    CompletableFuture<DeleteRangeResponse> response =
-        store
-            .deleteRange(
-                new RangeDeletion(range.isEmpty() ? List.of() : List.of(range), DELETED_AT_ONCE, 0),
-                null)
-            .thenApply(reply -> response(responseHeaders.of(caller, range), reply));
-    return range.isEmpty()
-        ? responseHeaders.inCallerShard(ReadConsistency.LINEARIZABLE, _ -> response).apply(caller)
-        : response;
+    EtcdResponder.Work<DeleteRangeResponse> deletion =
+        _ ->
+            store
+                .deleteRange(
+                    new RangeDeletion(
+                        range.isEmpty() ? List.of() : List.of(range), DELETED_AT_ONCE, 0),
+                    null)
+                .thenApply(reply -> response(responseHeaders.of(caller, range), reply));
+    return (range.isEmpty() ? responseHeaders.afterCatchUp(deletion) : deletion).apply(caller);
   }
 
   private static DeleteRangeResponse response(
@@ -210,9 +209,12 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
   public void compact(CompactionRequest request, StreamObserver<CompactionResponse> client) {
     EtcdResponder.of(
         client,
-        responseHeaders.inCallerShard(
-            ReadConsistency.STALE,
+        responseHeaders.afterCatchUp(
             caller -> {
+              if (request.getRevision() == 0 && responseHeaders.compactedRevision(caller) < 0) {
+                return CompletableFuture.completedFuture(
+                    CompactionResponse.newBuilder().setHeader(responseHeaders.now()).build());
+              }
               if (request.getRevision() < 1) {
                 throw new EtcdException(EtcdErrors.COMPACTED);
               }

@@ -117,13 +117,16 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
   public void resign(ResignRequest request, StreamObserver<ResignResponse> client) {
     EtcdResponder.of(
         client,
-        caller -> {
-          ElectionTerm term = term(request.hasLeader(), request.getLeader());
-          return term == null
-              ? CompletableFuture.completedFuture(
-                  ResignResponse.newBuilder().setHeader(responseHeaders.of(caller).now()).build())
-              : responseHeaders.atLock(term.name(), _ -> resign(caller, term)).apply(caller);
-        });
+        responseHeaders.afterCatchUp(
+            caller -> {
+              ElectionTerm term = term(request.hasLeader(), request.getLeader());
+              return term == null
+                  ? CompletableFuture.completedFuture(
+                      ResignResponse.newBuilder()
+                          .setHeader(responseHeaders.of(caller).now())
+                          .build())
+                  : responseHeaders.atLock(term.name(), _ -> resign(caller, term)).apply(caller);
+            }));
   }
 
   private static CompletableFuture<ResignResponse> resign(

@@ -12,7 +12,6 @@ import io.raftkv.application.admission.Admission;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.LeaseReply;
 import io.raftkv.application.api.kv.Leases;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
@@ -57,8 +56,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
   public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> client) {
     EtcdResponder.of(
         client,
-        responseHeaders.inCallerShard(
-            ReadConsistency.STALE,
+        responseHeaders.afterCatchUp(
             caller -> {
               if (request.getTTL() > SECONDS_MAX) {
                 throw new EtcdException(EtcdErrors.LEASE_TOO_LONG);
@@ -121,7 +119,6 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     EtcdResponder.of(
         client,
         responseHeaders.inCallerShard(
-            ReadConsistency.LINEARIZABLE,
             caller -> {
               requirePositive(request.getID());
               return caller
@@ -196,11 +193,11 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
 
     private void renew(
         Admission.Granted caller, long id, CompletableFuture<LeaseKeepAliveResponse> response) {
+      // The lease does not wait for a follower that lags.
+      CompletableFuture<LeaseReply<Leases.Held>> renewed = caller.store().leases().renew(id);
       var _ =
           responseHeaders
-              .inCallerShard(
-                  ReadConsistency.STALE,
-                  _ -> caller.store().leases().renew(id).thenApply(reply -> response(id, reply)))
+              .afterBriefCatchUp(_ -> renewed.thenApply(reply -> response(id, reply)))
               .apply(caller)
               .whenComplete(
                   (made, error) -> {
@@ -245,7 +242,6 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     EtcdResponder.of(
         client,
         responseHeaders.inCallerShard(
-            ReadConsistency.STALE,
             caller ->
                 (request.getKeys() && request.getID() != Leases.ANY_ID
                         ? whole(caller, request.getID())
@@ -278,7 +274,6 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     EtcdResponder.of(
         client,
         responseHeaders.inCallerShard(
-            ReadConsistency.STALE,
             caller ->
                 whole(caller, Leases.ANY_ID)
                     .thenCompose(EtcdLeaseService::all)

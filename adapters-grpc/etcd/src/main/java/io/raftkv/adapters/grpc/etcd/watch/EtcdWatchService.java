@@ -33,7 +33,7 @@ public final class EtcdWatchService extends WatchGrpc.WatchImplBase {
    * Creates the service.
    *
    * @param progressInterval the time without events after which a watch with {@code
-   *     progress_notify} gets a notification. Watches are checked twice a second
+   *     progress_notify} gets a notification
    */
   public EtcdWatchService(
       ResponseHeaders responseHeaders,

@@ -9,6 +9,7 @@ import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.budget.WatchBuffer;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.protocol.etcd.WatchCreateRequest;
 import io.raftkv.protocol.etcd.WatchRequest;
@@ -51,6 +52,9 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
    * after each.
    */
   private static final int MANY_EVENTS = 32;
+
+  /** The interval at which the store checks its watches. Faster notifications need a timer. */
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
   private final ServerCallStreamObserver<WatchResponse> client;
   private final WatchBuffer buffer;
@@ -109,6 +113,20 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   synchronized void start() {
     client.disableAutoRequest();
     readRequest();
+    if (progressInterval.compareTo(CHECK_INTERVAL) < 0) {
+      notifyIdleWatches();
+    }
+  }
+
+  private synchronized void notifyIdleWatches() {
+    if (ended) {
+      return;
+    }
+    if (client.isReady() && fragmenting == null) {
+      List.copyOf(watches.values()).forEach(KeyWatch::notifyIfIdle);
+    }
+    Scheduler scheduler = callContext.scheduler();
+    scheduler.delayed(progressInterval, scheduler.pool()).execute(this::notifyIdleWatches);
   }
 
   @Override
@@ -274,7 +292,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
    */
   synchronized void send(KeyWatch watch, WatchResponse response, long revision) {
     if (isOpen(watch)) {
-      watch.sent(revision);
+      watch.sent(revision, response.getEventsCount() > 0);
       progress.sent(revision);
       respond(watch.reply(), response);
     }

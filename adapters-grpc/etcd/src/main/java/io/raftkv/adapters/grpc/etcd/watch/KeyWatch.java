@@ -78,6 +78,7 @@ final class KeyWatch implements Watcher {
   // Guarded by the stream.
   private long sent; // the revision after which the client would resume
   private boolean wantsOwnProgress;
+  private boolean hasSentEvents;
   // Only used by the thread of the signals.
   private final List<Event> collected = new ArrayList<>();
   private int collectedBytes;
@@ -126,8 +127,17 @@ final class KeyWatch implements Watcher {
     return sent;
   }
 
-  void sent(long revision) {
+  void sent(long revision, boolean hasEvents) {
     sent = Math.max(sent, revision);
+    hasSentEvents |= hasEvents;
+  }
+
+  /** Requests a notification if the client wants them, and got no event since the last call. */
+  void notifyIfIdle() {
+    if (request.getProgressNotify() && !hasSentEvents && handle.isDone()) {
+      requestProgress(false);
+    }
+    hasSentEvents = false;
   }
 
   /** Sets the id, before the watch opens. */
@@ -183,7 +193,9 @@ final class KeyWatch implements Watcher {
   private CompletableFuture<Boolean> checkStart(WatchQuery query) {
     Key any = ReadYourWrites.anyKey(range);
     return first
-        .current(caller, range, ReadConsistency.STALE) // for the first header
+        .tryCatchUp()
+        .thenCompose(
+            _ -> first.current(caller, range, ReadConsistency.STALE)) // for the first header
         .thenCompose(_ -> store.getAt(any, query.startRevision() - 1, ReadConsistency.STALE))
         .thenApply(
             before -> {

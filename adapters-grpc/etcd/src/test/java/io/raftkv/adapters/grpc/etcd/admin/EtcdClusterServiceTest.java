@@ -106,4 +106,30 @@ final class EtcdClusterServiceTest {
     add("https://c:1", false);
     assertEquals(List.of("register [https://c:1]"), List.copyOf(served.cluster.requests));
   }
+
+  private static Cluster.Member voter(String id, String state) {
+    return new Cluster.Member(id, id + ":1", true, state, null, null, 0, 0, 0, null);
+  }
+
+  private void remove(String id) {
+    var _ =
+        cluster.memberRemove(
+            MemberRemoveRequest.newBuilder().setID(served.cluster.numberOf(id)).build());
+  }
+
+  @Test
+  void whileOneOfThreeIsDownOnlyItsRemovalIsAllowed() {
+    served.cluster.members =
+        List.of(voter("n1", "leader"), voter("n2", "follower"), voter("n3", "unreachable"));
+    served.cluster.unsteady = List.of("n1", "n3");
+    assertError("unhealthy cluster", () -> add("https://c:1", false));
+    assertError("unhealthy cluster", () -> remove("n2"));
+    remove("n3");
+    served.cluster.unsteady = List.of("n1");
+    add("https://c:1", false);
+    remove("n2");
+    assertEquals(
+        List.of("remove n3", "register [https://c:1]", "remove n2"),
+        List.copyOf(served.cluster.requests));
+  }
 }

@@ -33,6 +33,9 @@ import io.raftkv.protocol.etcd.RangeRequest;
 import io.raftkv.protocol.etcd.SnapshotRequest;
 import io.raftkv.testkit.access.AccessUseCases;
 import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -250,5 +253,27 @@ final class AuthTest {
     }
     assertTrue(file.toStringUtf8().contains("admin"));
     assertTrue(file.toStringUtf8().contains("authEnabled\1"));
+  }
+
+  @Test
+  void aPasswordCanBeSetByItsHash() {
+    AuthGrpc.AuthBlockingStub admin =
+        as(AuthGrpc.newBlockingStub(served.channel), login("admin", AccessUseCases.ADMIN_PASSWORD));
+    Consumer<String> set =
+        hash -> {
+          var _ =
+              admin.userChangePassword(
+                  AuthUserChangePasswordRequest.newBuilder()
+                      .setName("admin")
+                      .setHashedPassword(
+                          Base64.getEncoder().encodeToString(bytes(hash).toByteArray()))
+                      .build());
+        };
+    String hash = "$2a$10$" + "a".repeat(53);
+    for (String wrong : List.of("text", hash.replace("10", "31"))) {
+      assertTrue(error(() -> set.accept(wrong)).contains("cost from 4 to 14"));
+    }
+    set.accept(hash);
+    assertEquals(hash, served.live.machine().authState().users().getFirst().passwordHash());
   }
 }

@@ -10,6 +10,11 @@ import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
+import io.raftkv.application.port.log.ReadBarrier;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
 import io.raftkv.protocol.etcd.AuthGrpc;
 import io.raftkv.protocol.etcd.ElectionGrpc;
 import io.raftkv.protocol.etcd.KVGrpc;
@@ -24,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -116,6 +122,35 @@ final class HeadersTest {
       }
     }
     assertEquals(new TreeSet<>(METHODS.keySet()), called);
+  }
+
+  /** The node is a follower that applies another node's write only when it asks the leader. */
+  @Test
+  void aResponseWithoutAWriteOfKeysIncludesTheWritesOfOtherNodes() throws IOException {
+    Command put = new Command.Put(Key.of("other"), Value.EMPTY, 0, Precondition.NONE);
+    try (ServedEtcd served = new ServedEtcd()) {
+      var _ = revision(served, KVGrpc.getPutMethod(), "key:'a'");
+      served.barrier =
+          () -> served.live.groupCommit().submit(put).thenApply(_ -> new ReadBarrier.Reached(null));
+      // These write keys, need such a write before them, or may be stale.
+      String others =
+          "(Put|DeleteRange key:'absent'|LeaseRevoke|Lock|Unlock|Campaign|Proclaim|Leader|Observe|Snapshot|Watch.*range_end|.*serializable).*";
+      for (String line : CALLS.lines().filter(one -> !one.matches(others)).toList()) {
+        long applied = ResponseHeaders.toEtcd(served.live.store().revision());
+        String[] call = (line.replace("TERM", "1") + " ").split(" ", 2);
+        assertTrue(
+            revision(served, Objects.requireNonNull(METHODS.get(call[0])), call[1]) > applied,
+            line);
+      }
+    }
+  }
+
+  @Test
+  void theStatusNeedsNoQuorum() throws IOException {
+    try (ServedEtcd served = new ServedEtcd()) {
+      served.barrier = CompletableFuture::new;
+      assertEquals(1, revision(served, MaintenanceGrpc.getStatusMethod(), ""));
+    }
   }
 
   /** Returns the revision of the first response. */

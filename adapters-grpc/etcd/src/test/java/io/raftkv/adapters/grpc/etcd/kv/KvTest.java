@@ -266,6 +266,7 @@ final class KvTest {
   void revisionsInHeadersNeverGoBack() {
     put("a", "old");
     answerBeforeApplying("a", "new");
+    served.barrier = ReadBarrier.ALONE; // the write stays unapplied
     LeaseGrantResponse lease =
         LeaseGrpc.newBlockingStub(served.channel)
             .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build());

@@ -17,6 +17,7 @@ import io.raftkv.protocol.etcd.WatchProgressRequest;
 import io.raftkv.protocol.etcd.WatchRequest;
 import io.raftkv.protocol.etcd.WatchResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -351,5 +352,15 @@ final class EtcdWatchStreamTest {
     }
     assertEquals(12_000, events);
     assertEquals(6, count(WatchResponse::getFragment));
+  }
+
+  /** The store's own checks would take minutes for so many. */
+  @Test
+  void notificationsComeAsOftenAsTheSettingSays() {
+    client = new ScriptedWatchClient(served, Duration.ofMillis(1));
+    create(watch(1, "a").setProgressNotify(true));
+    create(watch(2, "b"));
+    client.await("notifications", 1_000, () -> count(EtcdWatchStreamTest::isProgress) >= 250);
+    assertEquals(1, count(response -> response.getWatchId() == 2));
   }
 }

@@ -10,13 +10,16 @@ import java.time.Duration;
 /** A scripted client of a watch stream. */
 final class ScriptedWatchClient extends ScriptedClient<WatchRequest, WatchResponse> {
   ScriptedWatchClient(ServedEtcd served) {
+    this(served, Duration.ofSeconds(5));
+  }
+
+  ScriptedWatchClient(ServedEtcd served, Duration progressInterval) {
     ResponseHeaders responseHeaders =
         new ResponseHeaders(
             served.cluster, served.useCases.node(), served.useCases.admissionControl().scheduler());
     open(
         served,
-        new EtcdWatchService(
-                responseHeaders, served.cluster, System::nanoTime, Duration.ofSeconds(5))
+        new EtcdWatchService(responseHeaders, served.cluster, System::nanoTime, progressInterval)
             ::watch);
   }
 
