@@ -230,6 +230,7 @@ interface EndpointModule {
             new EtcdOptions.Behavior(
                 Math.toIntExact(configuration.value(EtcdSettings.MAX_TXN_OPS)),
                 Math.toIntExact(configuration.value(EtcdSettings.MAX_LEARNERS)),
+                configuration.value(EtcdSettings.STRICT_RECONFIG),
                 configuration.value(EtcdSettings.PROGRESS_INTERVAL),
                 configuration.value(EtcdSettings.CERTIFICATE_LOGINS),
                 configuration.value(EtcdSettings.RENEW_TOKENS))));

@@ -101,7 +101,11 @@ final class EtcdProgramIT {
           "a voter",
           () -> second.client().get("/readyz").status() == 200);
 
-      assertEquals(1, first.call("cluster/member/remove", byId).objects("members").size());
+      Await.until(
+          ClusterProcesses.AGREEMENT,
+          "removed, once it counts as steady",
+          () -> first.client().post("/v3/cluster/member/remove", byId).status() == 200);
+      assertEquals(1, first.call("cluster/member/list", "{}").objects("members").size());
       assertEquals(0, joining.exitCode());
     }
     assertRecoversAsAdvised(first);

@@ -1,8 +1,10 @@
 package io.raftkv.bootstrap.config;
 
 import io.raftkv.application.api.admin.Cluster;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** The settings of a node that takes etcd's place: its ports, and the size of requests. */
 public final class EtcdSettings {
@@ -80,6 +82,25 @@ public final class EtcdSettings {
           SettingType.BOOL,
           "true",
           "whether the common name in a client's certificate logs that user in on these ports");
+  public static final Setting<Optional<Path>> TOKEN_KEY_FILE =
+      TABLE.plain(
+          "etcd.token_key_file",
+          EdgeTypes.OPTIONAL_PATH,
+          "",
+          "the public key or certificate of another issuer whose tokens these ports accept");
+  public static final Setting<String> TOKEN_ALGORITHM =
+      TABLE.plain(
+          "etcd.token_algorithm",
+          SettingType.oneOf(
+              "rs256", "rs384", "rs512", "ps256", "ps384", "ps512", "es256", "es384", "es512"),
+          "rs256",
+          "the algorithm of that issuer's signatures");
+  public static final Setting<Boolean> STRICT_RECONFIG =
+      TABLE.plain(
+          "etcd.strict_reconfig_check",
+          SettingType.BOOL,
+          "false",
+          "whether etcd's API changes members only while enough of them are steadily connected");
   public static final Setting<Boolean> RENEW_TOKENS =
       TABLE.plain(
           "etcd.renew_tokens",

@@ -133,13 +133,24 @@ final class EtcdTranslation {
     settings.copyNumber("max-txn-ops", EtcdSettings.MAX_TXN_OPS, "");
     settings.copyNumber("snapshot-count", Settings.SNAPSHOT_EVERY, "");
     settings.copy("max-learners", EtcdSettings.MAX_LEARNERS);
+    String strict = "strict-reconfig-check";
+    settings.set(strict, EtcdSettings.STRICT_RECONFIG, !flags.has(strict) || flags.isOn(strict));
     settings.copyNumber("election-timeout", Settings.HEARTBEAT_TIMEOUT, "ms");
     settings.copyNumber("auth-token-ttl", Settings.TOKEN_EXPIRY, "s");
     settings.set(
         "auth-token", EtcdSettings.RENEW_TOKENS, !flags.peek("auth-token").startsWith("jwt"));
+    boolean onlyVerifies =
+        flags.peek("auth-token").startsWith("jwt")
+            && !flags.peek("auth-token").contains("priv-key=");
     for (String option : flags.list("auth-token", "")) {
       if (option.startsWith("ttl=")) {
         settings.set("auth-token", Settings.TOKEN_EXPIRY, option.substring("ttl=".length()));
+      } else if (onlyVerifies && option.startsWith("pub-key=")) {
+        settings.set(
+            "auth-token", EtcdSettings.TOKEN_KEY_FILE, option.substring("pub-key=".length()));
+      } else if (onlyVerifies && option.startsWith("sign-method=")) {
+        settings.set(
+            "auth-token", EtcdSettings.TOKEN_ALGORITHM, option.substring("sign-method=".length()));
       }
     }
     String progress = "watch-progress-notify-interval";

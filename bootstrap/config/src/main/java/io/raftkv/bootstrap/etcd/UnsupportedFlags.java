@@ -28,9 +28,8 @@ final class UnsupportedFlags {
     refuseIf(
         flags,
         "auth-token",
-        flags.peek("auth-token").startsWith("jwt")
-            && !flags.peek("auth-token").contains("priv-key="),
-        "RaftKV accepts only the tokens of its own logins");
+        flags.peek("auth-token").startsWith("jwt") && !flags.peek("auth-token").contains("-key="),
+        "jwt needs priv-key or pub-key");
     refuseAny(flags, "clients can be limited only by allowed-hostname", "client-cert-allowed-cn");
     refuseAny(flags, NO_V2, "enable-v2v3");
     refuseIf(flags, "enable-v2", flags.isOn("enable-v2"), NO_V2);

@@ -91,6 +91,14 @@ final class EtcdCommandLineTest {
   }
 
   @Test
+  void onlyAPublicKeyAloneNamesAnotherIssuer() {
+    String line = "--auth-token=jwt,pub-key=k,sign-method=ES256";
+    assertEquals("k", value(line, EtcdSettings.TOKEN_KEY_FILE).orElseThrow().toString());
+    assertEquals("es256", value(line, EtcdSettings.TOKEN_ALGORITHM));
+    assertFalse(value(line + ",priv-key=p", EtcdSettings.TOKEN_KEY_FILE).isPresent());
+  }
+
+  @Test
   void theTimeOfAJwtIsFinal() {
     String line = "--auth-token=jwt,priv-key=k,ttl=5s";
     assertEquals(Duration.ofSeconds(5), value(line, Settings.TOKEN_EXPIRY));
@@ -147,7 +155,7 @@ final class EtcdCommandLineTest {
   @CsvSource({
     "--data-dri=x, did you mean --data-dir?",
     "--name, needs a value",
-    "--auth-token=jwt, its own logins",
+    "--auth-token=jwt, needs priv-key or pub-key",
     "--initial-advertise-peer-urls=https://a:1, same scheme",
     "--auto-tls false, unexpected argument",
     "--force-new-cluster, raftkv recover",

@@ -36,7 +36,7 @@ final class EtcdMetrics {
         "debugging_mvcc_current_revision", "gauge", ResponseHeaders.toEtcd(store.revision()));
     String id = String.format(Locale.ROOT, "%x", useCases.cluster().numberOf(leadership.nodeId()));
     metrics.add("server_id", "server_id", id);
-    metrics.add("server_version", "server_version", EtcdVersion.API);
+    metrics.add("server_version", "server_version", EtcdVersion.SERVER);
     metrics.add("cluster_version", "cluster_version", EtcdVersion.CLUSTER);
     return metrics.text.toString();
   }

@@ -65,7 +65,7 @@ public final class JsonServer {
 
   private static String version() {
     JsonObject version = new JsonObject();
-    version.addProperty("etcdserver", EtcdVersion.API);
+    version.addProperty("etcdserver", EtcdVersion.SERVER);
     version.addProperty("etcdcluster", EtcdVersion.API);
     return version.toString();
   }

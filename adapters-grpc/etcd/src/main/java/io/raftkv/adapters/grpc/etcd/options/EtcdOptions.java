@@ -39,6 +39,7 @@ public record EtcdOptions(
   public record Behavior(
       int maxTxnOperations,
       int maxLearners,
+      boolean isReconfigStrict,
       Duration progressInterval,
       boolean certificateLogins,
       boolean renewsTokens) {}

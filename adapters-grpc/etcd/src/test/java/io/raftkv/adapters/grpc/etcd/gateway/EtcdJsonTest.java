@@ -99,7 +99,7 @@ final class EtcdJsonTest {
     String metrics = get("/metrics");
     assertTrue(metrics.contains("\netcd_server_has_leader 1\n"), metrics);
     assertTrue(metrics.contains("\netcd_debugging_mvcc_current_revision 2\n"), metrics);
-    assertTrue(metrics.contains("\netcd_server_version{server_version=\"3.7.0\"} 1\n"), metrics);
+    assertTrue(metrics.contains("\netcd_server_version{server_version=\"3.7.4\"} 1\n"), metrics);
     assertTrue(get("/elsewhere").startsWith("404 "));
   }
 
