@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,67 @@ final class EtcdParityTest {
   static final String LIMITED = "limited";
   static final String ANONYMOUS = "anonymous";
   static final String WRONG_TOKEN = "wrong token";
+  static final String DELETED = "deleted";
+  static final String NEW_PASSWORD = "changed";
+  private static final String ADMIN = "admin";
+  private static final String READER = "reader";
+  private static final String NO_ROLE = "plain";
+
+  /** Requests whose numbers get all edge values. Locks come before leases, or they would wait. */
+  private static final String WITH_NUMBERS =
+      """
+      LOCK {name: bA}
+      CAMPAIGN {name: ZQ}
+      PROCLAIM {leader: {key: ZS80, rev: 2}}
+      RESIGN {leader: {key: ZS80, rev: 2}}
+      GRANT {ID: 1, TTL: 1000}
+      PUT {key: YQ}
+      TXN {success: [{request_put: {key: Yg}}]}
+      RANGE {key: YQ, range_end: AA}
+      RANGE_STREAM {key: YQ, range_end: AA}
+      TXN {success: [{request_range: {key: YQ, range_end: AA}}]}
+      TXN {compare: [{key: YQ, result: LESS, target: VERSION, version: 1}]}
+      TXN {compare: [{key: YQ, result: GREATER, target: CREATE, create_revision: 1}]}
+      TXN {compare: [{key: Yw, result: LESS, target: MOD, mod_revision: 1}]}
+      TXN {compare: [{key: YQ, result: GREATER, target: LEASE, lease: 1}]}
+      TIME_TO_LIVE {keys: true}
+      KEEP_ALIVE {}
+      REVOKE {}
+      HASH {}
+      COMPACT {}
+      ALARM {action: DEACTIVATE, alarm: NOSPACE}
+      MOVE_LEADER {}
+      MEMBER_REMOVE {}
+      MEMBER_PROMOTE {}
+      MEMBER_UPDATE {peerURLs: ['http://127.0.0.1:1']}
+      """;
+
+  /** Requests that each kind of caller sends, besides random ones. They change no caller. */
+  private static final String BY_EACH_CALLER =
+      """
+      USER_GET {name: 'SELF'}
+      USER_GET {name: root}
+      ROLE_GET {role: 'SELF'}
+      ROLE_GET {role: root}
+      USER_GRANT {user: 'SELF', role: root}
+      USER_REVOKE {name: root, role: root}
+      USER_DELETE {name: root}
+      ROLE_DELETE {role: root}
+      LOGIN {name: reader, password: secret}
+      AUTH_ENABLE {}
+      STATUS {}
+      HASH {}
+      ALARM {}
+      ALARM {action: ACTIVATE}
+      ALARM {action: DEACTIVATE, alarm: NOSPACE}
+      COMPACT {revision: 1}
+      MOVE_LEADER {targetID: 1}
+      MEMBER_REMOVE {ID: 1}
+      MEMBER_PROMOTE {ID: 1}
+      DOWNGRADE {version: '3.0'}
+      DOWNGRADE {action: ENABLE, version: x}
+      DOWNGRADE {action: CANCEL}
+      """;
 
   @Test
   void randomRequestsGetTheAnswersOfEtcd(@TempDir Path folder) {
@@ -75,8 +137,10 @@ final class EtcdParityTest {
           Rpc.AUTH_ENABLE.newRequest().build(),
           ROOT,
           false); // waits for the start
+      compareEdges();
       rounds(ROUNDS);
       enableAuth();
+      compareCallers();
       users = List.of(ROOT, ROOT, ROOT, LIMITED, LIMITED, LIMITED, LIMITED, ANONYMOUS, WRONG_TOKEN);
       rounds(ROUNDS);
       asRoot(Rpc.AUTH_DISABLE, "{}");
@@ -84,12 +148,70 @@ final class EtcdParityTest {
       rounds(1);
     }
 
+    private void compareEdges() throws Exception {
+      for (String line : WITH_NUMBERS.lines().toList()) {
+        String[] call = line.split(" ", 2);
+        Rpc rpc = Rpc.valueOf(call[0]);
+        for (Message request : RandomRequests.withEdges(parse(rpc, call[1]))) {
+          step(rpc, request, ROOT);
+        }
+      }
+      compareWatches(
+          RandomRequests.withEdges(
+              WatchCreateRequest.newBuilder().setKey(RandomRequests.bytes("a")).build()));
+    }
+
+    private void compareCallers() throws Exception {
+      List<String> added = List.of(ADMIN, READER, NO_ROLE, DELETED, NEW_PASSWORD);
+      for (String user : added) {
+        asRoot(Rpc.USER_ADD, "{name: %s, password: secret}".formatted(user));
+        login(user);
+      }
+      asRoot(Rpc.USER_GRANT, "{user: admin, role: root}");
+      asRoot(Rpc.ROLE_ADD, "{name: reader}");
+      asRoot(Rpc.ROLE_GRANT, "{name: reader, perm: {key: AA, range_end: AA}}");
+      asRoot(Rpc.USER_GRANT, "{user: reader, role: reader}");
+      asRoot(Rpc.USER_DELETE, "{name: deleted}");
+      asRoot(Rpc.USER_PASSWORD, "{name: changed, password: other}");
+      for (String user :
+          Stream.concat(added.stream(), Stream.of(ROOT, LIMITED, ANONYMOUS, WRONG_TOKEN))
+              .toList()) {
+        for (String line : BY_EACH_CALLER.replace("SELF", user).lines().toList()) {
+          String[] call = line.split(" ", 2);
+          step(Rpc.valueOf(call[0]), parse(Rpc.valueOf(call[0]), call[1]), user);
+        }
+        boolean isAdmin = user.equals(ROOT) || user.equals(ADMIN);
+        for (Rpc rpc : Rpc.values()) {
+          if (rpc.path.startsWith("auth/") && !(isAdmin && rpc == Rpc.AUTH_DISABLE)) {
+            step(rpc, requests.next(rpc.newRequest()), user);
+          }
+        }
+        if (!isAdmin) {
+          step(
+              Rpc.USER_PASSWORD,
+              parse(Rpc.USER_PASSWORD, "{name: '%s', password: x}".formatted(user)),
+              user);
+        }
+      }
+    }
+
+    private void login(String user) throws Exception {
+      Message login = AuthenticateRequest.newBuilder().setName(user).setPassword("secret").build();
+      for (ParityClient client : List.of(theirs, ours)) {
+        client.tokens.put(
+            user, client.call(Rpc.LOGIN, login, user, false).get("token").getAsString());
+      }
+    }
+
     private void rounds(int count) throws Exception {
       for (int round = 0; round < count; round++) {
         for (int i = 0; i < STEPS; i++) {
           step(requests.rpc());
         }
-        compareWatches();
+        compareWatches(
+            Stream.generate(() -> requests.next(WatchCreateRequest.newBuilder()))
+                .limit(4)
+                .toList());
       }
     }
 
@@ -113,13 +235,9 @@ final class EtcdParityTest {
       asRoot(Rpc.AUTH_ENABLE, "{}");
       for (ParityClient client : List.of(theirs, ours)) {
         client.tokens.put(WRONG_TOKEN, "wrong");
-        for (String user : List.of(ROOT, LIMITED)) {
-          Message login =
-              AuthenticateRequest.newBuilder().setName(user).setPassword("secret").build();
-          client.tokens.put(
-              user, client.call(Rpc.LOGIN, login, user, false).get("token").getAsString());
-        }
       }
+      login(ROOT);
+      login(LIMITED);
       asRoot(Rpc.GRANT, "{ID: 1, TTL: 1000}");
       asRoot(Rpc.PUT, "{key: AA, lease: 1}");
       compare(
@@ -133,10 +251,14 @@ final class EtcdParityTest {
       asRoot(Rpc.USER_REVOKE, "{name: root, role: root}");
     }
 
-    private void asRoot(Rpc rpc, String json) throws Exception {
+    private static Message parse(Rpc rpc, String json) throws Exception {
       Message.Builder request = rpc.newRequest();
       JsonFormat.parser().merge(json, request);
-      compare(rpc, request.build(), ROOT, random.nextBoolean());
+      return request.build();
+    }
+
+    private void asRoot(Rpc rpc, String json) throws Exception {
+      compare(rpc, parse(rpc, json), ROOT, random.nextBoolean());
     }
 
     private String anyUser() {
@@ -144,8 +266,10 @@ final class EtcdParityTest {
     }
 
     private void step(Rpc rpc) throws Exception {
-      Message request = requests.next(rpc.newRequest());
-      String user = anyUser();
+      step(rpc, requests.next(rpc.newRequest()), anyUser());
+    }
+
+    private void step(Rpc rpc, Message request, String user) throws Exception {
       if (KnownDifferences.concern(rpc, request, user)) {
         return;
       }
@@ -180,7 +304,7 @@ final class EtcdParityTest {
       if (sent.contains("keys_only")) {
         List.of(expected, actual).forEach(KnownDifferences::removeLeases);
       }
-      if (!KnownDifferences.explain(rpc, expected, actual)) {
+      if (!KnownDifferences.explain(rpc, request, expected, actual)) {
         assertEquals(expected, actual, rpc + " by " + user + ": " + sent);
       }
       if (expected.get("header") instanceof JsonObject header && header.has("revision")) {
@@ -206,14 +330,14 @@ final class EtcdParityTest {
 
     private record Watched(String description, Streams theirs, Streams ours) {}
 
-    private void compareWatches() throws Exception {
+    private void compareWatches(List<Message> watches) throws Exception {
       List<Watched> all = new ArrayList<>();
-      for (int i = 0; i < 4; i++) {
-        WatchCreateRequest watch =
-            (WatchCreateRequest) requests.next(WatchCreateRequest.newBuilder());
+      for (Message request : watches) {
+        WatchCreateRequest watch = (WatchCreateRequest) request;
         String user = anyUser();
         // No progress would show where the events of such a watch end.
-        boolean isEndless = watch.getStartRevision() == Long.MAX_VALUE || watch.getWatchId() == -1;
+        boolean isEndless =
+            watch.getStartRevision() > requests.revision + 1 || watch.getWatchId() == -1;
         if (isEndless || KnownDifferences.concern(Rpc.WATCH, watch, user)) {
           continue;
         }

@@ -9,11 +9,14 @@ import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.protocol.etcd.AlarmRequest;
 import io.raftkv.protocol.etcd.AuthUserChangePasswordRequest;
+import io.raftkv.protocol.etcd.CampaignRequest;
 import io.raftkv.protocol.etcd.CompactionRequest;
 import io.raftkv.protocol.etcd.Compare;
 import io.raftkv.protocol.etcd.HashKVRequest;
 import io.raftkv.protocol.etcd.LeaseGrantRequest;
+import io.raftkv.protocol.etcd.LockRequest;
 import io.raftkv.protocol.etcd.Permission;
+import io.raftkv.protocol.etcd.ProclaimRequest;
 import io.raftkv.protocol.etcd.RangeRequest;
 import io.raftkv.protocol.etcd.RequestOp;
 import io.raftkv.protocol.etcd.TxnRequest;
@@ -57,15 +60,24 @@ final class KnownDifferences {
               || compare.getTarget() == Compare.CompareTarget.UNRECOGNIZED;
       case TxnRequest txn ->
           hasUnnoticedOverlap(txn.getSuccessList()) || hasUnnoticedOverlap(txn.getFailureList());
-      case CompactionRequest compaction -> compaction.getRevision() == 0;
+
+      case ProclaimRequest proclaim -> proclaim.hasLeader() && proclaim.getLeader().getRev() == 0;
       case HashKVRequest hash -> hash.getRevision() < 0;
-      case AlarmRequest alarm -> alarm.getActionValue() != 0;
+      case AlarmRequest alarm ->
+          alarm.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED
+              || (alarm.getAction() == AlarmRequest.AlarmAction.ACTIVATE
+                  && alarm.getAlarmValue() != 0);
       case Permission permission ->
           permission.getPermType() == Permission.Type.UNRECOGNIZED
               || !permission.getRangeEnd().equals(onlyEnd(permission.getKey()));
-      case AuthUserChangePasswordRequest change -> !change.getHashedPassword().isEmpty();
+      case AuthUserChangePasswordRequest change ->
+          change.getPassword().isEmpty() && !change.getHashedPassword().isEmpty(); // no real hash
+
       // For the id 0, each server draws another one.
-      case LeaseGrantRequest grant -> grant.getID() <= 0;
+      case LeaseGrantRequest grant ->
+          grant.getID() <= 0 || (grant.getTTL() > 31_536_000 && grant.getTTL() <= 9_000_000_000L);
+      case LockRequest lock -> lock.getLease() == 0;
+      case CampaignRequest campaign -> campaign.getLease() == 0;
 
       default -> false;
     };
@@ -86,7 +98,8 @@ final class KnownDifferences {
       case EtcdParityTest.LIMITED -> ranges(request).anyMatch(KeyRange::isEmpty);
       case EtcdParityTest.ANONYMOUS ->
           startsBelowZero || (rpc == Rpc.TXN && ranges(request).findAny().isEmpty());
-      case EtcdParityTest.WRONG_TOKEN -> startsBelowZero || rpc == Rpc.AUTH_STATUS;
+      case EtcdParityTest.WRONG_TOKEN, EtcdParityTest.DELETED, EtcdParityTest.NEW_PASSWORD ->
+          startsBelowZero || rpc == Rpc.AUTH_STATUS;
       default -> false;
     };
   }
@@ -124,13 +137,22 @@ final class KnownDifferences {
   /**
    * Returns whether the answers differ on purpose, in a way that the request alone does not show.
    */
-  static boolean explain(Rpc rpc, JsonObject theirs, JsonObject ours) {
+  static boolean explain(Rpc rpc, Message request, JsonObject theirs, JsonObject ours) {
     String error = String.valueOf(ours.get("message"));
     return switch (rpc) {
       case LOGIN ->
           error.contains("too many attempts")
               || (theirs.toString().contains("no password user") && ours.has("code"));
-      case HASH -> error.contains("compacted") && theirs.has("header");
+      // etcd answers with the hash that it has kept from a compaction at that revision, even 0.
+      case HASH ->
+          theirs.has("header")
+              && (error.contains("compacted")
+                  || !theirs.has("hash_revision")
+                  || theirs.get("hash_revision").equals(ours.get("compact_revision")));
+      case COMPACT ->
+          ((CompactionRequest) request).getRevision() == 0
+              && ours.has("header")
+              && theirs.toString().contains("compacted");
       default -> nameOtherFaults(theirs, ours);
     };
   }
@@ -191,7 +213,6 @@ final class KnownDifferences {
     }
     switch (rpc) {
       case STATUS -> {
-        answer.addProperty("version", answer.get("version").getAsString().substring(0, 3));
         mask(
             answer,
             Set.of(
@@ -204,10 +225,7 @@ final class KnownDifferences {
                 "raftAppliedIndex"));
         answer.remove("storageVersion"); // etcd sets it some seconds after its start
       }
-      case HASH -> {
-        answer.remove("hash");
-        answer.remove("compact_revision");
-      }
+      case HASH -> answer.remove("hash");
       case TIME_TO_LIVE -> {
         sort(answer, "keys");
         long left = answer.get("TTL").getAsLong();

@@ -10,6 +10,7 @@ import io.raftkv.protocol.etcd.LockRequest;
 import io.raftkv.protocol.etcd.RequestOp;
 import io.raftkv.protocol.etcd.UnlockRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,25 @@ import java.util.stream.Stream;
 /** Makes random requests from their descriptors, so that every field gets usual and odd values. */
 final class RandomRequests {
   static final String PASSWORD = "secret";
+
+  private static final List<Long> EDGES =
+      List.of(
+          Long.MIN_VALUE,
+          Long.MIN_VALUE + 1,
+          -(1L << 32),
+          -2L,
+          -1L,
+          0L,
+          1L,
+          2L,
+          (1L << 31) - 1,
+          1L << 31,
+          1L << 32,
+          (1L << 32) + 1,
+          9_000_000_001L,
+          (1L << 53) + 1,
+          Long.MAX_VALUE - 1,
+          Long.MAX_VALUE);
   private static final List<Rpc> WEIGHTED =
       Stream.of(Rpc.values())
           .flatMap(rpc -> Collections.nCopies(rpc.weight, rpc).stream())
@@ -79,6 +99,27 @@ final class RandomRequests {
     };
   }
 
+  /** Returns a copy of the request for each edge value in each of its numbers, nested ones too. */
+  static List<Message> withEdges(Message request) {
+    List<Message> all = new ArrayList<>();
+    for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
+      Object value = request.getField(field);
+      if (value instanceof Long
+          && (field.getContainingOneof() == null || request.hasField(field))) {
+        EDGES.forEach(edge -> all.add(request.toBuilder().setField(field, edge).build()));
+      } else if (value instanceof Message inner && request.hasField(field)) {
+        withEdges(inner).forEach(one -> all.add(request.toBuilder().setField(field, one).build()));
+      } else if (value instanceof List<?> list
+          && !list.isEmpty()
+          && list.getFirst() instanceof Message first) {
+        withEdges(first)
+            .forEach(one -> all.add(request.toBuilder().setRepeatedField(field, 0, one).build()));
+      }
+    }
+    all.removeIf(KnownDifferences::concern);
+    return all;
+  }
+
   private static int percentSet(Message.Builder builder, FieldDescriptor field) {
     if (builder instanceof Compare.Builder compare && field.getContainingOneof() != null) {
       return field.getName().toUpperCase(Locale.ROOT).startsWith(compare.getTarget().name())
@@ -120,7 +161,7 @@ final class RandomRequests {
 
   private long number(String field) {
     if (chance(8)) {
-      return oneOf(-1L, -2L, 1L, Long.MIN_VALUE, Long.MAX_VALUE);
+      return EDGES.get(random.nextInt(EDGES.size()));
     }
     return switch (field) {
       case "ID" -> oneOf(1, 2, 3, 4);

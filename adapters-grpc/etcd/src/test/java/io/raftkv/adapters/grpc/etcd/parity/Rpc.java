@@ -3,6 +3,7 @@ package io.raftkv.adapters.grpc.etcd.parity;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.raftkv.protocol.etcd.AuthGrpc;
+import io.raftkv.protocol.etcd.ClusterGrpc;
 import io.raftkv.protocol.etcd.ElectionGrpc;
 import io.raftkv.protocol.etcd.KVGrpc;
 import io.raftkv.protocol.etcd.LeaseGrpc;
@@ -36,6 +37,11 @@ enum Rpc {
   STATUS(MaintenanceGrpc.getStatusMethod(), "maintenance/status", 1),
   ALARM(MaintenanceGrpc.getAlarmMethod(), "maintenance/alarm", 1),
   HASH(MaintenanceGrpc.getHashKVMethod(), "maintenance/hashkv", 1),
+  MOVE_LEADER(MaintenanceGrpc.getMoveLeaderMethod(), "maintenance/transfer-leadership", 0),
+  DOWNGRADE(MaintenanceGrpc.getDowngradeMethod(), "maintenance/downgrade", 0),
+  MEMBER_REMOVE(ClusterGrpc.getMemberRemoveMethod(), "cluster/member/remove", 0),
+  MEMBER_UPDATE(ClusterGrpc.getMemberUpdateMethod(), "cluster/member/update", 0),
+  MEMBER_PROMOTE(ClusterGrpc.getMemberPromoteMethod(), "cluster/member/promote", 0),
   AUTH_STATUS(AuthGrpc.getAuthStatusMethod(), "auth/status", 1),
   AUTH_ENABLE(AuthGrpc.getAuthEnableMethod(), "auth/enable", 0),
   AUTH_DISABLE(AuthGrpc.getAuthDisableMethod(), "auth/disable", 0),
