@@ -81,7 +81,6 @@ public final class EtcdLockService extends LockGrpc.LockImplBase {
         client,
         caller -> {
           Key key = EtcdMessages.key(request.getKey());
-          requests.forget(caller, key);
           return caller
               .store()
               .delete(key, Precondition.NONE, null)
@@ -89,6 +88,7 @@ public final class EtcdLockService extends LockGrpc.LockImplBase {
                   reply -> {
                     if (reply
                         instanceof WriteReply.Applied(Outcome.Deleted(long revision, boolean _))) {
+                      requests.forget(caller, key);
                       return UnlockResponse.newBuilder()
                           .setHeader(responseHeaders.of(caller, KeyRange.of(key)).at(revision))
                           .build();

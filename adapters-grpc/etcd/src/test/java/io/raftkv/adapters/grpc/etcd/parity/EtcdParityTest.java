@@ -50,8 +50,8 @@ final class EtcdParityTest {
       """
       LOCK {name: bA}
       CAMPAIGN {name: ZQ}
-      PROCLAIM {leader: {key: ZS80, rev: 2}}
-      RESIGN {leader: {key: ZS80, rev: 2}}
+      PROCLAIM {leader: {key: ZS80, rev: 2, lease: 4}}
+      RESIGN {leader: {key: ZS80, rev: 2, lease: 4}}
       GRANT {ID: 1, TTL: 1000}
       PUT {key: YQ}
       TXN {success: [{request_put: {key: Yg}}]}
@@ -245,6 +245,10 @@ final class EtcdParityTest {
           LeaseTimeToLiveRequest.newBuilder().setKeys(true).build(),
           LIMITED,
           false);
+      asRoot(Rpc.LOCK, "{name: QQ, lease: 1}");
+      step(Rpc.UNLOCK, parse(Rpc.UNLOCK, "{key: QS8x}"), LIMITED); // denied
+      asRoot(Rpc.LOCK, "{name: QQ, lease: 1}");
+      asRoot(Rpc.UNLOCK, "{key: QS8x}");
       asRoot(Rpc.ROLE_GET, "{role: root}");
       asRoot(Rpc.ROLE_DELETE, "{role: root}");
       asRoot(Rpc.USER_DELETE, "{name: root}");

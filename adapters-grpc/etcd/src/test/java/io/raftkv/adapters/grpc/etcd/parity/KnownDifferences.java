@@ -13,10 +13,10 @@ import io.raftkv.protocol.etcd.CampaignRequest;
 import io.raftkv.protocol.etcd.CompactionRequest;
 import io.raftkv.protocol.etcd.Compare;
 import io.raftkv.protocol.etcd.HashKVRequest;
+import io.raftkv.protocol.etcd.LeaderKey;
 import io.raftkv.protocol.etcd.LeaseGrantRequest;
 import io.raftkv.protocol.etcd.LockRequest;
 import io.raftkv.protocol.etcd.Permission;
-import io.raftkv.protocol.etcd.ProclaimRequest;
 import io.raftkv.protocol.etcd.RangeRequest;
 import io.raftkv.protocol.etcd.RequestOp;
 import io.raftkv.protocol.etcd.TxnRequest;
@@ -61,7 +61,7 @@ final class KnownDifferences {
       case TxnRequest txn ->
           hasUnnoticedOverlap(txn.getSuccessList()) || hasUnnoticedOverlap(txn.getFailureList());
 
-      case ProclaimRequest proclaim -> proclaim.hasLeader() && proclaim.getLeader().getRev() == 0;
+      case LeaderKey leader -> leader.getRev() == 0 || leader.getLease() == 0;
       case HashKVRequest hash -> hash.getRevision() < 0;
       case AlarmRequest alarm ->
           alarm.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED
