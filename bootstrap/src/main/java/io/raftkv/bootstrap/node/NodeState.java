@@ -183,4 +183,21 @@ public final class NodeState implements NodeStatusProvider {
     StateMachine machine = shards.first().stateMachine();
     return new LocalState(machine.leases().all(), machine.authState());
   }
+
+  @Override
+  public CompletableFuture<@Nullable Refusal> whenCurrent() {
+    return readGate
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .<@Nullable Refusal>thenApply(ReadBarrier.Reached::refusal);
+  }
+
+  @Override
+  public long compactedRevision() {
+    return shards.first().stateMachine().compacted();
+  }
+
+  @Override
+  public CompletableFuture<Void> disarmStoreFull() {
+    return condition.requestDisarm();
+  }
 }

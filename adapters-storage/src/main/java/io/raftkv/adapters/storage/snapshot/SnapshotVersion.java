@@ -3,6 +3,7 @@ package io.raftkv.adapters.storage.snapshot;
 import io.raftkv.adapters.storage.codec.AuthStateCodec;
 import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
+import io.raftkv.domain.access.AuthEnabled;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
@@ -78,7 +79,7 @@ enum SnapshotVersion {
 
   /** Returns the least version that has everything in the state, apart from its view. */
   static SnapshotVersion leastFor(StateSource image) {
-    if (hasCheckpoints(image)) {
+    if (hasCheckpoints(image) || image.authEntries().contains(AuthEnabled.WITHOUT_SECRET)) {
       return CHECKPOINTS;
     }
     StandbyState standby = image.standby();

@@ -191,6 +191,8 @@ final class EtcdTranslation {
     } else {
       settings.copyAtMost("max-learners", EtcdSettings.MAX_LEARNERS, EtcdSettings.LEARNERS_MAX);
     }
+    String strict = "strict-reconfig-check";
+    settings.set(strict, EtcdSettings.STRICT_RECONFIG, !flags.has(strict) || flags.isOn(strict));
     settings.copyNumber("election-timeout", Settings.HEARTBEAT_TIMEOUT, "ms");
     settings.copyDuration("watch-progress-notify-interval", EtcdSettings.PROGRESS_INTERVAL);
   }
@@ -208,6 +210,9 @@ final class EtcdTranslation {
         Duration.ofSeconds(flags.number("auth-token-ttl")));
     settings.set(
         "auth-token", EtcdSettings.RENEW_TOKENS, !flags.peek("auth-token").startsWith("jwt"));
+    boolean onlyVerifies =
+        flags.peek("auth-token").startsWith("jwt")
+            && !flags.peek("auth-token").contains("priv-key=");
     for (String option : flags.list("auth-token", "")) {
       if (option.startsWith("ttl=")) {
         settings.setDuration(
@@ -216,6 +221,12 @@ final class EtcdTranslation {
             GoDuration.parse(option.substring("ttl=".length()))
                 .orElseThrow(
                     () -> flags.error("auth-token", "ttl must be a duration, such as 5m")));
+      } else if (onlyVerifies && option.startsWith("pub-key=")) {
+        settings.set(
+            "auth-token", EtcdSettings.TOKEN_KEY_FILE, option.substring("pub-key=".length()));
+      } else if (onlyVerifies && option.startsWith("sign-method=")) {
+        settings.set(
+            "auth-token", EtcdSettings.TOKEN_ALGORITHM, option.substring("sign-method=".length()));
       }
     }
   }

@@ -7,9 +7,8 @@ final class UnsupportedFlags {
   private UnsupportedFlags() {}
 
   static void check(EtcdFlags flags) throws ConfigException {
-    if (flags.peek("auth-token").startsWith("jwt")
-        && !flags.peek("auth-token").contains("priv-key=")) {
-      throw flags.error("auth-token", "RaftKV accepts only the tokens of its own logins");
+    if (flags.peek("auth-token").startsWith("jwt") && !flags.peek("auth-token").contains("-key=")) {
+      throw flags.error("auth-token", "jwt needs priv-key or pub-key");
     }
     if (flags.has("client-cert-allowed-cn")) {
       throw flags.error(
