@@ -60,6 +60,9 @@
 #  max_learners: 1
 #  progress_interval: 5s
 #  certificate_logins: true
+#  token_key_file: ""
+#  token_algorithm: rs256
+#  strict_reconfig_check: false
 #  renew_tokens: true
 #  name: ""
 
