@@ -110,11 +110,25 @@ final class PasswordAttempts {
         wait ->
             wait.isPositive()
                 ? CompletableFuture.completedFuture(throttled.apply(wait))
-                : attempt
-                    .check
-                    .thenApply(checked)
-                    .whenComplete((_, _) -> end(attempt))
-                    .thenCompose(reply -> reply));
+                : finish(attempt, checked));
+  }
+
+  /** Ends the attempt once the limiter knows its result, which may be long before the reply. */
+  private <T> CompletableFuture<T> finish(
+      Attempt attempt, Function<Boolean, CompletableFuture<T>> checked) {
+    return attempt
+        .check
+        .handle((_, error) -> error)
+        .thenCompose(
+            error -> {
+              try {
+                return error == null
+                    ? checked.apply(attempt.check.join())
+                    : CompletableFuture.failedFuture(error);
+              } finally {
+                end(attempt);
+              }
+            });
   }
 
   private synchronized @Nullable Duration startOrQueue(Attempt attempt) {

@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.raftkv.bootstrap.config.ConfigException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -23,7 +24,8 @@ import org.junit.jupiter.api.Test;
 final class DiscoveryServiceTest {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private final HttpServer server =
+      HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
   private final List<String> members = new CopyOnWriteArrayList<>();
   private volatile List<String> size = List.of("2");
   private volatile List<String> late = List.of();
