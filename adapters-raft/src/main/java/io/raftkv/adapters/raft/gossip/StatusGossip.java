@@ -294,7 +294,11 @@ public final class StatusGossip {
     }
     reports.add(report);
     Member member = identity.member();
-    Member.Peer reported = new Member.Peer(report.incarnation(), report.release().format());
+    Member.Peer reported =
+        new Member.Peer(
+            report.incarnation(),
+            report.release().format(),
+            identity.isInFirstGroup() ? report.clients().others() : Map.of());
     boolean isMember = !report.members().isEmpty(); // else it may yet start with other data
     if (member != null && isMember && changesPeer(member.peers().get(report.nodeId()), reported)) {
       threads.work(() -> changeMember(known -> known.withPeer(report.nodeId(), reported)));
@@ -327,7 +331,8 @@ public final class StatusGossip {
     return known == null
         || reported.incarnation().supersedes(known.incarnation())
         || (reported.incarnation().equals(known.incarnation())
-            && reported.format() != known.format());
+            && (reported.format() != known.format()
+                || !(reported.advertised().isEmpty() || reported.equals(known))));
   }
 
   /** Returns whether the node has lost the data by which it is known, and cannot be trusted. */

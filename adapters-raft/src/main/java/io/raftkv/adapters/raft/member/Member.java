@@ -27,8 +27,17 @@ public record Member(
    *
    * @param incarnation the identity of that node's data
    * @param format the newest batch format that the node can apply
+   * @param advertised what the node tells clients of etcd about itself, by kind
    */
-  public record Peer(Incarnation incarnation, int format) {}
+  public record Peer(Incarnation incarnation, int format, Map<String, String> advertised) {
+    public Peer {
+      advertised = Map.copyOf(advertised);
+    }
+
+    public Peer(Incarnation incarnation, int format) {
+      this(incarnation, format, Map.of());
+    }
+  }
 
   public Member {
     peers = Map.copyOf(peers);

@@ -1,10 +1,14 @@
 package io.raftkv.adapters.raft.member;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftkv.adapters.raft.support.DurableFiles;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.log.BatchCodec;
 import java.io.IOException;
 import java.io.StringReader;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -15,6 +19,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +38,7 @@ public final class MemberFile {
   private static final String REMOVED = "removed";
   private static final String PEER = "peer.";
   private static final String PEER_FORMAT = "peer_format.";
+  private static final String PEER_ADVERTISED = "peer_advertised.";
   private static final String INITIAL = "initial.";
 
   private final Path file;
@@ -75,7 +81,12 @@ public final class MemberFile {
       if (name.startsWith(PEER)) {
         String peer = name.substring(PEER.length());
         int peerFormat = Math.max(BatchCodec.OLDEST_FORMAT, number(properties, PEER_FORMAT + peer));
-        peers.put(peer, new Member.Peer(incarnation(properties, name), peerFormat));
+        peers.put(
+            peer,
+            new Member.Peer(
+                incarnation(properties, name),
+                peerFormat,
+                advertised(properties, PEER_ADVERTISED + peer)));
       }
     }
     String nodeId = properties.getProperty(NODE_ID, "");
@@ -105,6 +116,35 @@ public final class MemberFile {
       nodes.put(nodeId, incarnation(properties, INCARNATION));
     }
     return Timeline.of(uuid(properties, CLUSTER_ID), nodes);
+  }
+
+  private static String asQuery(Map<String, String> pairs) {
+    return pairs.entrySet().stream()
+        .map(
+            pair ->
+                URLEncoder.encode(pair.getKey(), UTF_8)
+                    + "="
+                    + URLEncoder.encode(pair.getValue(), UTF_8))
+        .sorted()
+        .collect(Collectors.joining("&"));
+  }
+
+  /**
+   * Reads the text of {@link #asQuery}. Damage costs only the pairs, which the peer reports again.
+   */
+  private static Map<String, String> advertised(Properties properties, String name) {
+    Map<String, String> pairs = new HashMap<>();
+    for (String pair : properties.getProperty(name, "").split("&", -1)) {
+      String[] parts = pair.split("=", 2);
+      try {
+        if (parts.length == 2) {
+          pairs.put(URLDecoder.decode(parts[0], UTF_8), URLDecoder.decode(parts[1], UTF_8));
+        }
+      } catch (IllegalArgumentException damaged) {
+        return Map.of();
+      }
+    }
+    return pairs;
   }
 
   /** Returns the value as a positive number; 0 if it is missing or anything else. */
@@ -150,6 +190,9 @@ public final class MemberFile {
             (peer, known) -> {
               lines.put(PEER + peer, known.incarnation().toString());
               lines.put(PEER_FORMAT + peer, Integer.toString(known.format()));
+              if (!known.advertised().isEmpty()) {
+                lines.put(PEER_ADVERTISED + peer, asQuery(known.advertised()));
+              }
             });
     StringBuilder text =
         new StringBuilder("# Which node of which cluster this folder belongs to. Do not edit.\n");

@@ -141,6 +141,13 @@ public final class RaftClusterAdmin implements Cluster {
     return newest == null ? 0 : newest.appliedIndex();
   }
 
+  /** Returns what a member had advertised before this node's start. */
+  private Map<String, String> advertisedEarlier(String name) {
+    var own = identity.member();
+    var peer = own == null ? null : own.peers().get(name);
+    return peer == null ? Map.of() : peer.advertised();
+  }
+
   /** Returns the addresses of a node's APIs besides HTTP, by name. */
   private static Map<String, String> apis(AdvertisedAddresses clients) {
     Map<String, String> all = new HashMap<>(clients.others());
@@ -265,7 +272,7 @@ public final class RaftClusterAdmin implements Cluster {
               Math.max(0, committed - at),
               report == null ? Member.UNREACHABLE : emptyToNull(report.unavailableReason()),
               report == null ? null : report.condition(),
-              last == null ? Map.of() : apis(last.clients())));
+              last == null ? advertisedEarlier(name) : apis(last.clients())));
     }
     return listed;
   }

@@ -21,7 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class MemberFileTest {
   private static final Member MEMBER =
       Member.create("n1", new UUID(1, 2), Incarnation.initial(new UUID(3, 4)))
-          .withPeer("n2", new Member.Peer(new Incarnation(new UUID(5, 6), 12), 3))
+          .withPeer(
+              "n2",
+              new Member.Peer(
+                  new Incarnation(new UUID(5, 6), 12),
+                  3,
+                  Map.of("urls", "https://a:1,unix:///b", "name", " é=&%\\\nremoved=true")))
           .withPeer("node-3.example", new Member.Peer(Incarnation.initial(new UUID(7, 8)), 1));
 
   @TempDir Path folder;

@@ -208,6 +208,11 @@ final class EtcdRecoveryIT {
     for (Member member : all) {
       member.process().killHard();
     }
+    m2.start();
+    m3.start();
+    assertTrue(m3.ready().ctl("member", "list").contains(m1.clientUrl), "the dead member's URL");
+    m2.process().killHard();
+    m3.process().killHard();
     assertForcesANewCluster();
   }
 
