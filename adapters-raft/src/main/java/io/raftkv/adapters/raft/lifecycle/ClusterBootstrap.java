@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.lifecycle;
 
+import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
@@ -11,6 +12,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +85,36 @@ public final class ClusterBootstrap {
       threads.work(() -> keepTrying(self, members));
     }
     return null;
+  }
+
+  /**
+   * Asks the listed members until none of them belongs to another cluster that has had a leader. So
+   * machines can be restored one after the other, and the two clusters never serve at once.
+   */
+  PeerProbe.Result awaitEndOfOtherCluster(Member self, Map<String, String> members) {
+    Set<String> logged = new HashSet<>();
+    while (true) {
+      PeerProbe.Result result = probe.probe(self, members);
+      List<String> reasons =
+          result.responses().values().stream()
+              .filter(ClusterBootstrap::isOfLedOtherCluster)
+              .map(PeerProbe.Response::rejectionReason)
+              .toList();
+      if (reasons.isEmpty() || serving.isClosed()) {
+        return result;
+      }
+      if (logged.addAll(reasons)) {
+        LOG.warn(
+            "{}. This node waits until all members of that cluster have stopped. If that cluster"
+                + " is the right one, remove this member from it, wipe it, and add it again",
+            reasons.getFirst());
+      }
+      pause();
+    }
+  }
+
+  static boolean isOfLedOtherCluster(PeerProbe.Response response) {
+    return response.report().joined() && StatusGossip.isOfOtherCluster(response.rejectionReason());
   }
 
   private void keepTrying(Member self, Map<String, String> members) {

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.lifecycle;
 
+import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.log.ConfigurationFile;
 import io.raftkv.adapters.raft.log.LogScan;
@@ -194,8 +195,20 @@ public final class GroupStartup {
         && all.rejoins()) {
       return bootstrap.createOrJoin(member, members, hasData);
     }
-    List<String> rejectionReasons = probe.probe(member, members).rejectionReasons();
-    if (!rejectionReasons.isEmpty()) {
+    boolean isNamed =
+        options.startMode() instanceof StartMode.CreateTogether all && !all.name().isEmpty();
+    PeerProbe.Result result =
+        isNamed ? bootstrap.awaitEndOfOtherCluster(member, members) : probe.probe(member, members);
+    List<String> rejectionReasons = result.rejectionReasons();
+    // A converted member that was behind never gets a majority, and must not keep the others out.
+    boolean isOutvoted =
+        isNamed
+            && hasData
+            && 2 * rejectionReasons.size() < members.size()
+            && rejectionReasons.stream().allMatch(StatusGossip::isOfOtherCluster)
+            && result.responses().values().stream()
+                .noneMatch(ClusterBootstrap::isOfLedOtherCluster);
+    if (!rejectionReasons.isEmpty() && !isOutvoted) {
       return rejectionReasons.getFirst();
     }
     var _ = supervisor.create(member, members);

@@ -285,7 +285,8 @@ final class StartCheck {
           foreignLogs.getFirst()
               + " is the log of a node with another data folder: "
               + options.memberFile()
-              + " is missing; choose another raft.raft_dir, or bring the data folder back");
+              + " is missing; choose another raft.raft_dir, or bring the data folder back."
+              + " To wipe or restore a member of bin/etcd, empty its --wal-dir too");
     }
     return switch (options.startMode()) {
       case StartMode.ExistingDataOnly _ ->

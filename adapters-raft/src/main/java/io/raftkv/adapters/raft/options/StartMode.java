@@ -13,7 +13,8 @@ public sealed interface StartMode {
    * @param rejoins whether a node that has lost its data joins again as a new member if the other
    *     nodes still know it. If false, such a node refuses to start. A cluster is created only once
    *     all listed nodes answer and none of them knows an existing cluster.
-   * @param name keeps clusters with the same members apart; may be empty
+   * @param name keeps clusters with the same members apart; may be empty. With a name, the node
+   *     waits while another cluster runs at the listed addresses; without, it refuses to start
    */
   record CreateTogether(Map<String, String> members, boolean rejoins, String name)
       implements StartMode {

@@ -185,8 +185,7 @@ final class EtcdRecoveryIT {
     m1.ready().ctl("put", "key", "missed");
     m1.stop();
     m1.start();
-    assertEquals(1, m1.process().exitCode());
-    assertTrue(m1.process().err().contains("run etcd itself once more"), m1.process()::err);
+    m1.awaitLine("run etcd itself once more").stop();
 
     m3.stop();
     m3.startEtcd();
@@ -214,6 +213,42 @@ final class EtcdRecoveryIT {
     m2.process().killHard();
     m3.process().killHard();
     assertForcesANewCluster();
+  }
+
+  @Test
+  void aMemberThatIsBehindDoesNotKeepTheOthersFromServing() throws Exception {
+    for (Member member : all) {
+      member.flags.addAll(member.memberOf(all));
+      member.startEtcd();
+    }
+    m1.ready().ctl("put", "key", "early");
+    m2.ready();
+    m3.ready();
+    m1.stop();
+    m2.ctl("put", "key", "missed");
+    assertEquals("missed", m3.value());
+    m2.stop();
+    m3.stop();
+    m1.start();
+    m1.awaitLine("run etcd itself once more");
+    m2.start();
+    m3.start();
+    assertEquals("missed", m2.value());
+  }
+
+  private void assertRestoresOneAfterTheOther() throws Exception {
+    m1.ctl("put", "key", "a mistake");
+    for (Member member : all) {
+      member.stop();
+      member.restore(member.memberOf(all));
+      member.start();
+      if (!member.equals(m3)) {
+        member.awaitLine("waits until all members of that cluster have stopped");
+      }
+    }
+    for (Member member : all) {
+      assertEquals("of RaftKV", member.value());
+    }
   }
 
   private void assertForcesANewCluster() throws Exception {
@@ -255,6 +290,7 @@ final class EtcdRecoveryIT {
     assertEquals("of RaftKV", m1.value());
 
     m1.save();
+    assertRestoresOneAfterTheOther();
     m2.process().killHard();
     m2.restore(m2.memberOf(List.of(m2)));
     m2.startEtcd();

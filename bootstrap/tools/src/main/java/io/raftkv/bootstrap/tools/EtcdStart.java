@@ -93,6 +93,13 @@ public final class EtcdStart {
         }
         configuration = within(folder, configuration);
         convertIfNeeded();
+      } else if (asEtcd && folder.etcd().exist()) {
+        log.accept(
+            folder.etcd().member()
+                + " is not used, since RaftKV has its data beside it; to start from a restored"
+                + " snapshot, move everything else in "
+                + folder.root()
+                + " away");
       }
       if (forcesNewCluster) {
         forceNewCluster();

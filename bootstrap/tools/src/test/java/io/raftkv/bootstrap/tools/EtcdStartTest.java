@@ -131,6 +131,13 @@ final class EtcdStartTest {
   }
 
   @Test
+  void filesOfEtcdBesideAnEarlierLayoutGetAWarning() throws IOException {
+    create("m1/member.properties");
+    var _ = prepared("m1");
+    assertTrue(logged.getFirst().contains("is not used"), logged::toString);
+  }
+
+  @Test
   void anInterruptedConversionIsRepeated() throws IOException {
     create("m1/member/snap/raftkv/wal/LOCK");
     String state = converted("m1");
