@@ -373,6 +373,7 @@ final class WallsTest {
             "io.raftkv.client.cli.migrate.raftkv.RaftKvChanges",
             "io.raftkv.bootstrap.access.BcryptPasswords",
             "io.raftkv.bootstrap.http.NodeRequest", // ends with its request
+            "io.raftkv.bootstrap.TcpGateway", // end with their connections
             "io.raftkv.bootstrap.health.G1Sizer", // ends with its marking
             "io.raftkv.bootstrap.Main",
             "io.raftkv.bootstrap.tools.backup.DrillCommand"); // a shutdown hook

@@ -11,6 +11,7 @@ import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.etcd.EtcdCommandLine;
 import io.raftkv.bootstrap.etcd.EtcdDataFlags;
+import io.raftkv.bootstrap.etcd.GatewayFlags;
 import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.node.Node;
 import io.raftkv.bootstrap.tools.EtcdStart;
@@ -47,6 +48,10 @@ public final class Main {
   /** Runs the server until the process is stopped, or prints the text that was asked for. */
   public static void main(String[] arguments) {
     AwsCaBundle.applyToRoles();
+    if (arguments.length > 1 && arguments[0].equals(ETCD) && arguments[1].equals("gateway")) {
+      runGateway(List.of(arguments).subList(2, arguments.length));
+      return;
+    }
     if (arguments.length > 0 && arguments[0].equals(ETCD)) {
       EtcdCommandLine line =
           EtcdCommandLine.read(
@@ -69,6 +74,18 @@ public final class Main {
         arguments);
   }
 
+  private static void runGateway(List<String> arguments) {
+    NegativeDnsTtl.forgetSoon();
+    LogSetup.apply("info", "json");
+    try (TcpGateway gateway = new TcpGateway(GatewayFlags.of(arguments))) {
+      gateway.serve();
+    } catch (ConfigException error) {
+      refuse(ETCD, error.line());
+    } catch (IOException e) {
+      refuse(ETCD, "the gateway cannot listen: " + e.getMessage());
+    }
+  }
+
   private static void carryOut(String program, EtcdCommandLine given, String[] arguments) {
     switch (given.outcome()) {
       case ConfigOutcome.Print(String text) -> print(System.out, text);
@@ -78,7 +95,7 @@ public final class Main {
         NegativeDnsTtl.forgetSoon();
         SecurityProviders.dropUnused();
         try {
-          LogSetup.apply(configuration);
+          LogSetup.apply(configuration, program.equals(ETCD));
         } catch (IOException e) {
           refuse(program, "the log cannot be written: " + e.getMessage());
         }
@@ -136,7 +153,9 @@ public final class Main {
       node.guardHeap(exceptionPolicy);
       String reason = node.start();
       if (reason != null && ending.compareAndSet(false, true)) {
-        exceptionPolicy.cannotStart(advice == null ? reason : reason + "; " + advice, CANNOT_RUN);
+        exceptionPolicy.cannotStart(
+            advice != null && reason.contains("other_cluster") ? reason + "; " + advice : reason,
+            CANNOT_RUN);
       }
       ServiceStatus service = new ServiceStatus(node::status, node::hasPeers);
       if ((asEtcd || advice != null) && service.awaitReady(advice)) {

@@ -43,6 +43,15 @@ public final class LogSetup {
       "exception":{"$resolver":"exception","field":"stackTrace","stackTrace":{"stringified":true}}}\
       """;
 
+  /** The same with the names under which the pipelines of etcd's operators find a line's parts. */
+  private static final String ETCD_JSON =
+      """
+      {"ts":{"$resolver":"timestamp","pattern":{"format":"yyyy-MM-dd'T'HH:mm:ss.SSS'Z'","timeZone":"UTC"}},\
+      "caller":{"$resolver":"logger","field":"name"},\
+      "msg":{"$resolver":"message","stringified":true},\
+      """
+          + JSON.substring(1);
+
   private static final Map<String, ConsoleAppender.Target> CONSOLES =
       Map.of(
           "stdout", ConsoleAppender.Target.SYSTEM_OUT, "stderr", ConsoleAppender.Target.SYSTEM_ERR);
@@ -51,7 +60,7 @@ public final class LogSetup {
 
   /** Logs to standard output. Call this before anything is logged. */
   public static void apply(String level, String format) {
-    apply(level, format, List.of("stdout"), 0, 0);
+    apply(level, format.equals("json") ? JSON : TEXT, List.of("stdout"), 0, 0);
   }
 
   /**
@@ -59,7 +68,7 @@ public final class LogSetup {
    *
    * @throws IOException if a file cannot be written
    */
-  public static void apply(Configuration settings) throws IOException {
+  public static void apply(Configuration settings, boolean asEtcd) throws IOException {
     List<String> outputs =
         settings.value(LogSettings.OUTPUTS).stream()
             .flatMap(Optional::stream)
@@ -71,22 +80,23 @@ public final class LogSetup {
         new FileOutputStream(output, true).close(); // Log4j would go on without the file
       }
     }
+    String json = asEtcd ? ETCD_JSON : JSON;
     apply(
         settings.value(Settings.LOG_LEVEL),
-        settings.value(Settings.LOG_FORMAT),
+        settings.value(Settings.LOG_FORMAT).equals("json") ? json : TEXT,
         outputs,
         settings.value(LogSettings.FILE_BYTES),
         settings.value(LogSettings.FILES_KEPT));
   }
 
   private static void apply(
-      String level, String format, List<String> outputs, long fileBytes, long filesKept) {
+      String level, String template, List<String> outputs, long fileBytes, long filesKept) {
     boolean detailed = Level.toLevel(level).isLessSpecificThan(Level.DEBUG);
     ConfigurationBuilder<BuiltConfiguration> builder =
         ConfigurationBuilderFactory.newConfigurationBuilder();
     LayoutComponentBuilder layout =
-        format.equals("json")
-            ? builder.newLayout("JsonTemplateLayout").addAttribute("eventTemplate", JSON)
+        !template.equals(TEXT)
+            ? builder.newLayout("JsonTemplateLayout").addAttribute("eventTemplate", template)
             : builder.newLayout("PatternLayout").addAttribute("pattern", TEXT);
     var root = builder.newRootLogger(Level.toLevel(level));
     for (String output : outputs) {

@@ -69,7 +69,8 @@ final class EtcdProgramIT {
         member + " is ready",
         () ->
             Files.exists(log(member))
-                && Files.readString(log(member)).contains("ready to serve client requests"));
+                && Files.readString(log(member))
+                    .contains("\"msg\":\"ready to serve client requests"));
   }
 
   @Test

@@ -54,7 +54,7 @@ final class EtcdFlags {
     }
     if (!argument.startsWith("-")) {
       throw new ConfigException(
-          argument.equals("gateway") || argument.equals("grpc-proxy")
+          argument.equals("grpc-proxy")
               ? "RaftKV has no " + argument + "; run that of etcd in front of it"
               : "unexpected argument \"" + argument + "\"; write a switch as --flag=false");
     }
