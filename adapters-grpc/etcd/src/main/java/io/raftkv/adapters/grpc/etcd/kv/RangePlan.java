@@ -39,7 +39,7 @@ public record RangePlan(RangeRequest request, KeyRange range) {
     return request.getSortTarget() != SortTarget.KEY || reverse();
   }
 
-  private boolean isFiltered() {
+  boolean isFiltered() {
     return request.getMinModRevision() != 0
         || request.getMaxModRevision() != 0
         || request.getMinCreateRevision() != 0

@@ -276,16 +276,27 @@ public final class RangeReads {
 
   private CompletableFuture<Void> start(
       RangeStream stream, Admission.Granted caller, RangePlan plan, Reservation memory) {
-    if (plan.needsAll()) { // as in etcd; clients then ask for the whole response
+    boolean hasOrder =
+        plan.isSorted() && plan.request().getSortOrder() != RangeRequest.SortOrder.NONE;
+    if (plan.needsAll()
+        && (hasOrder || plan.isFiltered())) { // as in etcd; clients then ask for the whole response
       throw new EtcdException(
           Status.UNIMPLEMENTED.withDescription(
               "RangeStream does not support "
-                  + (plan.isSorted() ? "custom sort orders" : "revision filters")));
+                  + (hasOrder ? "custom sort orders" : "revision filters")));
     }
     if (plan.request().getRevision() == EMPTY
         || plan.range().isEmpty()
         || plan.request().getCountOnly()) {
       return read(caller, plan).thenCompose(nothing -> stream.send(List.of(), nothing));
+    }
+    if (plan.needsAll()) {
+      return result(caller, plan, memory)
+          .thenCompose(
+              all -> {
+                memory.startSending();
+                return stream.send(all.entries(), all.withoutKeys().build());
+              });
     }
     KeyValueStore store = CallContext.store(caller, Action.READ_KEYS, plan.range());
     return whenReadable(caller, store, plan)

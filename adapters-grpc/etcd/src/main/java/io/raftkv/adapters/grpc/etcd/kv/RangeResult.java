@@ -32,9 +32,12 @@ record RangeResult(
     return new RangeResult(other, entries, withValues, more, count);
   }
 
+  RangeResponse.Builder withoutKeys() {
+    return RangeResponse.newBuilder().setHeader(header).setCount(count).setMore(more);
+  }
+
   RangeResponse response() {
-    RangeResponse.Builder response =
-        RangeResponse.newBuilder().setHeader(header).setCount(count).setMore(more);
+    RangeResponse.Builder response = withoutKeys();
     for (KeyEntry entry : entries) {
       response.addKvs(EtcdMessages.keyValue(entry, withValues));
     }

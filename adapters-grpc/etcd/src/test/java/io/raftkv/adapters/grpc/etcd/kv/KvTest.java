@@ -166,7 +166,10 @@ final class KvTest {
     assertEquals(
         "OUT_OF_RANGE etcdserver: mvcc: required revision is a future revision",
         error(() -> parts(range.toBuilder().setRevision(9).build())));
-    String unsorted = error(() -> parts(range.toBuilder().setSortTarget(SortTarget.MOD).build()));
+    RangeRequest sorted = range.toBuilder().setSortTarget(SortTarget.MOD).build();
+    assertEquals(kv.range(sorted), merged(parts(sorted)));
+    String unsorted =
+        error(() -> parts(sorted.toBuilder().setSortOrder(RangeRequest.SortOrder.ASCEND).build()));
     assertTrue(unsorted.startsWith("UNIMPLEMENTED"), unsorted);
   }
 
