@@ -38,11 +38,13 @@ final class TcpGatewayTest {
   @Test
   void membersTakeTurnsAndADeadOneIsSkipped() throws Exception {
     ServerSocket first = new ServerSocket(0, 1, LOOPBACK);
-    String line =
-        "--listen-addr=127.0.0.1:0 --endpoints=127.0.0.1:%d start --endpoints http://127.0.0.1:%d";
+
     try (ServerSocket second = new ServerSocket(0, 1, LOOPBACK);
         TcpGateway gateway =
-            new TcpGateway(flags(line.formatted(first.getLocalPort(), second.getLocalPort())))) {
+            new TcpGateway(
+                flags(
+                    "--listen-addr=127.0.0.1:0 --endpoints=127.0.0.1:%d start --endpoints http://127.0.0.1:%d"
+                        .formatted(first.getLocalPort(), second.getLocalPort())))) {
       Thread.ofPlatform().daemon().start(gateway::serve);
       try (first) {
         assertReaches(gateway, first);

@@ -9,6 +9,7 @@ import io.raftkv.system.harness.Fields;
 import io.raftkv.system.harness.NodeClient;
 import io.raftkv.system.harness.NodeResponse;
 import io.raftkv.system.harness.ServerProcess;
+import io.raftkv.system.harness.Shell;
 import io.raftkv.system.harness.ToolRun;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
@@ -118,6 +119,33 @@ final class EtcdProgramIT {
         launch(member, "new", "--initial-cluster=" + member.name() + "=" + member.peerUrl())) {
       awaitReady(member);
       assertEquals("1", member.call("kv/range", "{\"key\":\"aw==\"}").text("count"));
+    }
+  }
+
+  /** The kept folder was converted with authentication, and has had no login since. */
+  @Test
+  void aKeptFolderWithItsDataInMemberOpens() throws Exception {
+    Member kept = new Member("kept");
+    Shell.expect(
+        ServerProcess.javaHome().resolve("bin/jar").toString(),
+        "-xf",
+        "src/test/resources/etcd/1.1.0-converted.zip",
+        "-C",
+        folder.resolve(kept.name()).toString());
+    try (ServerProcess _ = launch(kept, "new")) {
+      awaitReady(kept);
+      String range = "{\"key\":\"aw==\"}";
+      assertEquals(400, kept.client().post("/v3/kv/range", range).status());
+      String token =
+          kept.call("auth/authenticate", "{\"name\":\"root\",\"password\":\"secret\"}")
+              .text("token");
+      assertEquals(
+          "1",
+          kept.client()
+              .with("Authorization", token)
+              .post("/v3/kv/range", range)
+              .json()
+              .text("count"));
     }
   }
 }
