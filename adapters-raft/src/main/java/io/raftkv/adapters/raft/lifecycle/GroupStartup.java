@@ -72,6 +72,9 @@ public final class GroupStartup {
 
   private LogStart openKnown(ReplicaPorts ports, SnapshotStore.Listener listener)
       throws IOException, NewerFormatException {
+    if (isNamed()) {
+      identity.markClusterNamed();
+    }
     Member stored = identity.read();
     if (stored != null && ConfigurationFile.hasPeers(options.logFolder(stored.clusterId()))) {
       ports.snapshots().allowMissingValues();
@@ -170,6 +173,10 @@ public final class GroupStartup {
     };
   }
 
+  private boolean isNamed() {
+    return options.startMode() instanceof StartMode.CreateTogether all && !all.name().isEmpty();
+  }
+
   private LogPrefix earlierEntries(@Nullable Member known, BatchCodec codec) {
     return known == null
         ? LogPrefix.NONE
@@ -195,8 +202,7 @@ public final class GroupStartup {
         && all.rejoins()) {
       return bootstrap.createOrJoin(member, members, hasData);
     }
-    boolean isNamed =
-        options.startMode() instanceof StartMode.CreateTogether all && !all.name().isEmpty();
+    boolean isNamed = isNamed();
     PeerProbe.Result result =
         isNamed ? bootstrap.awaitEndOfOtherCluster(member, members) : probe.probe(member, members);
     List<String> rejectionReasons = result.rejectionReasons();

@@ -24,5 +24,7 @@ final class LocalIdentityTest {
     assertEquals(8, shard.commonFormat(Set.of("n1", "n2")));
     assertEquals(9, shard.commonFormat(Set.of("n1", "gone")));
     assertEquals(BatchCodec.OLDEST_FORMAT, first.commonFormat(Set.of("n1", "new")));
+    first.markClusterNamed();
+    assertEquals(8, first.commonFormat(Set.of("n1", "new")));
   }
 }

@@ -234,6 +234,7 @@ final class EtcdRecoveryIT {
     m2.start();
     m3.start();
     assertEquals("missed", m2.value());
+    assertTrue(m2.ctl("lease", "grant", "60").contains("granted"));
   }
 
   private void assertRestoresOneAfterTheOther() throws Exception {
