@@ -56,7 +56,8 @@ final class LockRequests {
     checkSize(name, value.size());
     boolean mayWrite = caller.denial(Action.WRITE_KEYS, ResponseHeaders.queue(name)) == null;
     if (lease < 0) {
-      throw new EtcdException(mayWrite ? EtcdErrors.LEASE_NOT_FOUND : EtcdErrors.DENIED);
+      boolean mayRead = caller.denial(Action.READ_KEYS, ResponseHeaders.queue(name)) == null;
+      throw new EtcdException(mayWrite && mayRead ? EtcdErrors.LEASE_NOT_FOUND : EtcdErrors.DENIED);
     }
     Context call = Context.current();
     Locks.Request request =
