@@ -81,7 +81,6 @@ final class InstallerHosts implements AutoCloseable {
     http.shutdownNow();
     for (ServerProcess process : processes) {
       process.close();
-      Await.until(TIMEOUT, "the process ends", () -> !process.isRunning());
     }
   }
 

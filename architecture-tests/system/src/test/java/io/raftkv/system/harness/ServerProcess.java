@@ -194,7 +194,7 @@ public final class ServerProcess implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    process.destroyForcibly();
+    process.destroyForcibly().onExit().join(); // it holds its folder's lock until then
     Files.deleteIfExists(out);
     Files.deleteIfExists(err);
   }
