@@ -80,7 +80,15 @@ public sealed interface Admission {
      * Returns this admission if nothing has changed.
      */
     public Admission confirm() {
-      return admissionControl.confirm(this);
+      return admissionControl.confirm(this, action);
+    }
+
+    /**
+     * Checks the same rights as {@link #confirm}, but needs no quorum. Like a stale read, it misses
+     * a revocation that has not reached this node.
+     */
+    public Admission confirmLocally() {
+      return admissionControl.confirm(this, Action.READ_KEYS);
     }
 
     /** Returns whether the caller may reach all keys. */

@@ -225,11 +225,15 @@ public final class AdmissionControl {
         : granted;
   }
 
-  /** Checks the caller of a complete request: see {@link Admission.Granted#confirm}. */
-  Admission confirm(Admission.Granted before) {
+  /**
+   * Checks the caller of a complete request: see {@link Admission.Granted#confirm}.
+   *
+   * @param asFreshAs the action that decides whether the check waits for a quorum
+   */
+  Admission confirm(Admission.Granted before, Action asFreshAs) {
     Problem missing = missingSetting(before.action());
     return missing == null
-        ? confirmed(before, access.confirm(before.caller(), before.action()))
+        ? confirmed(before, access.confirm(before.caller(), asFreshAs))
         : new Admission.Refused(missing);
   }
 

@@ -12,6 +12,7 @@ import io.raftkv.application.problem.Problem;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.KeyRange;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +122,11 @@ public final class CallContext {
             : known.confirm(),
         granted,
         refused);
+  }
+
+  /** Admits the only message of a call by the auth state of this node, which has no quorum. */
+  public void enterLocally(Consumer<Admission.Granted> granted, Consumer<Status> refused) {
+    dispatch(Objects.requireNonNull(known).confirmLocally(), granted, refused);
   }
 
   private void dispatch(
