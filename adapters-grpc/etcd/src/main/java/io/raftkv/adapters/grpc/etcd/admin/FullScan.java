@@ -1,5 +1,6 @@
 package io.raftkv.adapters.grpc.etcd.admin;
 
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.adapters.grpc.etcd.call.CallContext;
@@ -11,9 +12,7 @@ import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.adapters.grpc.etcd.lease.EtcdLeaseService;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.UseCases;
-import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.NodeStatusProvider;
-import io.raftkv.application.api.kv.LeaseReply;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
@@ -33,10 +32,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -169,13 +170,11 @@ public final class FullScan {
   }
 
   /** Returns whether a quorum confirms in time that this node has all acknowledged writes. */
-  private CompletableFuture<Boolean> hasQuorum(Admission.Granted caller) {
-    return caller
-        .store()
-        .leases()
-        .list(Long.MAX_VALUE, 1)
-        .thenApply(
-            reply -> !(reply instanceof LeaseReply.Failed<Leases.Page>(WriteReply.Refused _)))
+  private CompletableFuture<Boolean> hasQuorum() {
+    return useCases
+        .node()
+        .whenCurrent()
+        .thenApply(Objects::isNull)
         .applyToEither(scheduler.after(FOR_QUORUM).thenApply(_ -> false), confirms -> confirms);
   }
 
@@ -243,20 +242,28 @@ public final class FullScan {
     SnapshotStream stream = new SnapshotStream(client, scans, scheduler::after);
     client.setOnCancelHandler(stream::end);
     client.setOnReadyHandler(stream::ready);
-    CallContext.CURRENT
-        .get()
-        .enter(
-            caller -> {
-              var _ =
-                  hasQuorum(caller)
-                      .thenCompose(isFresh -> start(stream, caller, isFresh))
-                      .exceptionally(
-                          error -> {
-                            stream.end();
-                            client.onError(EtcdResponder.statusOf(error).asRuntimeException());
-                            return null;
-                          });
-            },
-            why -> client.onError(why.asRuntimeException()));
+    CallContext call = CallContext.CURRENT.get();
+    var _ =
+        hasQuorum()
+            .thenCompose(
+                isFresh ->
+                    admit(call, isFresh).thenCompose(caller -> start(stream, caller, isFresh)))
+            .exceptionally(
+                error -> {
+                  stream.end();
+                  client.onError(EtcdResponder.statusOf(error).asRuntimeException());
+                  return null;
+                });
+  }
+
+  private static CompletableFuture<Admission.Granted> admit(CallContext call, boolean isFresh) {
+    CompletableFuture<Admission.Granted> admitted = new CompletableFuture<>();
+    Consumer<Status> refused = why -> admitted.completeExceptionally(new EtcdException(why));
+    if (isFresh) {
+      call.enter(admitted::complete, refused);
+    } else {
+      call.enterLocally(admitted::complete, refused);
+    }
+    return admitted;
   }
 }

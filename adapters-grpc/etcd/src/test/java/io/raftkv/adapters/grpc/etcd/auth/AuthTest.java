@@ -11,6 +11,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.protocol.etcd.AuthDisableRequest;
 import io.raftkv.protocol.etcd.AuthEnableRequest;
 import io.raftkv.protocol.etcd.AuthGrpc;
@@ -35,6 +37,7 @@ import io.raftkv.testkit.access.AccessUseCases;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -275,5 +278,32 @@ final class AuthTest {
     }
     set.accept(hash);
     assertEquals(hash, served.live.machine().authState().users().getFirst().passwordHash());
+  }
+
+  @Test
+  void withoutAQuorumOnlyAnAdminGetsASnapshot() {
+    String admin = login("admin", AccessUseCases.ADMIN_PASSWORD);
+    var auth = as(AuthGrpc.newBlockingStub(served.channel), admin);
+    var _ =
+        auth.userAdd(AuthUserAddRequest.newBuilder().setName("ann").setPassword(PASSWORD).build());
+    String ann = login("ann");
+    ByteString withQuorum = snapshot(admin);
+
+    served.barrier =
+        () -> CompletableFuture.completedFuture(new ReadBarrier.Reached(Refusal.NO_LEADER));
+    assertEquals(withQuorum, snapshot(admin));
+    assertEquals("PERMISSION_DENIED etcdserver: permission denied", error(() -> snapshot(ann)));
+    assertEquals("UNAUTHENTICATED etcdserver: invalid auth token", error(() -> snapshot("wrong")));
+  }
+
+  private ByteString snapshot(String token) {
+    ByteString file = ByteString.EMPTY;
+    var parts =
+        as(MaintenanceGrpc.newBlockingStub(served.channel), token)
+            .snapshot(SnapshotRequest.getDefaultInstance());
+    while (parts.hasNext()) {
+      file = file.concat(parts.next().getBlob());
+    }
+    return file;
   }
 }
