@@ -129,12 +129,16 @@ public final class EtcdStart {
     try {
       if (usesMemberFolder) {
         folder.lockOutEtcd();
+      } else {
+        new Conversion(data()).markServed();
       }
     } catch (IOException e) { // a node with a full disk must still serve
       log.accept(
-          "etcd could still be started with "
-              + folder.root()
-              + ", and would lose writes: "
+          (usesMemberFolder
+                  ? "etcd could still be started with "
+                      + folder.root()
+                      + ", and would lose writes: "
+                  : "a restore into " + folder.etcd().member() + " could go unnoticed: ")
               + IoErrors.describe(e));
     }
   }

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the preparation of data folders for bin/etcd, with the files of {@link ConvertTest}. */
 final class EtcdStartTest {
@@ -231,5 +233,27 @@ final class EtcdStartTest {
       assertFalse(Files.exists(folder.resolve("old/member")));
       Files.delete(file);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void restoringTheConvertedFilesBesideAnEarlierLayoutIsRefused(boolean keepsMember)
+      throws IOException {
+    Path root = folder.resolve("3.7");
+    assertEquals(
+        0, Ended.of(new byte[0], "convert", "--from-etcd=" + root, "--data-dir=" + root).code());
+    create("3.7/member.properties");
+    if (keepsMember) {
+      prepared("3.7").served();
+      assertNull(new Conversion(root).startRejectionReason());
+    }
+    Files.move(root.resolve("member"), folder.resolve("away"));
+    prepared("3.7").served();
+    assertNull(new Conversion(root).startRejectionReason());
+
+    ConvertTest.unpackInto(folder.resolve("again"));
+    Files.move(folder.resolve("again/3.7/member"), root.resolve("member"));
+    String reason = String.valueOf(new Conversion(root).startRejectionReason());
+    assertTrue(reason.matches(".* were restored .* move everything else away.*"), reason);
   }
 }

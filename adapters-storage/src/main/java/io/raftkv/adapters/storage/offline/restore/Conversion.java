@@ -24,11 +24,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The conversion of a data folder from etcd: its files, and their checks at a start. Files of etcd
- * in the same folder are only read. No server starts with a conversion that was interrupted.
+ * in the same folder are never changed. No server starts with a conversion that was interrupted.
  */
 public final class Conversion {
   /** The name under which a recovery keeps the identity of the node. */
   private static final String RECOVERED = DataFolderNames.MEMBER + ".before-recovery";
+
+  /** An empty file beside etcd's database. The same database without it was restored later. */
+  private static final String SUPERSEDED = "superseded-by-raftkv";
 
   private final Path folder;
   private final EtcdFiles etcd;
@@ -59,14 +62,16 @@ public final class Conversion {
       return null;
     }
     String command = "raftkv convert --from-etcd " + folder + " --data-dir " + folder;
-    boolean isConverted = mark != null && newestSnapshot() > 0;
-    if (mark != null && isConverted && mark.fingerprint().equals(etcd.fingerprint())) {
+    String problem;
+    if (mark == null || newestSnapshot() == 0) {
+      problem = folder + " holds data of etcd";
+    } else if (!mark.fingerprint().equals(etcd.fingerprint())) {
+      problem = "etcd has written to " + folder + " since its conversion";
+    } else if (mark.hasServed() && Files.notExists(etcd.database().resolveSibling(SUPERSEDED))) {
+      problem = "data of etcd were restored into " + folder + " after its conversion";
+    } else {
       return null;
     }
-    String problem =
-        isConverted
-            ? "etcd has written to " + folder + " since its conversion"
-            : folder + " holds data of etcd";
     return ownData().isEmpty()
         ? problem + "; stop etcd, and convert its data with: " + command
         : problem
@@ -182,7 +187,7 @@ public final class Conversion {
   public void complete(String fingerprint, Map<String, String> members, String origin)
       throws IOException {
     try (Closeable _ = lock()) {
-      new ConversionMark(newestSnapshot(), fingerprint, members, origin).write(folder);
+      new ConversionMark(newestSnapshot(), fingerprint, members, origin, false).write(folder);
     }
   }
 
@@ -190,6 +195,26 @@ public final class Conversion {
   public boolean isOf(EtcdFiles source) throws IOException {
     ConversionMark mark = ConversionMark.of(folder);
     return mark != null && mark.isComplete() && mark.fingerprint().equals(source.fingerprint());
+  }
+
+  /**
+   * Notes that the node serves. From then on, a start notices a restore of the very snapshot that
+   * was converted. Only for the server, which holds the folder's lock.
+   */
+  public void markServed() throws IOException {
+    ConversionMark mark = ConversionMark.of(folder);
+    if (mark == null || mark.hasServed()) {
+      return;
+    }
+    if (etcd.exist()) {
+      Folder snap = NioFolder.at(etcd.member().resolve("snap"));
+      if (!snap.list().contains(SUPERSEDED)) {
+        snap.create(SUPERSEDED).close();
+      }
+      snap.sync();
+    }
+    new ConversionMark(mark.index(), mark.fingerprint(), mark.members(), mark.origin(), true)
+        .write(folder);
   }
 
   /** Returns whether a conversion was begun and not completed. */

@@ -22,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param fingerprint the {@link EtcdFiles#fingerprint} of the same folder at the conversion
  * @param members the addresses of the initial members, by name; empty if the settings name them
  * @param origin tells etcd's cluster from others with the same data; empty in earlier versions
+ * @param hasServed whether the node has served, and has marked the files of etcd beside its own
  */
-record ConversionMark(long index, String fingerprint, Map<String, String> members, String origin) {
-  static final ConversionMark BEGUN = new ConversionMark(0, "", Map.of(), "");
+record ConversionMark(
+    long index, String fingerprint, Map<String, String> members, String origin, boolean hasServed) {
+  static final ConversionMark BEGUN = new ConversionMark(0, "", Map.of(), "", false);
 
   private static final String MEMBER = "member.";
 
@@ -47,7 +49,8 @@ record ConversionMark(long index, String fingerprint, Map<String, String> member
           Long.parseLong(lines.getProperty("index", "")),
           lines.getProperty("fingerprint", ""),
           members,
-          lines.getProperty("origin", ""));
+          lines.getProperty("origin", ""),
+          Boolean.parseBoolean(lines.getProperty("served")));
     } catch (IllegalArgumentException e) {
       throw new IOException(file + " is damaged", e);
     }
@@ -63,6 +66,7 @@ record ConversionMark(long index, String fingerprint, Map<String, String> member
     lines.setProperty("index", Long.toString(index));
     lines.setProperty("fingerprint", fingerprint);
     lines.setProperty("origin", origin);
+    lines.setProperty("served", Boolean.toString(hasServed));
     members.forEach((name, address) -> lines.setProperty(MEMBER + name, address));
     StringWriter text = new StringWriter();
     lines.store(text, "Written by raftkv convert");
