@@ -130,6 +130,7 @@ public final class Node implements LocalServer {
       return rejectionReason;
     }
     try {
+      StaleSocket.removeOfPeers(configuration);
       String unreadable = encryption.prepare(ownsJvm);
       if (unreadable != null) {
         return unreadable;

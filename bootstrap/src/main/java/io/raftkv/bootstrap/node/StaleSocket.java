@@ -1,6 +1,11 @@
 package io.raftkv.bootstrap.node;
 
+import io.raftkv.application.syntax.PeerSocket;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.HostPort;
+import io.raftkv.bootstrap.config.MemberSettings;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -24,12 +29,22 @@ final class StaleSocket {
       return;
     }
     if (((int) Files.getAttribute(path, "unix:mode") & TYPE_BITS) != SOCKET_TYPE) {
-      throw new IOException("cannot listen on " + path + ": the file exists, and is no socket");
+      throw new BindException("cannot listen on " + path + ": the file exists, and is no socket");
     }
     try (SocketChannel _ = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
-      throw new IOException("cannot listen on " + path + ": another process listens there");
+      throw new BindException("cannot listen on " + path + ": another process listens there");
     } catch (ConnectException nobodyListens) {
       Files.delete(path);
+    }
+  }
+
+  /** Removes the files of the sockets on which the node will listen to its peers. */
+  static void removeOfPeers(Configuration configuration) throws IOException {
+    for (HostPort address : MemberSettings.listenAddresses(configuration)) {
+      String path = PeerSocket.pathOf(address.toString());
+      if (path != null) {
+        remove(Path.of(path));
+      }
     }
   }
 }

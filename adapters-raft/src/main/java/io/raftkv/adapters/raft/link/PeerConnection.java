@@ -2,16 +2,21 @@ package io.raftkv.adapters.raft.link;
 
 import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.application.budget.SharedLimit;
+import io.raftkv.application.syntax.PeerSocket;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
+import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -50,6 +55,7 @@ public final class PeerConnection implements AutoCloseable {
   private final String address;
   private final String host;
   private final int port;
+  private final @Nullable String socketPath;
   private final @Nullable ConnectionSecurity security;
   private final PeerThreads threads;
   private final SharedLimit.Share unsent;
@@ -78,7 +84,11 @@ public final class PeerConnection implements AutoCloseable {
     this.unsent = unsent;
     this.address = address;
     int colon = address.lastIndexOf(':');
-    host = address.substring(0, colon).replaceAll("[\\[\\]]", "");
+    socketPath = PeerSocket.pathOf(address);
+    host =
+        socketPath == null
+            ? address.substring(0, colon).replaceAll("[\\[\\]]", "")
+            : certifiedHost(socketPath);
     port = Integer.parseInt(address.substring(colon + 1));
     this.security = security;
     this.threads = threads;
@@ -242,16 +252,15 @@ public final class PeerConnection implements AutoCloseable {
   }
 
   private NonBlockingSocket dial(@Nullable SSLEngine engine) throws IOException {
-    InetSocketAddress address = new InetSocketAddress(host, port);
-    if (address.isUnresolved()) {
-      throw new UnknownHostException(host);
-    }
-    SocketChannel channel = SocketChannel.open();
+    SocketChannel channel =
+        socketPath == null ? SocketChannel.open() : SocketChannel.open(StandardProtocolFamily.UNIX);
     NonBlockingSocket socket = null;
     try {
-      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-      bindSource(channel);
-      channel.socket().connect(address, CONNECT_MILLIS);
+      if (socketPath == null) {
+        connectByTcp(channel);
+      } else {
+        connectToFile(channel, Path.of(socketPath));
+      }
       channel.write(opening(engine));
       socket = new NonBlockingSocket(channel, engine);
       greet(socket);
@@ -265,6 +274,31 @@ public final class PeerConnection implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  private void connectByTcp(SocketChannel channel) throws IOException {
+    InetSocketAddress target = new InetSocketAddress(host, port);
+    if (target.isUnresolved()) {
+      throw new UnknownHostException(host);
+    }
+    channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    bindSource(channel);
+    channel.socket().connect(target, CONNECT_MILLIS);
+  }
+
+  private static void connectToFile(SocketChannel channel, Path file) throws IOException {
+    if (Files.notExists(file)) {
+      throw new ConnectException("there is no socket " + file);
+    }
+    channel.configureBlocking(false); // else a full backlog would block without a timeout
+    if (!channel.connect(UnixDomainSocketAddress.of(file))) {
+      throw new IOException("the socket " + file + " takes no connection now");
+    }
+  }
+
+  /** Returns the host that a node's certificate must name. etcd's sockets are named HOST:PORT. */
+  private static String certifiedHost(String socketPath) {
+    return socketPath.contains("/") ? "localhost" : socketPath.replaceFirst(":\\d+$", "");
   }
 
   private void bindSource(SocketChannel channel) throws IOException {

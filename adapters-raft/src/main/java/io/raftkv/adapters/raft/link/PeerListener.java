@@ -4,13 +4,19 @@ import io.raftkv.application.admission.ConnectionLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +47,7 @@ public final class PeerListener implements AutoCloseable {
   private static final long PAUSE_NANOS = 10_000_000;
 
   private final ServerSocketChannel listening;
+  private final SocketAddress bound;
   private final ConnectionLimit limit;
   private final @Nullable ConnectionSecurity security;
   private final PeerThreads threads;
@@ -73,8 +80,10 @@ public final class PeerListener implements AutoCloseable {
       @Nullable ConnectionSecurity security,
       PeerThreads threads,
       Service service,
-      LegacyHandler legacyHandler) {
+      LegacyHandler legacyHandler)
+      throws IOException {
     this.listening = listening;
+    bound = listening.getLocalAddress();
     this.limit = limit;
     this.security = security;
     this.threads = threads;
@@ -88,16 +97,20 @@ public final class PeerListener implements AutoCloseable {
    * @throws BindException if the port cannot be opened, with the system's reason
    */
   public static PeerListener open(
-      InetSocketAddress address,
+      SocketAddress address,
       ConnectionLimit limit,
       @Nullable ConnectionSecurity security,
       PeerThreads threads,
       Service service,
       LegacyHandler legacyHandler)
       throws IOException {
-    ServerSocketChannel listening = ServerSocketChannel.open();
+    boolean isTcp = address instanceof InetSocketAddress;
+    ServerSocketChannel listening =
+        isTcp ? ServerSocketChannel.open() : ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     try {
-      listening.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+      if (isTcp) {
+        listening.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+      }
       listening.bind(address, BACKLOG);
     } catch (IOException | RuntimeException e) {
       listening.close();
@@ -109,9 +122,9 @@ public final class PeerListener implements AutoCloseable {
     return port;
   }
 
-  /** Returns the number of the port. */
+  /** Returns the number of the port; 0 for a Unix socket. */
   public int number() {
-    return listening.socket().getLocalPort();
+    return bound instanceof InetSocketAddress tcp ? tcp.getPort() : 0;
   }
 
   private void accept() {
@@ -146,12 +159,16 @@ public final class PeerListener implements AutoCloseable {
         slot.markPlain();
       }
       if (isFramed) {
-        connection.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        InetAddress caller = InetAddress.getLoopbackAddress();
+        if (connection.getRemoteAddress() instanceof InetSocketAddress tcp) {
+          connection.setOption(StandardSocketOptions.TCP_NODELAY, true);
+          caller = tcp.getAddress();
+        }
         NonBlockingSocket socket =
-            new NonBlockingSocket(
-                connection,
-                used == null ? null : used.fromNode(connection.socket().getInetAddress()));
+            new NonBlockingSocket(connection, used == null ? null : used.fromNode(caller));
         new Session(socket, slot).run();
+      } else if (bound instanceof UnixDomainSocketAddress) {
+        throw new IOException("no node speaks gRPC on a Unix socket");
       } else {
         connection.socket().setSoTimeout(0);
         legacyHandler.serve(connection, first, used != null, slot::leave);
@@ -171,9 +188,15 @@ public final class PeerListener implements AutoCloseable {
     }
   }
 
-  private static byte[] greeting(SocketChannel connection) throws IOException {
-    connection.socket().setSoTimeout(GREETING_MILLIS);
-    InputStream in = connection.socket().getInputStream();
+  private byte[] greeting(SocketChannel connection) throws IOException {
+    InputStream in;
+    if (bound instanceof InetSocketAddress) {
+      connection.socket().setSoTimeout(GREETING_MILLIS);
+      in = connection.socket().getInputStream();
+    } else {
+      // A Unix socket has no timeout. The limit closes a silent connection when it needs room.
+      in = Channels.newInputStream(connection);
+    }
     byte[] first = new byte[PeerConnection.MAGIC.length];
     int count = 0;
     while (count < first.length) {
@@ -200,8 +223,10 @@ public final class PeerListener implements AutoCloseable {
   /** Closes the port and its connections. Another process can listen there afterwards. */
   @Override
   public void close() {
-    try {
-      listening.close();
+    try (listening) {
+      if (listening.isOpen() && bound instanceof UnixDomainSocketAddress file) {
+        Files.deleteIfExists(file.getPath());
+      }
     } catch (IOException e) {
       LOG.warn("the port for other nodes was not closed cleanly", e);
     }

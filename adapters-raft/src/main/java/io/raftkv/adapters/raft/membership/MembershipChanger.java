@@ -17,6 +17,7 @@ import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Registration;
+import io.raftkv.application.syntax.PeerSocket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -258,10 +259,9 @@ public final class MembershipChanger {
     Registration outdated =
         members.registration(one -> one.nodeId().equals(nodeId) && !one.hasAddress(address));
     if (outdated != null) {
-      next =
-          next.with(
-              outdated.withUrls(
-                  List.of(outdated.urls().getFirst().replace(outdated.address(), address))));
+      String url =
+          PeerSocket.encode(outdated.urls().getFirst()).replace(outdated.address(), address);
+      next = next.with(outdated.withUrls(List.of(PeerSocket.decode(url))));
     }
     ChangeReply reply = change(replica, members, next, nodeId);
     if (reply instanceof ChangeReply.Done) {

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.message;
 
 import io.raftkv.application.api.admin.Registration;
+import io.raftkv.application.syntax.PeerSocket;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,7 +25,7 @@ public final class RegistrationText {
                     Long.toHexString(one.number()),
                     one.nodeId(),
                     one.learner() ? LEARNER : "voter",
-                    String.join(",", one.urls())))
+                    one.urls().stream().map(PeerSocket::encode).collect(Collectors.joining(","))))
         .collect(Collectors.joining(";"));
   }
 
@@ -41,7 +42,8 @@ public final class RegistrationText {
 
   private static Registration one(String text) {
     List<String> fields = List.of(text.split(",", -1));
-    List<String> urls = fields.subList(FIRST_URL, fields.size());
+    List<String> urls =
+        fields.subList(FIRST_URL, fields.size()).stream().map(PeerSocket::decode).toList();
     return new Registration(
         Long.parseUnsignedLong(fields.get(0), 16),
         fields.get(1),

@@ -9,6 +9,7 @@ import io.raftkv.adapters.raft.rpc.PeerChannel;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import io.raftkv.adapters.raft.rpc.TimelineCheck;
 import io.raftkv.application.budget.SharedLimit;
+import io.raftkv.application.syntax.PeerSocket;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -79,7 +80,9 @@ public final class PeerChannels implements AutoCloseable {
     PeerConnection connection = new PeerConnection(address, security, threads, unsent.newShare());
     connection.introduce(timelines::introduction);
     connection.onLoss(() -> lost.accept(address));
-    return new Opened(connection, grpc.withFallback(new FramedChannel(connection), address));
+    PeerChannel frames = new FramedChannel(connection);
+    boolean maySpeakGrpc = PeerSocket.pathOf(address) == null;
+    return new Opened(connection, maySpeakGrpc ? grpc.withFallback(frames, address) : frames);
   }
 
   /** Ends the calls under way, and closes all connections. */

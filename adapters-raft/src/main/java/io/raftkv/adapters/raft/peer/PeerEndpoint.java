@@ -17,11 +17,15 @@ import io.raftkv.adapters.raft.rpc.TimelineCheck;
 import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.syntax.PeerSocket;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.channels.UnresolvedAddressException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -94,8 +98,14 @@ public final class PeerEndpoint implements AutoCloseable {
   public synchronized int listen(String host, int number) throws BindException {
     PeerListener port = ports.get(host + ":" + number);
     if (port == null) {
-      InetSocketAddress address =
-          host.isEmpty() ? new InetSocketAddress(number) : new InetSocketAddress(host, number);
+      String path = PeerSocket.pathOf(host + ":" + number);
+      SocketAddress address;
+      if (path != null) {
+        address = UnixDomainSocketAddress.of(path);
+      } else {
+        address =
+            host.isEmpty() ? new InetSocketAddress(number) : new InetSocketAddress(host, number);
+      }
       try {
         port =
             PeerListener.open(address, limit, security, threads, this::handle, this::serveLegacy);
@@ -104,11 +114,11 @@ public final class PeerEndpoint implements AutoCloseable {
         BindException taken =
             new BindException(
                 "cannot listen to the other nodes on "
-                    + host
-                    + ":"
-                    + number
+                    + (path == null ? host + ":" + number : path)
                     + ": "
-                    + (address.isUnresolved() ? "the host is not known" : e.getMessage()));
+                    + (e instanceof UnresolvedAddressException
+                        ? "the host is not known"
+                        : e.getMessage()));
         taken.initCause(e);
         throw taken;
       }

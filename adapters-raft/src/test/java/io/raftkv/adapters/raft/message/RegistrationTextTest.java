@@ -29,4 +29,22 @@ final class RegistrationTextTest {
       assertFalse(Registration.areValid(List.of(url)), url);
     }
   }
+
+  @Test
+  void socketsAreStoredAsUrlsThatEarlierVersionsRead() {
+    List<Registration> one =
+        List.of(new Registration(8, "", false, List.of("unix://a:1", "unixs:///_;ä +")));
+    String stored =
+        "8,,voter,http://unix.a_3a1.invalid:1,https://unix._2f_5f_3b_c3_a4_20_2b.invalid:1";
+    assertEquals(stored, RegistrationText.of(one));
+    assertEquals(one, RegistrationText.parse(stored));
+  }
+
+  @Test
+  void aHostThatOnlyResemblesASocketStaysAsItIs() {
+    for (String escape : List.of("_2c", "_00", "_ff", "_6")) {
+      String url = "http://unix." + escape + ".invalid:1";
+      assertEquals(List.of(url), RegistrationText.parse("8,,voter," + url).getFirst().urls());
+    }
+  }
 }

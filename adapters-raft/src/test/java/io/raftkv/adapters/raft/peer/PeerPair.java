@@ -6,7 +6,9 @@ import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import io.raftkv.adapters.raft.rpc.TimelineCheck;
+import io.raftkv.application.api.admin.Registration;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,13 @@ public final class PeerPair implements AutoCloseable {
   /** Returns the number of plain connections that the latest port has counted. */
   long plainAccepted() {
     return endpoints.getLast().connections().plainAccepted();
+  }
+
+  /** Lets the latest endpoint listen on a Unix socket too, and returns its address. */
+  String listenOn(Path socket) throws IOException {
+    String address = Registration.addressOf("unix://" + socket);
+    var _ = endpoints.getLast().listen(address.substring(0, address.indexOf(':')), 1);
+    return address;
   }
 
   int port() {

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TLS on the peers' port, from both sides. */
 final class PeerSecurityTest {
@@ -178,6 +180,24 @@ final class PeerSecurityTest {
         QUESTION,
         ask("127.0.0.1", new PeerSecurity(NODE.keys(), AUTHORITY.trust(), false, source)));
     assertEquals("127.0.0.2", trust.lastCaller);
+  }
+
+  @Test
+  void aUnixSocketHasTheSameChecksAndIsRemovedAtTheEnd(@TempDir Path folder) throws IOException {
+    String secured = nodes.listenOn(folder.resolve("tls"));
+    assertEquals(QUESTION, nodes.calls(SECURITY).call(secured, QUESTION, TIMEOUT).join());
+    TestIdentity untrusted = OTHER.issue(CertificateSpec.node("n2"));
+    PeerCalls stranger = nodes.calls(new PeerSecurity(untrusted.keys(), AUTHORITY.trust(), false));
+    CompletionException refusal =
+        assertThrows(
+            CompletionException.class, () -> stranger.call(secured, QUESTION, TIMEOUT).join());
+    assertInstanceOf(PeerUnreachableException.class, refusal.getCause());
+
+    serve(null);
+    String plain = nodes.listenOn(folder.resolve("plain"));
+    assertEquals(QUESTION, nodes.calls(null).call(plain, QUESTION, TIMEOUT).join());
+    nodes.close();
+    assertArrayEquals(new String[0], folder.toFile().list());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.raftkv.application.api.admin;
 
 import io.raftkv.application.syntax.PeerAddress;
+import io.raftkv.application.syntax.PeerSocket;
 import java.util.List;
 
 /**
@@ -22,18 +23,23 @@ public record Registration(long number, String nodeId, boolean learner, List<Str
     }
   }
 
-  /** Returns whether these are one to eight URLs of the form {@code http[s]://host:port}. */
+  /**
+   * Returns whether these are one to eight URLs like {@code http[s]://host:port} or {@code
+   * unix[s]://path}.
+   */
   public static boolean areValid(List<String> urls) {
     return !urls.isEmpty()
         && urls.size() <= URLS_MAX
         && urls.stream()
+            .map(PeerSocket::encode)
             .allMatch(
                 url -> url.matches("https?://[^\\s,;]+") && PeerAddress.isValid(addressOf(url)));
   }
 
   /** Returns the {@code host:port} of a URL. */
   public static String addressOf(String url) {
-    return url.substring(url.indexOf("//") + 2);
+    String encoded = PeerSocket.encode(url);
+    return encoded.substring(encoded.indexOf("//") + 2);
   }
 
   /** Returns the address at which the other nodes call the member. */

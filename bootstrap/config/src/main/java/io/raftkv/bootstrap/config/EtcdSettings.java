@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.config;
 
+import io.raftkv.application.syntax.PeerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -212,7 +213,8 @@ public final class EtcdSettings {
     ListenUrl own =
         new ListenUrl(
             TlsSettings.requiresPeerTls(configuration), configuration.value(Settings.RAFT_ADDR));
-    return (given.isEmpty() ? List.of(own) : given).stream().map(ListenUrl::toString).toList();
+    return (given.isEmpty() ? List.of(own) : given)
+        .stream().map(ListenUrl::toString).map(PeerSocket::decode).toList();
   }
 
   /** Returns whether the node serves clients of etcd. */
@@ -231,9 +233,7 @@ public final class EtcdSettings {
   }
 
   static void check(Configuration configuration) throws ConfigException {
-    if (configuration.value(ADVERTISE_PEER_URLS).stream().anyMatch(ListenUrl::isUnix)) {
-      throw configuration.error(ADVERTISE_PEER_URLS, "peers call each other only by TCP");
-    }
+
     List<ListenUrl> grpc =
         configuration.value(LISTEN_URLS).stream().map(url -> url.withTls(false)).toList();
     for (ListenUrl url : configuration.value(HTTP_URLS)) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.syntax.PeerAddress;
+import io.raftkv.application.syntax.PeerSocket;
 import io.raftkv.bolt.EtcdDatabase;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,7 +51,8 @@ record EtcdMember(long id, String name, String address, boolean isLearner) {
     return new EtcdMember(
         Long.parseUnsignedLong(fields.getOrDefault("/id", "0")),
         name.isEmpty() ? name : Cluster.nodeIdOf(name),
-        PeerAddress.callable(fields.getOrDefault("/peerURLs/0", "").replaceFirst("^\\w+://", "")),
+        PeerAddress.callable(
+            PeerSocket.encode(fields.getOrDefault("/peerURLs/0", "")).replaceFirst("^\\w+://", "")),
         Boolean.parseBoolean(fields.get("/isLearner")));
   }
 }

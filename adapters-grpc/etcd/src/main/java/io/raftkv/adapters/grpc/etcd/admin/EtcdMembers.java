@@ -2,6 +2,7 @@ package io.raftkv.adapters.grpc.etcd.admin;
 
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Registration;
+import io.raftkv.application.syntax.PeerSocket;
 import io.raftkv.protocol.etcd.Member;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +25,7 @@ record EtcdMembers(Cluster cluster, boolean overTls) {
     String peerScheme =
         started.stream()
             .flatMap(member -> advertised(member, EtcdClusterService.PEER_URLS).stream())
-            .map(url -> url.startsWith("https") ? "https://" : "http://")
+            .map(url -> url.matches("(https|unixs):.*") ? "https://" : "http://")
             .findAny()
             .orElse(scheme);
     Map<Long, Member.Builder> byId = new LinkedHashMap<>();
@@ -60,7 +61,8 @@ record EtcdMembers(Cluster cluster, boolean overTls) {
     List<String> peerUrls = advertised(member, EtcdClusterService.PEER_URLS);
     boolean areInUse =
         peerUrls.stream().map(Registration::addressOf).anyMatch(member.address()::equals);
-    return shown.addAllPeerURLs(areInUse ? peerUrls : List.of(peerScheme + member.address()));
+    return shown.addAllPeerURLs(
+        areInUse ? peerUrls : List.of(PeerSocket.decode(peerScheme + member.address())));
   }
 
   private static List<String> advertised(Cluster.Member member, String kind) {
