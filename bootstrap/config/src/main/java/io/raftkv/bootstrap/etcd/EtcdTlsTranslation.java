@@ -65,12 +65,12 @@ final class EtcdTlsTranslation {
     settings.set(listen, MemberSettings.LISTEN_ADDRS, String.join(",", settings.addresses(listen)));
     // Peers call only the first URL. If that has https, no port needs to accept plain connections.
     boolean isPlain =
-        !flags.peek(listen).contains(HTTPS)
-            || (flags.peek(listen).contains("http://")
-                && !flags.peek(flags.has(advertise) ? advertise : listen).startsWith(HTTPS));
+        !asHttp(listen).contains(HTTPS)
+            || (asHttp(listen).contains("http://")
+                && !asHttp(flags.has(advertise) ? advertise : listen).startsWith(HTTPS));
     boolean namesHttps =
         Stream.of(listen, advertise, "initial-cluster")
-            .anyMatch(flag -> flags.peek(flag).contains(HTTPS));
+            .anyMatch(flag -> asHttp(flag).contains(HTTPS));
     boolean hasTls =
         namesHttps
             || (flags.has("peer-cert-file")
@@ -90,10 +90,14 @@ final class EtcdTlsTranslation {
       settings.copy("peer-cert-allowed-cn", TlsSettings.PEER_NAMES);
       settings.copy("peer-cert-allowed-hostname", TlsSettings.PEER_HOSTS);
     }
-    if (flags.isOn("set-member-localaddr")
-        || flags.peek("feature-gates").matches("(?i).*SetMemberLocalAddr *= *[t1].*")) {
+    if (flags.isOn("set-member-localaddr") || FeatureGates.of(flags).setsLocalAddress()) {
       settings.imply(TlsSettings.PEER_BIND_SOURCE, true);
     }
+  }
+
+  /** Returns the flag's value with http for unix, and https for unixs. */
+  private String asHttp(String flag) {
+    return flags.peek(flag).replaceAll("(^|[,= ])unix(s?):(//)?", "$1http$2://");
   }
 
   private void peerCertificates(boolean verifies) throws ConfigException {

@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.etcd;
 
 import io.raftkv.application.api.admin.Registration;
+import io.raftkv.application.syntax.PeerSocket;
 import io.raftkv.bootstrap.config.ConfigException;
 import io.raftkv.bootstrap.config.ConfigSource;
 import io.raftkv.bootstrap.config.Configuration;
@@ -89,9 +90,9 @@ final class FlagSettings {
   }
 
   String address(String flag, String url) throws ConfigException {
-    if (!url.matches("https?://[^/]*:\\d+")) {
+    if (!PeerSocket.encode(url).matches("https?://[^/]*:\\d+")) {
       throw flags.error(
-          flag, "a URL must be http://HOST:PORT or https://HOST:PORT, not \"" + url + "\"");
+          flag, "a URL must be http[s]://HOST:PORT or unix[s]://PATH, not \"" + url + "\"");
     }
     return Registration.addressOf(url);
   }

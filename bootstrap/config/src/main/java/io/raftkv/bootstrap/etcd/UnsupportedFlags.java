@@ -2,7 +2,7 @@ package io.raftkv.bootstrap.etcd;
 
 import io.raftkv.bootstrap.config.ConfigException;
 
-/** Refuses the flags of etcd that are unsafe to ignore, and warns of feature gates. */
+/** Refuses the flags of etcd that are unsafe to ignore. */
 final class UnsupportedFlags {
   private UnsupportedFlags() {}
 
@@ -16,11 +16,6 @@ final class UnsupportedFlags {
     }
     if (!flags.peek("proxy").matches("|off|false")) {
       throw flags.error("proxy", "RaftKV is no proxy, and would serve an empty store of its own");
-    }
-    for (String gate : flags.list("feature-gates", "")) {
-      if (!gate.matches("(LeaseCheckpoint(Persist)?|SetMemberLocalAddr|AllAlpha) *=.*")) {
-        flags.warn("feature-gates", gate.replaceAll("(?s)\\W.*", "") + " has no effect");
-      }
     }
   }
 }

@@ -167,7 +167,7 @@ final class EtcdCommandLineTest {
     "--grpc-keepalive-timeout=soon, a duration",
     "--listen-client-urls=unixs://a, needs --cert-file",
     "--max-txn-ops=many, flag --max-txn-ops",
-    "--listen-peer-urls=unix://a:1, a URL must be",
+    "--listen-peer-urls=unix://, a URL must be",
     "--listen-client-urls=https://a:1, needs --cert-file",
     "--listen-peer-urls=https://a:1 --peer-auto-tls --peer-cert-allowed-cn=x, checks no certificate",
     TLS + " --client-cert-auth, needs --trusted-ca-file",
@@ -275,5 +275,17 @@ final class EtcdCommandLineTest {
             .stream()
             .map(ListenUrl::socket)
             .toList());
+  }
+
+  @Test
+  void peersMayUseUnixSocketsBesideTcp() {
+    String line =
+        "--listen-peer-urls=unix://a:1 --initial-advertise-peer-urls=unix://a:1"
+            + " --initial-cluster=default=unix://a:1,b=http://b:1";
+    assertEquals(
+        Map.of("default", "unix.a_3a1.invalid:1", "b", "b:1"),
+        value(line, Settings.INITIAL_CLUSTER));
+    assertEquals(
+        List.of(value(line, Settings.RAFT_ADDR)), value(line, MemberSettings.LISTEN_ADDRS));
   }
 }
