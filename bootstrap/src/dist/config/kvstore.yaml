@@ -120,6 +120,7 @@
 #  crl_file: ""
 #  client_hosts: ""
 #  self_signed: false
+#  start_if_invalid: false
 #  peer_enabled: auto
 #  peer_cert_file: ""
 #  peer_key_file: ""

@@ -46,6 +46,13 @@ public final class TlsSettings {
           SettingType.BOOL,
           "false",
           "show clients a certificate that is made at each start, and that nobody can " + "verify");
+  public static final Setting<Boolean> START_IF_INVALID =
+      TABLE.plain(
+          "tls.start_if_invalid",
+          SettingType.BOOL,
+          "false",
+          "start although the node's own certificate has expired or would be refused, and log"
+              + " an error");
   public static final Setting<Optional<Boolean>> PEER_ENABLED =
       TABLE.plain(
           "tls.peer_enabled",

@@ -8,6 +8,7 @@ import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.LogSettings;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.time.GoDuration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ final class EtcdTranslation {
     UnsupportedFlags.check(flags);
     settings.imply(Settings.RAFT_ENABLED, true);
     settings.imply(MemberSettings.STOP_WHEN_REMOVED, true);
+    settings.imply(TlsSettings.START_IF_INVALID, true);
     settings.imply(EtcdSettings.ENABLE_HTTP, false);
     settings.imply(Settings.ENABLE_GRPC, false);
     member();

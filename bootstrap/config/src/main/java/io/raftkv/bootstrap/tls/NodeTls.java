@@ -37,17 +37,19 @@ public final class NodeTls {
   private volatile SSLContext context;
   private TlsFiles.Texts used;
   private volatile Instant expiresAt;
+  private volatile List<TlsException> faults;
   private Instant nextReminder = Instant.MIN;
   private Instant nextCaReminder = Instant.MIN;
   private String rejectionReason = ""; // why the current files are not used
   private boolean reported; // whether that reason was logged
 
-  NodeTls(TlsFiles files, boolean inCluster, InstantSource clock) {
+  NodeTls(TlsFiles files, boolean inCluster, boolean toleratesFaults, InstantSource clock) {
     this.files = files;
     this.inCluster = inCluster;
     this.clock = clock;
     used = files.read();
-    TlsMaterial first = TlsMaterial.of(used, inCluster, clock.instant());
+    TlsMaterial first = material(used, toleratesFaults);
+    faults = first.faults();
     context = first.context();
     expiresAt = first.expiresAt();
     peerKeys = KeyManagerUtils.createSwappableKeyManager(first.keys());
@@ -66,6 +68,7 @@ public final class NodeTls {
     return new NodeTls(
         TlsFiles.ofClients(configuration, clock.instant()),
         TlsSettings.isShared(configuration),
+        configuration.value(TlsSettings.START_IF_INVALID),
         clock);
   }
 
@@ -75,7 +78,12 @@ public final class NodeTls {
    * @throws TlsException if a file is invalid
    */
   public static NodeTls ofPeers(Configuration configuration, InstantSource clock) {
-    return new NodeTls(TlsFiles.ofPeers(configuration, clock.instant()), true, clock);
+    // A node that allows plain connections goes without an invalid certificate instead.
+    boolean toleratesFaults =
+        configuration.value(TlsSettings.START_IF_INVALID)
+            && TlsSettings.requiresPeerTls(configuration);
+    return new NodeTls(
+        TlsFiles.ofPeers(configuration, clock.instant()), true, toleratesFaults, clock);
   }
 
   /**
@@ -140,7 +148,7 @@ public final class NodeTls {
     try {
       TlsFiles.Texts texts = files.read();
       if (!texts.equals(used)) {
-        use(texts, TlsMaterial.of(texts, inCluster, clock.instant()));
+        use(texts, material(texts, !faults.isEmpty())); // faulty files never replace sound ones
       } else if (reported) {
         LOG.info("the files of TLS are valid again, and the same as before");
       }
@@ -152,8 +160,22 @@ public final class NodeTls {
     remind();
   }
 
+  private TlsMaterial material(TlsFiles.Texts texts, boolean toleratesFaults) {
+    TlsMaterial material = TlsMaterial.of(texts, inCluster, clock.instant());
+    if (!toleratesFaults && !material.faults().isEmpty()) {
+      throw material.faults().getFirst();
+    }
+    return material;
+  }
+
+  /** Returns why others would refuse the certificates in use, as found when they were read. */
+  public List<String> faults() {
+    return faults.stream().map(fault -> String.valueOf(fault.getMessage())).distinct().toList();
+  }
+
   private void use(TlsFiles.Texts texts, TlsMaterial material) {
     used = texts;
+    faults = material.faults();
     expiresAt = material.expiresAt();
     nextReminder = Instant.MIN;
     context = material.context();
@@ -168,6 +190,9 @@ public final class NodeTls {
   }
 
   private void warn(TlsMaterial material) {
+    for (String fault : faults()) {
+      LOG.error("the node runs with a certificate that others will refuse: {}", fault);
+    }
     if (material.warning() != null) {
       LOG.warn("{}: {}; {}", files.certificate(), material.warning(), CertifiedKey.ADVICE);
     }

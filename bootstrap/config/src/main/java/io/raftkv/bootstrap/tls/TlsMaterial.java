@@ -10,6 +10,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -20,19 +21,20 @@ import nl.altindag.ssl.util.TrustManagerUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checked contents of the TLS files: the certificate, its key and the CAs fit together, and
- * suit the node's use of them.
+ * The checked contents of the TLS files.
  *
  * @param keys the node's certificate and its key
  * @param trust the check of other parties' certificates; null if none is needed
  * @param expiresAt when the first certificate of the node's chain expires
  * @param warning a warning that many clients do not accept the node's key; null if they do
+ * @param faults why others would refuse the node's own certificates
  */
 record TlsMaterial(
     X509ExtendedKeyManager keys,
     @Nullable X509ExtendedTrustManager trust,
     Instant expiresAt,
-    @Nullable String warning) {
+    @Nullable String warning,
+    List<TlsException> faults) {
   private static final String SERVERS = "1.3.6.1.5.5.7.3.1";
   private static final String CLIENTS = "1.3.6.1.5.5.7.3.2";
   private static final String ANYTHING = "2.5.29.37.0";
@@ -45,34 +47,37 @@ record TlsMaterial(
    *
    * @param ofPeer whether other nodes see the certificate too, both when they call and when they
    *     are called
-   * @throws TlsException if a file is invalid; the message names the file
+   * @throws TlsException if a file is unusable; the message names the file
    */
   static TlsMaterial of(TlsFiles.Texts texts, boolean ofPeer, Instant now) {
-    OwnChain server = chain(texts.certificate(), texts.key(), now);
+    List<TlsException> faults = new ArrayList<>();
+    OwnChain server = chain(texts.certificate(), texts.key(), now, faults);
     OwnChain client = server;
     PemText clientFile = texts.certificate();
     if (texts.clientCertificate() != null && texts.clientKey() != null) {
       clientFile = texts.clientCertificate();
-      client = chain(clientFile, texts.clientKey(), now);
+      client = chain(clientFile, texts.clientKey(), now, faults);
     }
     if (!allows(texts.certificate(), server, SERVERS)) {
-      throw texts
-          .certificate()
-          .error(
-              "the certificate is not one for servers; its extended key usage must include"
-                  + " serverAuth");
+      faults.add(
+          texts
+              .certificate()
+              .error(
+                  "the certificate is not one for servers; its extended key usage must include"
+                      + " serverAuth"));
     }
     if (ofPeer && !allows(clientFile, client, CLIENTS)) {
-      throw clientFile.error(
-          "a cluster's node also calls others with it, but it is for servers only; its extended key"
-              + " usage must include clientAuth as well");
+      faults.add(
+          clientFile.error(
+              "a cluster's node also calls others with it, but it is for servers only; its extended key"
+                  + " usage must include clientAuth as well"));
     }
     X509ExtendedTrustManager trust = null;
     if (texts.cas() != null) {
       trust = CaTrust.of(texts.cas().certificates());
       if (ofPeer) {
-        checkTrusted(texts.certificate(), server, true, trust);
-        checkTrusted(clientFile, client, false, trust);
+        checkTrusted(texts.certificate(), server, true, trust, faults);
+        checkTrusted(clientFile, client, false, trust, faults);
       }
       trust = narrowed(trust, texts, ofPeer);
     } else if (texts.systemCas()) {
@@ -96,13 +101,15 @@ record TlsMaterial(
         new OwnKeys(server, client),
         trust,
         expiresAt,
-        CertifiedKey.warning(server.certificates().getFirst().getPublicKey()));
+        CertifiedKey.warning(server.certificates().getFirst().getPublicKey()),
+        List.copyOf(faults));
   }
 
-  private static OwnChain chain(PemText certificate, PemText key, Instant now) {
+  private static OwnChain chain(
+      PemText certificate, PemText key, Instant now, List<TlsException> faults) {
     CertifiedKey.requireUsable(certificate.certificates().getFirst().getPublicKey(), key);
     OwnChain chain = OwnChain.of(certificate, key);
-    checkTime(certificate, chain.certificates(), now);
+    checkTime(certificate, chain.certificates(), now, faults);
     return chain;
   }
 
@@ -119,15 +126,17 @@ record TlsMaterial(
     return certificate.getNotAfter().toInstant();
   }
 
-  private static void checkTime(PemText file, List<X509Certificate> chain, Instant now) {
+  private static void checkTime(
+      PemText file, List<X509Certificate> chain, Instant now, List<TlsException> faults) {
     for (X509Certificate certificate : chain) {
       if (now.isAfter(end(certificate))) {
-        throw file.error("the certificate expired at " + end(certificate) + "; renew it");
+        faults.add(file.error("the certificate expired at " + end(certificate) + "; renew it"));
       }
       Instant begins = certificate.getNotBefore().toInstant();
       if (now.isBefore(begins)) {
-        throw file.error(
-            "the certificate is not valid before " + begins + "; wait, or check the clock");
+        faults.add(
+            file.error(
+                "the certificate is not valid before " + begins + "; wait, or check the clock"));
       }
     }
   }
@@ -141,12 +150,13 @@ record TlsMaterial(
     }
   }
 
-  /**
-   * Checks the node's own certificate as the other nodes will, which have the same CAs. A node that
-   * they would refuse must not start.
-   */
+  /** Checks the node's own certificate as the other nodes will, which have the same CAs. */
   private static void checkTrusted(
-      PemText file, OwnChain own, boolean asServer, X509ExtendedTrustManager trust) {
+      PemText file,
+      OwnChain own,
+      boolean asServer,
+      X509ExtendedTrustManager trust,
+      List<TlsException> faults) {
     X509Certificate[] chain = own.certificates().toArray(X509Certificate[]::new);
     try {
       if (asServer) {
@@ -155,12 +165,13 @@ record TlsMaterial(
         trust.checkClientTrusted(chain, PeerTrust.ANY_KEY);
       }
     } catch (CertificateException e) {
-      throw file.error(
-          "the other nodes would refuse the certificate, since no authority in "
-              + file.setting().replaceFirst("(client_)?cert_file", "ca_file")
-              + " vouches for it ("
-              + e.getMessage()
-              + "); add its authority there, and put intermediate certificates behind the node's own");
+      faults.add(
+          file.error(
+              "the other nodes would refuse the certificate, since no authority in "
+                  + file.setting().replaceFirst("(client_)?cert_file", "ca_file")
+                  + " vouches for it ("
+                  + e.getMessage()
+                  + "); add its authority there, and put intermediate certificates behind the node's own"));
     }
   }
 

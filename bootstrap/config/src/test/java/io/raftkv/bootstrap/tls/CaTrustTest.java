@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tls;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -114,7 +115,9 @@ final class CaTrustTest {
             false,
             null,
             null);
-    SSLContext node = TlsMaterial.of(texts, true, Instant.now()).context();
+    TlsMaterial material = TlsMaterial.of(texts, true, Instant.now());
+    assertEquals(List.of(), material.faults());
+    SSLContext node = material.context();
     EngineHandshake.between(node, node, "n.test", true);
     assertThrows(SSLException.class, () -> EngineHandshake.between(node, node, "other.test", true));
   }

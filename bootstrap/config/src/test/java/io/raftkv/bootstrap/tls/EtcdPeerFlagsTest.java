@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tls;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,6 +21,7 @@ import io.raftkv.trust.TlsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -58,11 +60,13 @@ final class EtcdPeerFlagsTest {
     Files.writeString(folder.resolve("ca"), CA.text());
   }
 
+  private static SSLContext asPeer(NodeTls tls) {
+    return TlsContexts.of(
+        tls.peerKeys(), new TrustManager[] {tls.peerTrust(PeerTrustTest.ANY_ADDRESS)});
+  }
+
   private static void callItself(NodeTls tls) throws SSLException {
-    SSLContext node =
-        TlsContexts.of(
-            tls.peerKeys(), new TrustManager[] {tls.peerTrust(PeerTrustTest.ANY_ADDRESS)});
-    EngineHandshake.between(node, node, "127.0.0.1", true);
+    EngineHandshake.between(asPeer(tls), asPeer(tls), "127.0.0.1", true);
   }
 
   @ParameterizedTest
@@ -72,6 +76,8 @@ final class EtcdPeerFlagsTest {
         "http://a:1 | http://a:1 | true",
         "https://a:1 | https://a:1 | false",
         "https://a:1 | http://a:1 | false",
+        "unix://a:1 | unix://a:1 | true",
+        "unixs://a:1 | unixs://a:1 | false",
         "http://a:2,https://a:1 | https://a:1 | false",
         "https://a:2,http://a:1 | http://a:1 | true"
       })
@@ -83,7 +89,9 @@ final class EtcdPeerFlagsTest {
                 + listen
                 + " --initial-advertise-peer-urls="
                 + advertised
-                + " --initial-cluster=default=http://a:1,b=https://b:1"
+                + " --initial-cluster=default="
+                + advertised.replace("s:", ":")
+                + ",b=https://b:1"
                 + FILES);
     assertTrue(TlsSettings.securesPeers(settings));
     assertEquals(allowsPlain, TransitionSettings.allowsPlainPeers(settings));
@@ -137,7 +145,43 @@ final class EtcdPeerFlagsTest {
       assertTrue(log.lines().getFirst().contains("can act as a node"));
     }
     write("calls-", TestCa.named("other").issue(CertificateSpec.client("third")));
-    String refusal = assertThrows(TlsException.class, () -> peers(line)).toString();
+    String refusal = peers(line).orElseThrow().faults().getFirst();
     assertTrue(refusal.matches(".*tls.peer_client_cert_file.*tls.peer_ca_file.*"), refusal);
+  }
+
+  @Test
+  void aMemberThatHasMovedToHttpsShakesHandsWithOneThatHasNot() throws IOException {
+    String flags = FILES + " --peer-client-cert-auth";
+    write("", CA.issue(CertificateSpec.node("n1")));
+    SSLContext moved = asPeer(peers(HTTPS + flags).orElseThrow());
+    write("", CA.issue(CertificateSpec.node("n2")));
+    SSLContext waiting = asPeer(peers("--listen-peer-urls=http://b:1" + flags).orElseThrow());
+    assertDoesNotThrow(() -> EngineHandshake.between(moved, waiting, "127.0.0.1", true));
+    assertDoesNotThrow(() -> EngineHandshake.between(waiting, moved, "127.0.0.1", true));
+  }
+
+  @Test
+  void aMemberStartsWithAFaultyCertificateButIsRefusedUntilItsRenewal() throws IOException {
+    CertificateSpec node = CertificateSpec.node("n1");
+    for (TestIdentity faulty :
+        List.of(
+            CA.issue(node.valid(Instant.EPOCH, node.begins())),
+            CA.issue(CertificateSpec.server()),
+            TestCa.named("other").issue(node))) {
+      write("", faulty);
+      try (LogLines log = new LogLines(NodeTls.class)) {
+        NodeTls tls =
+            peers(HTTPS + FILES + " --listen-client-urls=https://a:2" + OWN.replace("peer-", ""))
+                .orElseThrow();
+        assertTrue(log.lines().getFirst().startsWith("ERROR the node runs with a certificate"));
+        assertThrows(SSLException.class, () -> callItself(tls));
+
+        write("", CA.issue(node));
+        tls.reload();
+        write("", faulty);
+        tls.reload();
+        callItself(tls);
+      }
+    }
   }
 }

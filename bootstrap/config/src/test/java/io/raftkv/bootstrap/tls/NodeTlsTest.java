@@ -63,11 +63,11 @@ final class NodeTlsTest {
   }
 
   private NodeTls standalone() {
-    return new NodeTls(files(false), false, () -> now);
+    return new NodeTls(files(false), false, false, () -> now);
   }
 
   private NodeTls inCluster() {
-    return new NodeTls(files(true), true, () -> now);
+    return new NodeTls(files(true), true, false, () -> now);
   }
 
   private static X509Certificate certificateOf(NodeTls tls) {

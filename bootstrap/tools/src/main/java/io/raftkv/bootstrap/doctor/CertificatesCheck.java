@@ -55,6 +55,11 @@ final class CertificatesCheck implements Check {
               file + " cannot be read: " + e.getMessage(),
               "let the user that runs the server read the file, or name another"));
     }
+    if (!tls.faults().isEmpty()) {
+      return List.of(
+          Finding.fail(
+              "certificates", tls.faults().getFirst(), "correct this: others refuse these files"));
+    }
     List<Finding> findings = new ArrayList<>();
     findings.add(time(file, own.getNotAfter().toInstant()));
     String warning = CertifiedKey.warning(own.getPublicKey());
