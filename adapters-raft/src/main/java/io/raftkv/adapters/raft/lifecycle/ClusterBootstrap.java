@@ -89,7 +89,8 @@ public final class ClusterBootstrap {
 
   /**
    * Asks the listed members until none of them belongs to another cluster that has had a leader. So
-   * machines can be restored one after the other, and the two clusters never serve at once.
+   * machines can be restored one after the other. Members of that cluster that do not answer, or
+   * are not listed, may still serve.
    */
   PeerProbe.Result awaitEndOfOtherCluster(Member self, Map<String, String> members) {
     Set<String> logged = new HashSet<>();
