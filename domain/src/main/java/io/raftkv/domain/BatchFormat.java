@@ -35,10 +35,18 @@ public final class BatchFormat {
   /** The format that also has checkpoints of leases. */
   public static final int TENTH = 10;
 
-  public static final int NEWEST = TENTH;
+  /** The format that also has leases with negative ids. */
+  public static final int ELEVENTH = 11;
+
+  public static final int NEWEST = ELEVENTH;
 
   /** The longest key of the first format, in bytes. */
   public static final int SHORT_KEY_MAX = 0xFFFF;
 
   private BatchFormat() {}
+
+  /** Returns the format of something that names this lease, and otherwise has the least format. */
+  public static int withLease(long lease, int least) {
+    return lease < 0 ? Math.max(ELEVENTH, least) : least;
+  }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * A page of leases. Immutable.
  *
- * @param leases the leases, by ascending id
+ * @param leases the leases, by ascending unsigned id
  * @param next the position of the next page; empty on the last page
  */
 public record LeasePage(List<LeaseState> leases, Optional<String> next) {

@@ -28,7 +28,7 @@ final class LockQueueReader {
   /** The most keys that one thread visits without a break for other work. */
   private static final int PAGE_KEYS = 1_000;
 
-  /** The most digits of a lease's id, which is a positive number of 64 bits. */
+  /** The most digits of a lease's id. */
   private static final int DIGITS_MAX = 16;
 
   private static final Comparator<Contender> ORDER =
@@ -44,12 +44,12 @@ final class LockQueueReader {
     this.store = store;
     this.prefix = prefix(name);
     // The keys of other names, and of data below this name, are left out where that is cheap.
-    this.ranges = List.of(between('1', '9'), between('a', 'f'));
+    this.ranges = List.of(between('-', '-'), between('1', '9'), between('a', 'f'));
   }
 
   /** Returns the range from the first possible contender to the last. */
   KeyRange span() {
-    return between('1', 'f');
+    return between('-', 'f');
   }
 
   /** Returns the beginning of the keys of all contenders. */
@@ -59,7 +59,7 @@ final class LockQueueReader {
 
   /** Returns the key of a contender. */
   static Key key(Key name, long lease) {
-    return Key.wrap(joined(prefix(name), Long.toHexString(lease)));
+    return Key.wrap(joined(prefix(name), Long.toString(lease, 16)));
   }
 
   /**
@@ -71,7 +71,7 @@ final class LockQueueReader {
     if (lease == Command.NO_LEASE) {
       return null;
     }
-    int length = entry.key().size() - 1 - Long.toHexString(lease).length();
+    int length = entry.key().size() - 1 - Long.toString(lease, 16).length();
     if (length < 1) {
       return null;
     }
@@ -148,8 +148,8 @@ final class LockQueueReader {
   }
 
   private void addContender(KeyEntry entry, List<Contender> found) {
-    long lease = lease(entry.key());
-    if (lease > 0) {
+    long lease = contendingLease(entry);
+    if (lease != Command.NO_LEASE) {
       VersionedValue versioned = entry.versioned();
       found.add(
           new Contender(
@@ -159,6 +159,18 @@ final class LockQueueReader {
               versioned.modRevision(),
               versioned.value()));
     }
+  }
+
+  /**
+   * Returns the lease with which the key contends, or 0. A key such as {@code NAME/-1} must be
+   * attached to its lease, because earlier versions take it for ordinary data.
+   */
+  private long contendingLease(KeyEntry entry) {
+    long attached = entry.versioned().lease();
+    return attached < 0
+            && Arrays.equals(entry.key().toByteArray(), joined(prefix, Long.toString(attached, 16)))
+        ? attached
+        : Math.max(0, lease(entry.key()));
   }
 
   /** Returns the lease in the name of a contender's key, or 0 if the key has another form. */

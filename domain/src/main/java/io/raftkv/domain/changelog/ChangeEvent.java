@@ -17,8 +17,8 @@ public sealed interface ChangeEvent {
       implements ChangeEvent {
     /** Rejects impossible numbers. */
     public LeaseGranted {
-      if (id <= 0 || timeToLiveMillis <= 0) {
-        throw new IllegalArgumentException("a lease has a positive id and time to live");
+      if (id == 0 || timeToLiveMillis <= 0) {
+        throw new IllegalArgumentException("a lease has an id and a positive time to live");
       }
     }
   }
@@ -82,6 +82,7 @@ public sealed interface ChangeEvent {
     return switch (this) {
       case KeptTogether _, SplitAllowed _ -> BatchFormat.EIGHTH;
       case AccessChanged(AccessChange change) -> Math.max(BatchFormat.SEVENTH, change.format());
+      case LeaseGranted granted -> BatchFormat.withLease(granted.id(), BatchFormat.SEVENTH);
       default -> BatchFormat.SEVENTH;
     };
   }

@@ -1,5 +1,6 @@
 package io.raftkv.domain.changelog;
 
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.key.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,5 +121,19 @@ public record ChangeRecord(
       }
     }
     return this;
+  }
+
+  /** Returns the oldest {@link BatchFormat} in which a standby can take the record. */
+  public int format() {
+    int format = isPiece() ? BatchFormat.NINTH : BatchFormat.SEVENTH;
+    for (KeyWrite write : keys) {
+      if (write.content() != null) {
+        format = BatchFormat.withLease(write.content().lease(), format);
+      }
+    }
+    for (ChangeEvent event : events) {
+      format = Math.max(format, event.format());
+    }
+    return format;
   }
 }

@@ -130,13 +130,6 @@ public sealed interface Command {
    */
   record Put(Key key, Value value, long deadlineMillis, Precondition precondition, long lease)
       implements Change {
-    /** Rejects an impossible lease. */
-    public Put {
-      if (lease < 0) {
-        throw new IllegalArgumentException("the id of a lease is positive");
-      }
-    }
-
     /** Creates a put without a lease. */
     public Put(Key key, Value value, long deadlineMillis, Precondition precondition) {
       this(key, value, deadlineMillis, precondition, NO_LEASE);
@@ -149,7 +142,7 @@ public sealed interface Command {
 
     @Override
     public int format() {
-      return lease == NO_LEASE ? formatOf(key) : BatchFormat.SECOND;
+      return lease == NO_LEASE ? formatOf(key) : BatchFormat.withLease(lease, BatchFormat.SECOND);
     }
   }
 
@@ -315,7 +308,7 @@ public sealed interface Command {
 
     @Override
     public int format() {
-      return BatchFormat.SECOND;
+      return branches.format();
     }
   }
 
@@ -604,7 +597,7 @@ public sealed interface Command {
   /**
    * Creates a lease. It is refused if a lease with this id exists.
    *
-   * @param id a positive number
+   * @param id any number but {@link #NO_LEASE}
    * @param timeToLiveMillis the time after which the lease ends if nobody renews it. The leader
    *     measures it, since the state machine has no clock
    * @param owner null while no user has a root, and while a member of the cluster knows no owners
@@ -618,8 +611,8 @@ public sealed interface Command {
 
     /** Rejects impossible numbers. */
     public GrantLease {
-      if (id <= NO_LEASE || timeToLiveMillis <= 0) {
-        throw new IllegalArgumentException("a lease has a positive id and time to live");
+      if (id == NO_LEASE || timeToLiveMillis <= 0) {
+        throw new IllegalArgumentException("a lease has an id and a positive time to live");
       }
     }
 
@@ -630,7 +623,7 @@ public sealed interface Command {
 
     @Override
     public int format() {
-      return owner == null ? BatchFormat.SECOND : BatchFormat.FIFTH;
+      return BatchFormat.withLease(id, owner == null ? BatchFormat.SECOND : BatchFormat.FIFTH);
     }
   }
 

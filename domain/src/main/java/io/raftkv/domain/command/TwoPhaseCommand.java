@@ -86,7 +86,15 @@ public sealed interface TwoPhaseCommand {
 
   /** Returns the oldest {@link BatchFormat} that can express the step. */
   default int format() {
-    return this instanceof RecordOutcome ? BatchFormat.SIXTH : BatchFormat.FOURTH;
+    return switch (this) {
+      case RecordOutcome _ -> BatchFormat.SIXTH;
+      case Commit commit ->
+          commit.secondaryWrites().stream()
+              .mapToInt(writes -> Mutation.formatOf(writes.mutations()))
+              .reduce(Mutation.formatOf(commit.primaryWrites()), Math::max);
+      case Resolve resolve -> Mutation.formatOf(resolve.mutations());
+      default -> BatchFormat.FOURTH;
+    };
   }
 
   /** Returns the approximate size in memory and in the log, in bytes. */

@@ -1,5 +1,6 @@
 package io.raftkv.domain.command;
 
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -111,14 +112,7 @@ public record TxnTree(List<Condition> conditions, List<Step> then, List<Step> ot
    * @param lease the lease to attach the key to; {@link Command#NO_LEASE} detaches it. An unknown
    *     lease makes the whole command fail
    */
-  public record Lifetime(long deadlineMillis, long lease) {
-    /** Rejects an impossible lease. */
-    public Lifetime {
-      if (lease < 0) {
-        throw new IllegalArgumentException("the id of a lease is positive");
-      }
-    }
-  }
+  public record Lifetime(long deadlineMillis, long lease) {}
 
   /** Returns the accesses of all branches, whichever path is chosen. */
   Stream<KeyAccess> accesses() {
@@ -208,5 +202,25 @@ public record TxnTree(List<Condition> conditions, List<Step> then, List<Step> ot
           };
     }
     return sum;
+  }
+
+  /** Works as {@link Command#format}. */
+  int format() {
+    return Math.max(format(then), format(otherwise));
+  }
+
+  private static int format(List<Step> steps) {
+    int format = BatchFormat.SECOND;
+    for (Step step : steps) {
+      format =
+          switch (step) {
+            case Step.Nested(TxnTree branches) -> Math.max(format, branches.format());
+            case Write.Put(Command.Put put) -> Math.max(format, put.format());
+            case Write.Rewrite(_, _, Lifetime(_, long lease)) ->
+                BatchFormat.withLease(lease, format);
+            case Write.Rewrite _, Write.Delete _ -> format;
+          };
+    }
+    return format;
   }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A lease in the replicated state. Only the leader measures how long the lease still lives. The
  * state knows at most a checkpoint of that time.
  *
- * @param id a positive number
+ * @param id any number but 0
  * @param timeToLiveMillis the time for which a renewal extends the lease
  * @param grantIndex the index of the log entry that granted the lease; it distinguishes this lease
  *     from earlier ones with the same id
@@ -31,7 +31,7 @@ public record Lease(
 
   /** Rejects impossible numbers. */
   public Lease {
-    if (id <= 0 || timeToLiveMillis <= 0 || grantIndex <= 0) {
+    if (id == 0 || timeToLiveMillis <= 0 || grantIndex <= 0) {
       throw new IllegalArgumentException("an impossible lease");
     }
     long leastMillis = checkpoint == 0 ? timeToLiveMillis : 1;

@@ -27,7 +27,8 @@ public final class LeaseTable {
       Comparator.comparingLong(Attachment::lease)
           .thenComparing(Attachment::key, Comparator.nullsFirst(Comparator.naturalOrder()));
 
-  private final ConcurrentNavigableMap<Long, Lease> leases = new ConcurrentSkipListMap<>();
+  private final ConcurrentNavigableMap<Long, Lease> leases =
+      new ConcurrentSkipListMap<>(Long::compareUnsigned);
   private final ConcurrentSkipListSet<Attachment> attachments =
       new ConcurrentSkipListSet<>(BY_LEASE_AND_KEY);
   private final List<Consumer<Lease>> endListeners = new CopyOnWriteArrayList<>();
@@ -61,12 +62,12 @@ public final class LeaseTable {
     return leases.size();
   }
 
-  /** Returns all leases as they are now, by ascending id. */
+  /** Returns all leases as they are now, by ascending unsigned id. */
   public List<Lease> all() {
     return List.copyOf(leases.values());
   }
 
-  /** Returns a live view of the leases whose id is greater than this one, by ascending id. */
+  /** Returns a live view of the leases behind this id, in the order of {@link #all}. */
   public Iterable<Lease> after(long id) {
     return leases.tailMap(id, false).values();
   }

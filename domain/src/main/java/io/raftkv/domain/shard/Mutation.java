@@ -1,5 +1,6 @@
 package io.raftkv.domain.shard;
 
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -19,13 +20,6 @@ public sealed interface Mutation {
    * @param lease the lease to which the key is attached, or 0
    */
   record Put(Key key, @Nullable Value value, long deadlineMillis, long lease) implements Mutation {
-    /** Rejects an impossible lease. */
-    public Put {
-      if (lease < 0) {
-        throw new IllegalArgumentException("the id of a lease is positive");
-      }
-    }
-
     @Override
     public KeyRange range() {
       return KeyRange.of(key);
@@ -48,5 +42,16 @@ public sealed interface Mutation {
               };
     }
     return sum;
+  }
+
+  /** Returns the oldest {@link BatchFormat} that can express the mutations. */
+  static int formatOf(List<Mutation> mutations) {
+    int format = BatchFormat.FOURTH;
+    for (Mutation mutation : mutations) {
+      if (mutation instanceof Put put) {
+        format = BatchFormat.withLease(put.lease(), format);
+      }
+    }
+    return format;
   }
 }

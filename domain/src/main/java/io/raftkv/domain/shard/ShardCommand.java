@@ -209,8 +209,20 @@ public sealed interface ShardCommand {
     return switch (this) {
       case RequireFences _ -> BatchFormat.SIXTH;
       case Append _, AmendAuthState _, Renumber _, Cancel _, KeepExpired _ -> BatchFormat.FIFTH;
+      case CopyLease copy -> formatOf(List.of(copy.lease()));
+      case EndCopies end -> formatOf(end.leases());
+      case Ingest ingest ->
+          Math.max(formatOf(ingest.leases()), TransferredKey.formatOf(ingest.transferredKeys()));
       default -> BatchFormat.FOURTH;
     };
+  }
+
+  private static int formatOf(List<TransferredKey.LeaseCopy> leases) {
+    int format = BatchFormat.FOURTH;
+    for (TransferredKey.LeaseCopy lease : leases) {
+      format = BatchFormat.withLease(lease.id(), format);
+    }
+    return format;
   }
 
   /** Returns the approximate size in memory and in the log, in bytes. */

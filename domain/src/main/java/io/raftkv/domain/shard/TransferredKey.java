@@ -1,7 +1,9 @@
 package io.raftkv.domain.shard;
 
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +27,7 @@ public record TransferredKey(Key key, @Nullable Content content) {
       long lease) {
     /** Rejects numbers that no key has. */
     public Content {
-      if (version < 1
-          || createRevision < 1
-          || modRevision < createRevision
-          || deadlineMillis < 0
-          || lease < 0) {
+      if (version < 1 || createRevision < 1 || modRevision < createRevision || deadlineMillis < 0) {
         throw new IllegalArgumentException("impossible numbers of a key");
       }
     }
@@ -48,8 +46,8 @@ public record TransferredKey(Key key, @Nullable Content content) {
   public record LeaseCopy(long id, long timeToLiveMillis) {
     /** Rejects impossible numbers. */
     public LeaseCopy {
-      if (id <= 0 || timeToLiveMillis <= 0) {
-        throw new IllegalArgumentException("a lease has a positive id and time to live");
+      if (id == 0 || timeToLiveMillis <= 0) {
+        throw new IllegalArgumentException("a lease has an id and a positive time to live");
       }
     }
   }
@@ -57,5 +55,16 @@ public record TransferredKey(Key key, @Nullable Content content) {
   /** Returns the approximate size in memory and in the log, in bytes. */
   public int approximateBytes() {
     return 64 + key.size() + (content == null ? 0 : content.value().size());
+  }
+
+  /** Returns the oldest {@link BatchFormat} that can express the keys. */
+  public static int formatOf(List<TransferredKey> keys) {
+    int format = BatchFormat.FOURTH;
+    for (TransferredKey key : keys) {
+      if (key.content() != null) {
+        format = BatchFormat.withLease(key.content().lease(), format);
+      }
+    }
+    return format;
   }
 }

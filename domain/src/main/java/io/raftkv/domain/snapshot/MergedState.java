@@ -37,7 +37,7 @@ public final class MergedState implements StateSource {
 
   private final StateMetadata metadata;
   private final List<Part> parts;
-  private final Map<Long, Lease> leases = new TreeMap<>();
+  private final Map<Long, Lease> leases = new TreeMap<>(Long::compareUnsigned);
   private final AppliedState view;
 
   /** The keys of a range, and the image that has them. */

@@ -6,7 +6,6 @@ import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.TransferredKey;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A change of a group's role, or a step of a standby. A command that does not fit the role is
@@ -104,21 +103,24 @@ public sealed interface StandbyCommand {
   default int format() {
     return switch (this) {
       case TakeOver _, CompactOwn _ -> BatchFormat.EIGHTH;
-      case Advance advance when advance.next().isWithinRecord() -> BatchFormat.NINTH;
-      case Advance(_, _, Replay replay)
-          when replay.records().stream().anyMatch(ChangeRecord::isPiece) ->
-          BatchFormat.NINTH;
-      case Advance(_, _, Copy copy) -> formatOf(copy.events().stream(), BatchFormat.SEVENTH);
-      case Advance(_, _, Replay(var records, boolean renumbers)) ->
-          formatOf(
-              records.stream().flatMap(record -> record.events().stream()),
-              renumbers ? BatchFormat.EIGHTH : BatchFormat.SEVENTH);
+      case Advance(_, StandbyState next, Step step) ->
+          formatOf(step, next.isWithinRecord() ? BatchFormat.NINTH : BatchFormat.SEVENTH);
       default -> BatchFormat.SEVENTH;
     };
   }
 
-  private static int formatOf(Stream<ChangeEvent> events, int least) {
-    return events.mapToInt(ChangeEvent::format).reduce(least, Math::max);
+  private static int formatOf(Step step, int least) {
+    return switch (step) {
+      case Copy(var events, var keys) ->
+          events.stream()
+              .mapToInt(ChangeEvent::format)
+              .reduce(Math.max(least, TransferredKey.formatOf(keys)), Math::max);
+      case Replay(var records, boolean renumbers) ->
+          records.stream()
+              .mapToInt(ChangeRecord::format)
+              .reduce(renumbers ? Math.max(least, BatchFormat.EIGHTH) : least, Math::max);
+      case BeginCopy _, CopyAuthState _ -> least;
+    };
   }
 
   /** Returns the approximate size in memory and in the log, in bytes. */

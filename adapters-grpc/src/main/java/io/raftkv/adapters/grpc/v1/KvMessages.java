@@ -70,14 +70,6 @@ record KvMessages(int maxKeyBytes, Deadlines deadlines) {
     return Fields.timeToLive(Duration.ofMillis(millis));
   }
 
-  /** Returns the lease that a write names, which may be none. */
-  static long lease(long id) {
-    if (id < 0) {
-      throw CallException.invalid("invalid_lease", "the id of a lease is positive, or 0 for none");
-    }
-    return id;
-  }
-
   /** Returns the largest number of keys that a read of a range returns. */
   static int limit(int requested) {
     if (requested < 0 || requested > LIMIT_MAX) {

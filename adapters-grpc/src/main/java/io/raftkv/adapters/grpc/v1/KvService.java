@@ -175,7 +175,7 @@ public final class KvService extends KVGrpc.KVImplBase {
                       Fields.value(request.getValue(), maxValueBytes),
                       store.deadlines().after(KvMessages.timeToLive(request.getTtlMillis())),
                       KvMessages.precondition(request.getPrecondition()),
-                      KvMessages.lease(request.getLease())),
+                      request.getLease()),
                   KvMessages.id(request.getRequestId())),
               reply -> {
                 Outcome.Written written = Fields.applied(reply, Outcome.Written.class);

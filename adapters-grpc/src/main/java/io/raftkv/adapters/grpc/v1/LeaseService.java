@@ -59,8 +59,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   }
 
   private static long id(long id) {
-    if (id <= 0) {
-      throw CallException.invalid("invalid_lease", "the id of a lease is positive, not " + id);
+    if (id == 0) {
+      throw CallException.invalid("invalid_lease", "the id of a lease is never 0");
     }
     return id;
   }
@@ -75,7 +75,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             throw CallException.invalid("invalid_ttl", "a lease needs a positive ttl_millis");
           }
           responder.respond(
-              leases().grant(timeToLive, KvMessages.lease(request.getId())),
+              leases().grant(timeToLive, request.getId()),
               reply -> GrantLeaseResponse.newBuilder().setLease(status(done(reply))).build());
         });
   }

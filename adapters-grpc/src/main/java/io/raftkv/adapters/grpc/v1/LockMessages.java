@@ -29,9 +29,9 @@ public record LockMessages(int maxKeyBytes, int maxValueBytes) {
   }
 
   static long lease(long id) {
-    if (id <= 0) {
+    if (id == 0) {
       throw CallException.invalid(
-          "invalid_lease", "the id of a lease is positive; raftkv.v1.Lease grants one");
+          "invalid_lease", "the id of a lease is never 0; raftkv.v1.Lease grants one");
     }
     return id;
   }
@@ -66,7 +66,7 @@ public record LockMessages(int maxKeyBytes, int maxValueBytes) {
             locks()
                 .acquire(
                     new Locks.Request(
-                        Fields.key(name, maxKeyBytes - Locks.KEY_SUFFIX_BYTES),
+                        Fields.key(name, maxKeyBytes - Locks.keySuffixBytes(lease)),
                         lease(lease),
                         Duration.ZERO,
                         value(value),

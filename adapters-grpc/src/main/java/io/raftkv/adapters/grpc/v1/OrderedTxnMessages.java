@@ -62,7 +62,7 @@ record OrderedTxnMessages(KvMessages messages) {
           case CREATE_REVISION -> new Operand.CreateRevision(comparison.getCreateRevision());
           case MOD_REVISION -> new Operand.ModRevision(comparison.getModRevision());
           case VALUE -> new Operand.Content(Fields.value(comparison.getValue()));
-          case LEASE -> new Operand.Lease(KvMessages.lease(comparison.getLease()));
+          case LEASE -> new Operand.Lease(comparison.getLease());
           case TARGET_NOT_SET -> throw TxnMessages.withoutTarget();
         };
     return new Condition(
@@ -105,7 +105,7 @@ record OrderedTxnMessages(KvMessages messages) {
     Key key = messages.key(put.getKey());
     Value value = Fields.value(put.getValue());
     long deadline = messages.deadlines().after(KvMessages.timeToLive(put.getTtlMillis()));
-    long lease = KvMessages.lease(put.getLease());
+    long lease = put.getLease();
     return put.getKeepValue() || put.getKeepLifetime()
         ? new Write.Rewrite(
             key,

@@ -71,7 +71,7 @@ final class TxnMessages {
           case CREATE_REVISION -> new Operand.CreateRevision(comparison.getCreateRevision());
           case MOD_REVISION -> new Operand.ModRevision(comparison.getModRevision());
           case VALUE -> new Operand.Content(Fields.value(comparison.getValue()));
-          case LEASE -> new Operand.Lease(KvMessages.lease(comparison.getLease()));
+          case LEASE -> new Operand.Lease(comparison.getLease());
           case TARGET_NOT_SET -> throw withoutTarget();
         };
     return new Comparison(
@@ -109,7 +109,7 @@ final class TxnMessages {
                       Fields.value(put.getValue()),
                       deadline,
                       Precondition.NONE,
-                      KvMessages.lease(put.getLease())));
+                      put.getLease()));
             }
             case DELETE ->
                 new Operation.Write(

@@ -145,8 +145,7 @@ final class LeaseServiceTest {
     assertEquals("FAILED_PRECONDITION lease_exists", codes(() -> grant(5_000, 7)));
     assertEquals("INVALID_ARGUMENT invalid_ttl", codes(() -> grant(0, 0)));
     assertEquals("INVALID_ARGUMENT invalid_ttl", codes(() -> grant(-1, 0)));
-    assertEquals("INVALID_ARGUMENT invalid_lease", codes(() -> grant(5_000, -1)));
-    assertEquals("INVALID_ARGUMENT invalid_lease", codes(() -> put("a", -1)));
+    assertEquals("NOT_FOUND lease_not_found", codes(() -> put("a", -1)));
     assertEquals("NOT_FOUND lease_not_found", codes(() -> put("a", 8)));
     assertEquals(
         "NOT_FOUND lease_not_found",
@@ -260,5 +259,13 @@ final class LeaseServiceTest {
       requests.onNext(renewing(1L));
       assertEquals(Status.Code.UNAUTHENTICATED, renewals.end().getCode());
     }
+  }
+
+  @Test
+  void aLeaseMayHaveANegativeId() {
+    assertEquals(-7, grant(60_000, -7).getId());
+    put("a", -7);
+    assertEquals(-7, client.list(ListLeasesRequest.getDefaultInstance()).getLeases(0).getId());
+    assertEquals(1, client.revoke(RevokeLeaseRequest.newBuilder().setId(-7).build()).getDeleted());
   }
 }

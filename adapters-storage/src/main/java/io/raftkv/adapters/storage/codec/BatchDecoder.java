@@ -189,7 +189,7 @@ public final class BatchDecoder {
         long deadline = in.getLong();
         Precondition condition = precondition();
         long lease = in.getLong();
-        if (lease <= Command.NO_LEASE) {
+        if (lease == Command.NO_LEASE) {
           throw malformed("a put with an impossible lease");
         }
         yield new Command.Put(key, value, deadline, condition, lease);

@@ -33,6 +33,9 @@ public final class ChangeLogCodec implements ChangeCodec {
   /** The format of positions and of packed batches in which some cursor has an offset. */
   private static final byte PIECES_FORMAT = 3;
 
+  /** The format of packed batches that have a lease with a negative id. */
+  private static final byte NEGATIVE_LEASES_FORMAT = 4;
+
   private static final int CURSOR_BYTES = 28;
   private static final byte LEASE_GRANTED = 1;
   private static final byte LEASE_ENDED = 2;
@@ -65,10 +68,14 @@ public final class ChangeLogCodec implements ChangeCodec {
   }
 
   /** Returns a buffer with the beginning of a packed batch, and with room for the rest. */
-  static ByteBuffer beginPacked(ChangeBatch batch, boolean hasPieces, int restBytes) {
+  static ByteBuffer beginPacked(
+      ChangeBatch batch, boolean hasPieces, boolean hasNegativeLeases, int restBytes) {
     boolean hasOffsets = hasPieces || batch.from().isWithinRecord() || batch.to().isWithinRecord();
     ByteBuffer out = ByteBuffer.allocate(18 + size(batch.from()) + size(batch.to()) + restBytes);
-    put(batch.from(), out.put(hasOffsets ? PIECES_FORMAT : PACKED_FORMAT).putLong(batch.storeId()));
+    byte least = hasOffsets ? PIECES_FORMAT : PACKED_FORMAT;
+    put(
+        batch.from(),
+        out.put(hasNegativeLeases ? NEGATIVE_LEASES_FORMAT : least).putLong(batch.storeId()));
     put(batch.to(), out);
     return out.putLong(batch.completeMillis()).put((byte) ENDS.indexOf(batch.end()));
   }
@@ -102,8 +109,8 @@ public final class ChangeLogCodec implements ChangeCodec {
     ByteBuffer in = bytes.slice();
     try {
       int format = in.get() & 0xFF;
-      if (format > PIECES_FORMAT) {
-        throw new NewerFormatException(what, format, PIECES_FORMAT);
+      if (format > NEGATIVE_LEASES_FORMAT) {
+        throw new NewerFormatException(what, format, NEGATIVE_LEASES_FORMAT);
       }
       T decoded = reader.apply(in);
       if (format < FIRST_FORMAT || in.hasRemaining()) {

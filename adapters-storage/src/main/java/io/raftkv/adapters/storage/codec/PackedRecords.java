@@ -1,6 +1,7 @@
 package io.raftkv.adapters.storage.codec;
 
 import io.raftkv.application.port.changelog.ChangeCodec;
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangeEvent;
@@ -40,6 +41,7 @@ final class PackedRecords {
     private ByteBuffer out = ByteBuffer.allocate(0);
     private int count;
     private boolean hasPieces;
+    private boolean hasNegativeLeases;
 
     @Override
     public void add(ChangeRecord record) {
@@ -50,6 +52,7 @@ final class PackedRecords {
       records.write(record, out);
       count++;
       hasPieces |= record.isPiece();
+      hasNegativeLeases |= record.format() >= BatchFormat.ELEVENTH;
     }
 
     @Override
@@ -59,7 +62,8 @@ final class PackedRecords {
 
     @Override
     public byte[] finish(ChangeBatch header) {
-      return ChangeLogCodec.beginPacked(header, hasPieces, Integer.BYTES + size())
+      return ChangeLogCodec.beginPacked(
+              header, hasPieces, hasNegativeLeases, Integer.BYTES + size())
           .putInt(count)
           .put(out.array(), 0, size())
           .array();

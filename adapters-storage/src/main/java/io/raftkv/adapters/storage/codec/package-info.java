@@ -151,7 +151,7 @@
  *             (0 | 1 position)  completeMillis:i64
  * changeBatch := format:u8  storeId:u64  position (from)  position (to)  completeMillis:i64
  *             end:u8 (0 partial, 1 current, 2 final, 3 relayed)  count:u32
- *             (record* in format 1 | packed* in formats 2 and 3)
+ *             (record* in format 1 | packed* in formats 2 to 4; 4 if a leaseId has its top bit set)
  * packed   := group:n  revision:d  index:d  atMillis:d  (atMillis - revisionMillis):n
  *             [-offset:n]  ordinal:n
  *             (0 | 1 author:u128 | 2 (the last author))  count:n packedKey*  count:n event*
@@ -201,7 +201,8 @@
  * <p>A batch has format 2 only if it uses what version 0.1.0 does not know: a command with a tag
  * above 10, or a comparison of a lease. It has format 3 only if it changes named roles, enables or
  * disables authentication, or gives a user a root. It has format 4 only if it has a step of a shard
- * or of an intent. The grammar marks what needs the formats 5 to 10.
+ * or of an intent. The grammar marks what needs the formats 5 to 10. Format 11 is needed to grant
+ * or copy a lease whose id has its top bit set, or to attach a key to it.
  *
  * <p>All numbers are big-endian. A reader trusts no length: it never allocates more than the bytes
  * that are left to read, or 32 MiB for compressed bytes.

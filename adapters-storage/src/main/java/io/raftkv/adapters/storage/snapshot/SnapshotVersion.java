@@ -3,11 +3,14 @@ package io.raftkv.adapters.storage.snapshot;
 import io.raftkv.adapters.storage.codec.AuthStateCodec;
 import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.access.AuthEnabled;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.shard.Mutation;
 import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.TxnIntent;
 import io.raftkv.domain.snapshot.StateSource;
 import io.raftkv.domain.standby.StandbyState;
 import java.util.stream.Stream;
@@ -34,9 +37,10 @@ enum SnapshotVersion {
   STANDBY(13, 9, true, false),
   BLOCKS(14, 9, false, true),
   PIECES(15, 9, true, false),
-  CHECKPOINTS(16, 9, true, false);
+  CHECKPOINTS(16, 9, true, false),
+  NEGATIVE_LEASES(17, 9, true, false);
 
-  static final SnapshotVersion NEWEST = CHECKPOINTS;
+  static final SnapshotVersion NEWEST = NEGATIVE_LEASES;
 
   final int number;
 
@@ -79,6 +83,9 @@ enum SnapshotVersion {
 
   /** Returns the least version that has everything in the state, apart from its view. */
   static SnapshotVersion leastFor(StateSource image) {
+    if (hasNegativeLeases(image)) {
+      return NEGATIVE_LEASES;
+    }
     if (hasCheckpoints(image) || image.authEntries().contains(AuthEnabled.WITHOUT_SECRET)) {
       return CHECKPOINTS;
     }
@@ -109,6 +116,21 @@ enum SnapshotVersion {
       return SnapshotFormat.CHECKPOINTED_LEASES;
     }
     return hasOwners(image) ? SnapshotFormat.OWNED_LEASES : SnapshotFormat.LEASES;
+  }
+
+  /** Also looks at waiting writes, of a standby or a transaction, which may outlast their lease. */
+  private static boolean hasNegativeLeases(StateSource image) {
+    StandbyState standby = image.standby();
+    return image.leases().stream().anyMatch(lease -> lease.id() < 0)
+        || (standby != null
+            && standby.pieces().stream().anyMatch(piece -> piece.format() >= BatchFormat.ELEVENTH))
+        || image.shards().stream()
+            .flatMap(
+                entry ->
+                    entry instanceof TxnIntent intent
+                        ? intent.secondaryWrites().stream()
+                        : Stream.empty())
+            .anyMatch(writes -> Mutation.formatOf(writes.mutations()) >= BatchFormat.ELEVENTH);
   }
 
   private static boolean hasCheckpoints(StateSource image) {

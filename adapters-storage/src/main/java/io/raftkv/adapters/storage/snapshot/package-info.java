@@ -4,7 +4,7 @@
  * <pre>
  * folder   := snapshot-(applied index, 20 digits).rkv ...
  * snapshot := header block* end
- * header   := "RKVSNP"  version:u16 (3 to 16)  appliedIndex:u64  revision:u64  keys:u64
+ * header   := "RKVSNP"  version:u16 (3 to 17)  appliedIndex:u64  revision:u64  keys:u64
  *             clockMillis:i64  stateHash:u128  createdAtMillis:i64  appliedTerm:u64
  *             crc32c:u32 (over the 72 bytes before)
  * block    := type:u8  length:u32  payloadCrc32c:u32  crc32c:u32 (over the 9 bytes before)  payload
@@ -33,7 +33,7 @@
  *             createRevision:u64  modRevision:u64  deadlineMillis:i64
  * reference := (2^31 + valueLength):u32  fileNumber:u64  offset:u32  entryDigest:u128
  * extent   := fileNumber:u64  length:u32
- * leasedEntry := entry leaseId:u64 (0: the key has none)
+ * leasedEntry := entry leaseId:u64 (0: the key has none; version 17 is 16 with ids from 2^63 on)
  * lease    := leaseId:u64  timeToLiveMillis:u64  grantIndex:u64
  * shardEntry, authEntry := as in the codec package; a user comes before the user's keys and tokens
  * client   := nameLength:u8 name  lastSeenMillis:i64  forgottenUpTo:u64  count:u32

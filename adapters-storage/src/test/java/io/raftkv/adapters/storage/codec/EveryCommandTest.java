@@ -74,7 +74,8 @@ final class EveryCommandTest {
               + " Committed Resolved",
           "TakeOver CompactOwn KeptTogether SplitAllowed",
           "" /* only pieces of records */,
-          "CheckpointLeases");
+          "CheckpointLeases",
+          "" /* only negative ids of leases */);
 
   private static final Key KEY = Key.of("k");
   private static final Command.Put PUT = new Command.Put(KEY, Value.of("v"), 9, Precondition.NONE);

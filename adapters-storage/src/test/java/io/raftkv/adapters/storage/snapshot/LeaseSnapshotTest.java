@@ -129,4 +129,14 @@ final class LeaseSnapshotTest {
       assertThrows(MalformedBytesException.class, () -> read(bytes), "byte " + i);
     }
   }
+
+  @Test
+  void aNegativeIdNeedsFormat17UntilItsLeaseEnds() throws Exception {
+    apply(new Command.GrantLease(Long.MIN_VALUE, 7_000));
+    apply(new Command.Put(Key.of("c"), Value.EMPTY, 0, Precondition.NONE, Long.MIN_VALUE));
+    assertEquals(17, written(false)[7]);
+    assertSame(machine.view(), read(written(false)));
+    apply(new Command.RevokeLease(Long.MIN_VALUE));
+    assertEquals(6, written(false)[7]);
+  }
 }

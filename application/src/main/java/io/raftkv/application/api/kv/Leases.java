@@ -33,7 +33,7 @@ public interface Leases {
   /**
    * Creates a lease.
    *
-   * @param id a positive number, or {@link #ANY_ID}
+   * @param id any number; {@link #ANY_ID} gives a positive one
    */
   CompletableFuture<LeaseReply<Held>> grant(Duration timeToLive, long id);
 
@@ -51,7 +51,7 @@ public interface Leases {
   CompletableFuture<LeaseReply<LeaseDetails>> show(long id, int keysAtMost);
 
   /**
-   * Returns a page of leases by ascending id.
+   * Returns a page of leases by ascending unsigned id.
    *
    * @param after the id behind which the page begins; 0 for the first page
    * @param limit the largest number of leases to return, at least 1

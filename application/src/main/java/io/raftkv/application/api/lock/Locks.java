@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
  * lock, or leads, until it leaves the queue or its lease ends.
  *
  * <p>A contender is the key {@code NAME/LEASE} with the lease's id in lower-case hexadecimal digits
- * and attached to that lease, as in etcd. The key with the lowest creation revision is first. This
- * revision is the contender's fencing token: each holder has a greater one than all holders before.
+ * and attached to that lease, as in etcd. A negative id has a minus sign. The key with the lowest
+ * creation revision is first. This revision is the contender's fencing token: each holder has a
+ * greater one than all holders before.
  *
  * <p>Thread-safe; no method blocks. Futures complete normally, on any thread.
  */
 public interface Locks {
-  /** The most bytes by which a contender's key is longer than the name: a slash and the lease. */
+  /** The most bytes that a slash and a positive lease add to the name in a contender's key. */
   int KEY_SUFFIX_BYTES = 17;
 
   /** The wait of a caller who waits until the request is cancelled. */
@@ -27,6 +28,11 @@ public interface Locks {
 
   /** The token of a caller who means whichever contender has the lease now. */
   long ANY_TOKEN = 0;
+
+  /** Works as {@link #KEY_SUFFIX_BYTES}, for a lease that may have a minus sign. */
+  static int keySuffixBytes(long lease) {
+    return lease < 0 ? KEY_SUFFIX_BYTES + 1 : KEY_SUFFIX_BYTES;
+  }
 
   /**
    * Joins the queue and waits until the contender is first. A later request with the same lease

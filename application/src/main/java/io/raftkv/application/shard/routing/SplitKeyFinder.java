@@ -106,12 +106,12 @@ public final class SplitKeyFinder {
   private boolean weigh(KeyEntry entry) {
     weight += weightOf(entry);
     long lease = entry.versioned().lease();
-    if (lease != Command.NO_LEASE && entry.key().utf8().endsWith("/" + Long.toHexString(lease))) {
+    if (lease != Command.NO_LEASE && entry.key().utf8().endsWith("/" + Long.toString(lease, 16))) {
       noSplitRanges.add(
           KeyRange.prefix(
               Arrays.copyOf(
                   entry.key().toByteArray(),
-                  entry.key().size() - Long.toHexString(lease).length())));
+                  entry.key().size() - Long.toString(lease, 16).length())));
     }
     return true;
   }

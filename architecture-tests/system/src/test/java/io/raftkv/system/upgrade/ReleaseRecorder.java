@@ -94,6 +94,7 @@ final class ReleaseRecorder {
       assertEquals(0, node.process().terminate());
       node = cluster.start(ReleasedData.MEMBER, withAuth("--storage.lease-checkpoint-interval=1s"));
       checkpointLeases(node.client(), key);
+      attachToNegativeLease(node.client(), key);
       put(node.client(), key, "behind", "the snapshot");
       node.process().killHard();
     }
@@ -112,6 +113,13 @@ final class ReleaseRecorder {
     Await.until(
         Duration.ofSeconds(30), "a snapshot has format 16", () -> backup(client, key)[7] >= 16);
     post(client, key, "/leases/a1/renew", "");
+  }
+
+  /** Takes a snapshot of format 17, and writes a batch of format 11 behind it. */
+  private static void attachToNegativeLease(ServerClient client, String key) throws IOException {
+    post(client, key, "/leases", "{\"ttl\":\"8760h\",\"id\":\"ffffffffffffffe6\"}");
+    assertEquals(17, backup(client, key)[7]);
+    put(client, key, "negative?lease=ffffffffffffffe6", "until the lease ends");
   }
 
   /** Records a restored server. Its log continues the backup at later revisions. */

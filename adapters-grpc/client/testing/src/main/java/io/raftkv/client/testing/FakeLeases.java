@@ -32,7 +32,7 @@ final class FakeLeases {
   private record Granted(long ttl, long end) {}
 
   private final FakeKeys keys;
-  private final TreeMap<Long, Granted> leases = new TreeMap<>();
+  private final TreeMap<Long, Granted> leases = new TreeMap<>(Long::compareUnsigned);
   private long lastId = 1_000;
 
   FakeLeases(FakeKeys keys) {
@@ -41,9 +41,6 @@ final class FakeLeases {
 
   /** Returns the lease that a write names. Refuses a lease that does not exist. */
   long check(long id) {
-    if (id < 0) {
-      throw FakeRefusal.invalid("invalid_lease", "the id of a lease is positive, or 0 for none");
-    }
     if (id != 0 && !leases.containsKey(id)) {
       throw FakeRefusal.leaseNotFound();
     }

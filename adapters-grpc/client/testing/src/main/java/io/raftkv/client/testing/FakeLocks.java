@@ -15,6 +15,7 @@ import io.raftkv.protocol.v1.ProclaimRequest;
 import io.raftkv.protocol.v1.ProclaimResponse;
 import io.raftkv.protocol.v1.UnlockRequest;
 import io.raftkv.protocol.v1.UnlockResponse;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,7 +32,7 @@ final class FakeLocks {
   }
 
   private static ByteString key(ByteString name, long lease) {
-    return FakeStore.key(name).concat(ByteString.copyFromUtf8("/" + Long.toHexString(lease)));
+    return FakeStore.key(name).concat(ByteString.copyFromUtf8("/" + Long.toString(lease, 16)));
   }
 
   private List<Contender> queue(ByteString name) {
@@ -40,11 +41,13 @@ final class FakeLocks {
     for (ByteString key : keys.keysIn(KeyRange.newBuilder().setPrefix(prefix).build(), false)) {
       KeyValue kv = keys.read(key, keys.revision(), true);
       String lease = key.substring(prefix.size()).toStringUtf8();
-      if (kv != null && lease.matches("[1-9a-f][0-9a-f]{0,15}")) {
+      if (kv != null
+          && (lease.matches("[1-9a-f][0-9a-f]{0,15}")
+              || (kv.getLease() < 0 && key.equals(key(name, kv.getLease()))))) {
         contenders.add(
             Contender.newBuilder()
                 .setKey(key)
-                .setLease(Long.parseUnsignedLong(lease, 16))
+                .setLease(new BigInteger(lease, 16).longValue())
                 .setToken(kv.getCreateRevision())
                 .setRevision(kv.getModRevision())
                 .setValue(kv.getValue())

@@ -21,11 +21,10 @@ public final class LeaseId {
    */
   public static long parse(String text) {
     long id = number(text);
-    if (id <= 0) {
+    if (id == 0) {
       throw RequestException.badRequest(
           "invalid_lease",
-          "the id of a lease has up to 16 hexadecimal digits, and is between 1 and"
-              + " 7fffffffffffffff; POST /leases returns it");
+          "the id of a lease has up to 16 hexadecimal digits, and is not 0; POST /leases returns it");
     }
     return id;
   }
@@ -48,8 +47,8 @@ public final class LeaseId {
         : parse(text == null ? "" : text);
   }
 
-  /** Returns the number in the text, or -1 if it is none. */
+  /** Returns the number in the text, or 0 if it is none. */
   private static long number(String text) {
-    return text.matches("[0-9a-fA-F]{1,16}") ? Long.parseUnsignedLong(text, 16) : -1;
+    return text.matches("[0-9a-fA-F]{1,16}") ? Long.parseUnsignedLong(text, 16) : 0;
   }
 }

@@ -48,12 +48,12 @@ public final class LockRoutes {
 
   public static void acquire(HttpCall call) {
     AuthResponses.refuseConditions(call);
-    Key name =
-        RequestParser.key(call.rawKey(), call.options().maxKeyBytes() - Locks.KEY_SUFFIX_BYTES);
     KeyDetailRoutes.parseBody(
         call,
         ACQUIRE_FIELDS,
         body -> {
+          int suffixBytes = Locks.keySuffixBytes(LeaseId.of(body));
+          Key name = RequestParser.key(call.rawKey(), call.options().maxKeyBytes() - suffixBytes);
           Locks.Pending<Locks.Acquired> request =
               call.admission().locks().acquire(request(name, body));
           DisconnectWatcher.await(

@@ -91,7 +91,7 @@ final class LeaseRoutesTest extends LockedTestCase {
 
   @Test
   void listHasPages() throws IOException {
-    for (String id : List.of("3", "1", "7fffffffffffffff", "2")) {
+    for (String id : List.of("8000000000000000", "1", "ffffffffffffffff", "7fffffffffffffff")) {
       grantId(id);
     }
     List<String> ids = new ArrayList<>();
@@ -105,7 +105,7 @@ final class LeaseRoutesTest extends LockedTestCase {
     assertTrue(page.path("next_cursor").isMissingNode());
     page.path("leases").forEach(lease -> ids.add(lease.path("id").asText()));
     assertEquals(
-        List.of("0000000000000001", "0000000000000002", "0000000000000003", "7fffffffffffffff"),
+        List.of("0000000000000001", "7fffffffffffffff", "8000000000000000", "ffffffffffffffff"),
         ids);
   }
 
@@ -159,7 +159,6 @@ final class LeaseRoutesTest extends LockedTestCase {
         "{\"ttl\":\"1s\",\"id\":\"x\"}    | invalid_lease   | hexadecimal",
         "{\"ttl\":\"1s\",\"id\":\"-1\"}   | invalid_lease   | hexadecimal",
         "{\"ttl\":\"1s\",\"id\":7}        | invalid_request | id must be a string",
-        "{\"ttl\":\"1s\",\"id\":\"8000000000000000\"}  | invalid_lease | 7fffffffffffffff",
         "{\"ttl\":\"1s\",\"id\":\"00000000000000001\"} | invalid_lease | up to 16",
         "{\"ttl\":\"1s\",\"name\":\"x\"}  | invalid_request | unknown field, name",
         "[]                               | invalid_json    | object",

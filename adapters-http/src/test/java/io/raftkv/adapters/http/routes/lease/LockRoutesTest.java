@@ -117,4 +117,15 @@ final class LockRoutesTest extends HttpTestCase {
     assertError(400, "invalid_request", get("/locks/a?wait=1s"));
     assertError(400, "invalid_revision", get("/locks/a?seen=x"));
   }
+
+  @Test
+  void aNegativeLeaseHoldsALockButAKeyThatOnlyLooksSoDoesNot() throws IOException {
+    assertEquals(201, put("/keys/jobs%2Fnightly%2F-1", "data").status());
+    assertEquals(201, post("/leases", "{\"ttl\":\"30s\",\"id\":\"ffffffffffffffe6\"}").status());
+    assertEquals(
+        "jobs/nightly/-1a", acquire("{\"lease\":\"ffffffffffffffe6\"}").path("key").asText());
+    assertError(409, "lock_taken", post("/locks/jobs%2Fnightly", "{\"ttl\":\"30s\"}"));
+    assertTrue(
+        json(delete("/locks/jobs%2Fnightly?lease=ffffffffffffffe6")).path("released").asBoolean());
+  }
 }

@@ -79,8 +79,7 @@ public final class GrpcKeys implements KvTransport {
 
   @Override
   public void put(String key, byte[] value, @Nullable String ttl, @Nullable String lease) {
-    if (lease != null
-        && (ttl != null || !lease.matches("0*[0-9a-fA-F]{1,15}|[0-7][0-9a-fA-F]{15}"))) {
+    if (lease != null && (ttl != null || !lease.matches("0*[0-9a-fA-F]{1,16}"))) {
       throw new CliException(
           CliException.USAGE,
           "over gRPC, --lease is the id from kvcli lease grant, and does not go with --ttl");
@@ -88,7 +87,7 @@ public final class GrpcKeys implements KvTransport {
     ByteSequence name = encoding.parse(key);
     ByteSequence bytes = ByteSequence.of(value);
     if (lease != null) {
-      var _ = call(() -> client.put(name, bytes, Long.parseLong(lease, 16)));
+      var _ = call(() -> client.put(name, bytes, Long.parseUnsignedLong(lease, 16)));
       return;
     }
     var _ =

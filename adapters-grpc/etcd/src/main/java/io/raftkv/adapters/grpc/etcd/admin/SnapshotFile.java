@@ -41,7 +41,7 @@ final class SnapshotFile {
     buckets.put("key", new Versions(page.entries()));
     List<BoltWriter.Element> granted = new ArrayList<>();
     leases.stream()
-        .sorted(Comparator.comparingLong(Leases.Held::id))
+        .sorted(Comparator.comparing(Leases.Held::id, Long::compareUnsigned))
         .forEach(lease -> granted.add(element(lease)));
     buckets.put("lease", granted);
     // With shards, keys may be ahead of the page. The file has no history up to them, either.

@@ -24,7 +24,6 @@ import io.raftkv.protocol.etcd.RequestOp;
 import io.raftkv.protocol.etcd.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
@@ -124,7 +123,7 @@ final class TxnRequests {
         request.getIgnoreValue() ? null : EtcdMessages.value(request.getValue()),
         request.getIgnoreLease()
             ? null
-            : new TxnTree.Lifetime(Command.NO_DEADLINE, lease(request)));
+            : new TxnTree.Lifetime(Command.NO_DEADLINE, request.getLease()));
   }
 
   /** Rejects contradictory requests. */
@@ -137,23 +136,13 @@ final class TxnRequests {
     }
   }
 
-  /**
-   * Returns the lease of a put. No lease has a negative id, and a command cannot name one. A random
-   * id takes its place, so that the put fails only if its branch runs.
-   */
-  private static long lease(PutRequest request) {
-    return request.getLease() < 0
-        ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE)
-        : request.getLease();
-  }
-
   static Command.Put command(Key key, PutRequest request) {
     return new Command.Put(
         key,
         EtcdMessages.value(request.getValue()),
         Command.NO_DEADLINE,
         Precondition.NONE,
-        lease(request));
+        request.getLease());
   }
 
   private static Operation delete(DeleteRangeRequest request) {

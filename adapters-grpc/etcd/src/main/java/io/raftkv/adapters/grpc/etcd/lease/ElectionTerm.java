@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.application.api.lock.Locks;
 import io.raftkv.protocol.etcd.LeaderKey;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ElectionTerm(ByteString name, long lease, long token) {
   private static final Pattern KEY =
-      Pattern.compile("(.+)/([1-9a-f][0-9a-f]{0,15})", Pattern.DOTALL);
+      Pattern.compile("(.+)/(-?[1-9a-f][0-9a-f]{0,15})", Pattern.DOTALL);
 
   /**
    * Returns the term with this key and revision, which are all that etcd compares. Without a key,
@@ -36,11 +37,9 @@ record ElectionTerm(ByteString name, long lease, long token) {
       return new ElectionTerm(leader.getName(), leader.getLease(), token);
     }
     Matcher key = KEY.matcher(leader.getKey().toString(StandardCharsets.ISO_8859_1));
-    return key.matches()
+    return key.matches() && new BigInteger(key.group(2), 16).bitLength() < Long.SIZE
         ? new ElectionTerm(
-            leader.getKey().substring(0, key.end(1)),
-            Long.parseUnsignedLong(key.group(2), 16),
-            token)
+            leader.getKey().substring(0, key.end(1)), Long.parseLong(key.group(2), 16), token)
         : null;
   }
 }

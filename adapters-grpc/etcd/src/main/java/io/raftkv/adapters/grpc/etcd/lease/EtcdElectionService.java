@@ -84,7 +84,7 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
           if (term == null) {
             throw new EtcdException(NOT_LEADER);
           }
-          requests.checkSize(term.name(), request.getValue().size());
+          requests.checkSize(term.name(), term.lease(), request.getValue().size());
           return caller
               .locks()
               .proclaim(

@@ -61,9 +61,6 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
               if (request.getTTL() > SECONDS_MAX) {
                 throw new EtcdException(EtcdErrors.LEASE_TOO_LONG);
               }
-              if (request.getID() < 0) {
-                throw EtcdErrors.unsupported("the id of a lease must be above 0");
-              }
               long seconds = Math.max(SECONDS_MIN, request.getTTL());
               return caller
                   .store()
@@ -120,7 +117,9 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
         client,
         responseHeaders.inCallerShard(
             caller -> {
-              requirePositive(request.getID());
+              if (request.getID() == Leases.ANY_ID) {
+                throw new EtcdException(EtcdErrors.LEASE_NOT_FOUND);
+              }
               return caller
                   .store()
                   .leases()
@@ -131,12 +130,6 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
                               .setHeader(responseHeaders.at(done(reply).revision()))
                               .build());
             }));
-  }
-
-  private static void requirePositive(long id) {
-    if (id <= 0) {
-      throw new EtcdException(EtcdErrors.LEASE_NOT_FOUND);
-    }
   }
 
   @Override

@@ -43,8 +43,8 @@ final class LockRequests {
   }
 
   /** Refuses a contender whose key and value are too large for a put. */
-  void checkSize(ByteString name, int valueBytes) {
-    int keyBytes = name.size() + Locks.KEY_SUFFIX_BYTES;
+  void checkSize(ByteString name, long lease, int valueBytes) {
+    int keyBytes = name.size() + Locks.keySuffixBytes(lease);
     if (keyBytes > Key.MAX_BYTES || keyBytes + valueBytes > maxRequestBytes) {
       throw new EtcdException(EtcdErrors.TOO_LARGE);
     }
@@ -53,17 +53,14 @@ final class LockRequests {
   /** Waits until the contender is first. It leaves the queue if the client goes before that. */
   CompletableFuture<Locks.Contender> acquire(
       Admission.Granted caller, ByteString name, long lease, Value value) {
-    checkSize(name, value.size());
+    checkSize(name, lease, value.size());
     boolean mayWrite = caller.denial(Action.WRITE_KEYS, ResponseHeaders.queue(name)) == null;
-    if (lease < 0) {
-      boolean mayRead = caller.denial(Action.READ_KEYS, ResponseHeaders.queue(name)) == null;
-      throw new EtcdException(mayWrite && mayRead ? EtcdErrors.LEASE_NOT_FOUND : EtcdErrors.DENIED);
-    }
     Context call = Context.current();
     Locks.Request request =
         new Locks.Request(
             EtcdMessages.key(name), lease, WITHOUT_LEASE, value, Locks.UNLIMITED, false);
-    Key key = EtcdMessages.key(name.concat(ByteString.copyFromUtf8("/" + Long.toHexString(lease))));
+    Key key =
+        EtcdMessages.key(name.concat(ByteString.copyFromUtf8("/" + Long.toString(lease, 16))));
     Long token = token(caller, key);
     if (token == null || !mayWrite) {
       return join(call, caller, request);

@@ -138,6 +138,8 @@ final class EtcdParityTest {
           ROOT,
           false); // waits for the start
       compareEdges();
+      compareNegativeLease(-26);
+      compareNegativeLease(Long.MIN_VALUE);
       rounds(ROUNDS);
       enableAuth();
       compareCallers();
@@ -159,6 +161,19 @@ final class EtcdParityTest {
       compareWatches(
           RandomRequests.withEdges(
               WatchCreateRequest.newBuilder().setKey(RandomRequests.bytes("a")).build()));
+    }
+
+    private void compareNegativeLease(long id) throws Exception {
+      asRoot(Rpc.GRANT, "{ID: '%d', TTL: 1000}".formatted(id));
+      asRoot(Rpc.LEASES, "{}");
+      asRoot(Rpc.LOCK, "{name: bA, lease: '%d'}".formatted(id));
+      Message campaign = parse(Rpc.CAMPAIGN, "{name: ZQ, lease: '%d'}".formatted(id));
+      var leader = compare(Rpc.CAMPAIGN, campaign, ROOT, false).get("leader");
+      asRoot(Rpc.PROCLAIM, "{leader: %s, value: eA}".formatted(leader));
+      asRoot(Rpc.LEADER, "{name: ZQ}");
+      asRoot(Rpc.RESIGN, "{leader: %s}".formatted(leader));
+      asRoot(Rpc.TIME_TO_LIVE, "{ID: '%d', keys: true}".formatted(id));
+      asRoot(Rpc.REVOKE, "{ID: '%d'}".formatted(id));
     }
 
     private void compareCallers() throws Exception {

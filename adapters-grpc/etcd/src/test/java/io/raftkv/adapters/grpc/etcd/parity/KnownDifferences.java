@@ -75,7 +75,7 @@ final class KnownDifferences {
 
       // For the id 0, each server draws another one.
       case LeaseGrantRequest grant ->
-          grant.getID() <= 0 || (grant.getTTL() > 31_536_000 && grant.getTTL() <= 9_000_000_000L);
+          grant.getID() == 0 || (grant.getTTL() > 31_536_000 && grant.getTTL() <= 9_000_000_000L);
       case LockRequest lock -> lock.getLease() == 0;
       case CampaignRequest campaign -> campaign.getLease() == 0;
 

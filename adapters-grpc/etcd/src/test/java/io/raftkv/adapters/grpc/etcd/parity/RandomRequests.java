@@ -91,9 +91,9 @@ final class RandomRequests {
     }
     // A lock has only one possible lease, since a request that waits would stop the test.
     return switch (builder) {
-      case LockRequest.Builder lock -> lock.setName(bytes("l")).setLease(oneOf(3, 3, 3, 9, -1));
+      case LockRequest.Builder lock -> lock.setName(bytes("l")).setLease(oneOf(3, 3, 3, 9, -9));
       case CampaignRequest.Builder campaign ->
-          campaign.setName(bytes("e")).setLease(oneOf(4, 4, 4, 9, -1));
+          campaign.setName(bytes("e")).setLease(oneOf(4, 4, 4, 9, -9));
       case UnlockRequest.Builder unlock when chance(70) -> unlock.setKey(bytes("l/3"));
       default -> builder;
     };
@@ -164,8 +164,8 @@ final class RandomRequests {
       return EDGES.get(random.nextInt(EDGES.size()));
     }
     return switch (field) {
-      case "ID" -> oneOf(1, 2, 3, 4);
-      case "lease" -> oneOf(1, 2);
+      case "ID" -> oneOf(1, -2, 3, 4);
+      case "lease" -> oneOf(1, -2);
       case "TTL" -> oneOf(0, 1_000, 5_000, 31_536_000);
       case "limit", "version", "watch_id" -> oneOf(1, 2, 3);
       default -> revision + 1 - random.nextInt(oneOf(4, 12, 40));
