@@ -10,6 +10,7 @@ import io.raftkv.system.harness.ClusterProcesses;
 import io.raftkv.system.harness.ClusterTls;
 import io.raftkv.system.harness.Clusters;
 import io.raftkv.system.harness.Programs;
+import io.raftkv.system.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,7 +130,13 @@ final class EtcdctlIT {
     String file = folder.resolve("saved.db").toString();
     etcdctl.runAt(nodes.cluster().nodes().subList(0, 1), "snapshot", "save", file);
     Path restored = folder.resolve("restored");
-    etcdctl.run("snapshot", "restore", file, "--data-dir=" + restored); // checks the file's hash
+    // Since 3.6, only etcdutl restores.
+    String tool =
+        etcdctl.run("version").matches("(?s)etcdctl version: 3\\.[45]\\..*")
+            ? "etcdctl"
+            : "etcdutl";
+    Shell.expect(
+        tool, "snapshot", "restore", file, "--data-dir=" + restored); // checks the file's hash
     assertTrue(Files.exists(restored.resolve("member/snap/db")));
   }
 
