@@ -366,7 +366,8 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
     for (long id : request.queried()) {
       millis.add(remainingMillis(timers.get(id), now));
     }
-    return new Response.Remaining(millis);
+    // A write is acknowledged only after the leader has applied it.
+    return new Response.Remaining(millis, machine.view().revision());
   }
 
   private long renew(Timer timer, long now) {

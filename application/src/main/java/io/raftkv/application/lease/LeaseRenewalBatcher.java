@@ -56,7 +56,7 @@ public final class LeaseRenewalBatcher {
   /** The reply to one request. */
   public sealed interface Reply {
     /** The lease exists. Its remaining time counts from the moment of the reply. */
-    record Remaining(Duration time) implements Reply {}
+    record Remaining(Duration time, long revision) implements Reply {}
 
     /** The lease does not exist. */
     record Gone() implements Reply {}
@@ -158,13 +158,13 @@ public final class LeaseRenewalBatcher {
         Throwable why = error == null ? new IllegalStateException("no answer") : error;
         batch.forEach(waiting -> waiting.reply().completeExceptionally(why));
       }
-      case LeaseRenewer.Response.Remaining(List<Long> millis) -> {
+      case LeaseRenewer.Response.Remaining(List<Long> millis, long revision) -> {
         for (int i = 0; i < batch.size(); i++) {
           long left = millis.get(i);
           if (left == LeaseRenewer.ENDING) {
             again.add(batch.get(i));
           } else {
-            batch.get(i).reply().complete(reply(left, took));
+            batch.get(i).reply().complete(reply(left, took, revision));
           }
         }
       }
@@ -211,11 +211,12 @@ public final class LeaseRenewalBatcher {
   }
 
   /** Returns the reply for a time that counts from before the request was sent. */
-  private static Reply reply(long leftMillis, long tookNanos) {
+  private static Reply reply(long leftMillis, long tookNanos, long revision) {
     return leftMillis == LeaseRenewer.GONE
         ? new Reply.Gone()
         : new Reply.Remaining(
-            Duration.ofMillis(Math.max(0, leftMillis - (tookNanos + 999_999) / 1_000_000)));
+            Duration.ofMillis(Math.max(0, leftMillis - (tookNanos + 999_999) / 1_000_000)),
+            revision);
   }
 
   /** Queues the requests again, in front, unless they have waited for too long. */

@@ -185,11 +185,11 @@ final class ReplicatedLeases implements Leases {
   /** Returns the lease if the leader knows it, with the time to live that this node knows. */
   private CompletableFuture<LeaseReply<Held>> held(long id, Reply reply) {
     return switch (reply) {
-      case Reply.Remaining(Duration time) -> {
+      case Reply.Remaining left -> {
         Lease lease = machine.leases().get(id);
         yield lease == null
-            ? whenFresh(() -> heldBySelf(id, time)) // this node may not have applied the grant yet
-            : heldBySelf(id, time);
+            ? whenFresh(() -> heldBySelf(id, left)) // this node may not have applied the grant yet
+            : heldBySelf(id, left);
       }
       case Reply.Gone _ -> notFound();
       case Reply.Refused(Refusal why) -> refused(why);
@@ -197,13 +197,17 @@ final class ReplicatedLeases implements Leases {
     };
   }
 
-  private CompletableFuture<LeaseReply<Held>> heldBySelf(long id, Duration remaining) {
+  private CompletableFuture<LeaseReply<Held>> heldBySelf(long id, Reply.Remaining left) {
     Lease lease = machine.leases().get(id);
     return lease == null
         ? notFound()
         : CompletableFuture.completedFuture(
             new LeaseReply.Done<>(
-                new Held(id, Duration.ofMillis(lease.timeToLiveMillis()), remaining)));
+                new Held(
+                    id,
+                    Duration.ofMillis(lease.timeToLiveMillis()),
+                    left.time(),
+                    left.revision())));
   }
 
   @Override

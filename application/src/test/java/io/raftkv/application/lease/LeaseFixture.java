@@ -105,7 +105,7 @@ final class LeaseFixture implements LeaderTerm {
   /** Returns the remaining time of the lease in milliseconds, without a renewal. */
   long remaining(long lease) {
     Response response = expirer.send(new Request(Long.MAX_VALUE, List.of(), List.of(lease))).join();
-    return response instanceof Response.Remaining(List<Long> times) ? times.getFirst() : -9;
+    return response instanceof Response.Remaining(List<Long> times, _) ? times.getFirst() : -9;
   }
 
   static Response remain(long... times) {
@@ -113,7 +113,7 @@ final class LeaseFixture implements LeaderTerm {
     for (long time : times) {
       all.add(time);
     }
-    return new Response.Remaining(all);
+    return new Response.Remaining(all, 0);
   }
 
   static Response noLeader() {

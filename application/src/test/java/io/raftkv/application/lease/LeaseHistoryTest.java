@@ -72,7 +72,7 @@ final class LeaseHistoryTest {
   private void renew(SplittableRandom random, int id) {
     long sent = fixture.millis;
     fixture.millis += random.nextInt(30);
-    if (fixture.renew((long) id) instanceof Response.Remaining(List<Long> times)
+    if (fixture.renew((long) id) instanceof Response.Remaining(List<Long> times, _)
         && times.getFirst() > 0) {
       promised[id] = sent + times.getFirst();
     }

@@ -47,7 +47,7 @@ final class LeaseRenewalBatcherTest {
   }
 
   private static Reply left(long time) {
-    return new Reply.Remaining(Duration.ofMillis(time));
+    return new Reply.Remaining(Duration.ofMillis(time), 0);
   }
 
   @Test

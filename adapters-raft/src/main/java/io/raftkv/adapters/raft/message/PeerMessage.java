@@ -75,7 +75,10 @@ public sealed interface PeerMessage {
   /** Asks the leader to renew leases, and for the remaining times of others. */
   record LeaseRequest(UUID clusterId, LeaseRenewer.Request request) implements LogMessage {}
 
-  /** Says how long the leases still live, as {@link LeaseRenewer.Response.Remaining} does. */
+  /**
+   * Says how long the leases still live, as {@link LeaseRenewer.Response.Remaining} does. Since
+   * 1.1.0 the leader's revision follows the times, where earlier versions do not look.
+   */
   record LeasesRemain(List<Long> millis) implements LogMessage {
     public LeasesRemain {
       millis = List.copyOf(millis);

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +90,8 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
     return peers
         .call(leader, new PeerMessage.LeaseRequest(clusterId, request), leaderTimeout)
         .handle(
-            (response, _) -> response == null && isTooOld(leaderId) ? TOO_OLD : handle(response));
+            (response, _) ->
+                response == null && isTooOld(leaderId) ? TOO_OLD : response(request, response));
   }
 
   /**
@@ -103,9 +105,14 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
   }
 
   /** Returns the leader's response. A renewal may be repeated, so no error matters here. */
-  private static Response handle(@Nullable PeerMessage response) {
+  private static Response response(Request request, @Nullable PeerMessage response) {
     return switch (response) {
-      case PeerMessage.LeasesRemain(List<Long> millis) -> new Response.Remaining(millis);
+      case PeerMessage.LeasesRemain(List<Long> numbers) -> {
+        int leases = request.renewed().size() + request.queried().size();
+        yield numbers.size() > leases
+            ? new Response.Remaining(numbers.subList(0, leases), numbers.get(leases))
+            : new Response.Remaining(numbers);
+      }
       case PeerMessage.AccessChanged _ -> new Response.AccessChanged();
       case null, default -> new Response.Refused(Refusal.NO_LEADER);
     };
@@ -119,8 +126,9 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
             .thenApply(
                 response ->
                     switch (response) {
-                      case Response.Remaining(List<Long> millis) ->
-                          new PeerMessage.LeasesRemain(millis);
+                      case Response.Remaining(List<Long> millis, long revision) ->
+                          new PeerMessage.LeasesRemain(
+                              Stream.concat(millis.stream(), Stream.of(revision)).toList());
                       case Response.AccessChanged _ -> new PeerMessage.AccessChanged();
                       case Response.Refused _ -> new PeerMessage.NotLeader();
                     });

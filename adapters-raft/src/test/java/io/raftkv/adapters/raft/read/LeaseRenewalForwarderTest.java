@@ -11,6 +11,7 @@ import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,6 +32,7 @@ final class LeaseRenewalForwarderTest {
   private static final UUID CLUSTER = new UUID(1, 1);
   private static final Incarnation INCARNATION = new Incarnation(new UUID(2, 2), 1);
   private static final Member MEMBER = Member.create("n1", CLUSTER, INCARNATION);
+  private static final Request RENEWAL = new Request(Long.MAX_VALUE, List.of(7L), List.of());
 
   private static Member.Peer peer(int format) {
     return new Member.Peer(INCARNATION, format);
@@ -43,6 +46,29 @@ final class LeaseRenewalForwarderTest {
   @ParameterizedTest
   @CsvSource({"0, NO_LEADER", "1, UPGRADING", "2, NO_LEADER"})
   void refusalForASilentLeaderDependsOnItsVersion(int format, Refusal why) {
+    assertEquals(
+        new Response.Refused(why),
+        node(format, CompletableFuture.failedFuture(new IOException("unknown message")))
+            .send(RENEWAL)
+            .join());
+  }
+
+  @Test
+  void theLeadersRevisionFollowsTheTimesUnlessTheLeaderIsOlder() {
+    Response response = new Response.Remaining(List.of(1_000L), 42);
+    LeaseRenewalForwarder leader = node(2, new CompletableFuture<>());
+    var _ = leader.over(_ -> CompletableFuture.completedFuture(response));
+    assertEquals(new PeerMessage.LeasesRemain(List.of(1_000L, 42L)), leader.handle(RENEWAL).join());
+    assertEquals(response, node(2, leader.handle(RENEWAL)).send(RENEWAL).join());
+
+    PeerMessage older = new PeerMessage.LeasesRemain(List.of(1_000L));
+    assertEquals(
+        new Response.Remaining(List.of(1_000L)),
+        node(2, CompletableFuture.completedFuture(older)).send(RENEWAL).join());
+  }
+
+  /** Returns a node whose peer has this format, and gives this response. */
+  private static LeaseRenewalForwarder node(int format, CompletableFuture<PeerMessage> response) {
     LocalIdentity identity = mock();
     when(identity.clusterId()).thenReturn(CLUSTER);
     when(identity.member()).thenReturn(format == 0 ? MEMBER : MEMBER.withPeer("n2", peer(format)));
@@ -51,13 +77,8 @@ final class LeaseRenewalForwarderTest {
     when(current.info())
         .thenReturn(new ReplicaInfo(false, false, "follower", "n2", 1, 1, 1, 1, 0, members));
     PeerCalls peers = mock();
-    when(peers.call(eq("a2"), any(), any()))
-        .thenReturn(CompletableFuture.failedFuture(new IOException("unknown message")));
-    LeaseRenewalForwarder leases =
-        new LeaseRenewalForwarder(
-            identity, new ServingState(""), current, peers, mock(), Duration.ofSeconds(1));
-    assertEquals(
-        new Response.Refused(why),
-        leases.send(new Request(Long.MAX_VALUE, List.of(7L), List.of())).join());
+    when(peers.call(eq("a2"), any(), any())).thenReturn(response);
+    return new LeaseRenewalForwarder(
+        identity, new ServingState(""), current, peers, mock(), Duration.ofSeconds(1));
   }
 }

@@ -30,6 +30,9 @@ public interface Leases {
   /** Lets the store choose the id of a new lease. */
   long ANY_ID = 0;
 
+  /** Stands for a revision that the leader has not reported. */
+  long UNKNOWN_REVISION = -1;
+
   /**
    * Creates a lease.
    *
@@ -77,8 +80,15 @@ public interface Leases {
    *
    * @param timeToLive the time for which a renewal extends the lease
    * @param remaining the time that is left, at least, counted from when the client sent its request
+   * @param revision a revision of the first group that includes all writes acknowledged before the
+   *     request; {@link #UNKNOWN_REVISION} after a grant, and from a leader of an earlier version
    */
-  record Held(long id, Duration timeToLive, Duration remaining) {}
+  record Held(long id, Duration timeToLive, Duration remaining, long revision) {
+    /** Creates a lease without a revision. */
+    public Held(long id, Duration timeToLive, Duration remaining) {
+      this(id, timeToLive, remaining, UNKNOWN_REVISION);
+    }
+  }
 
   /**
    * The end of a lease.

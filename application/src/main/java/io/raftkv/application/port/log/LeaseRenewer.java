@@ -1,6 +1,7 @@
 package io.raftkv.application.port.log;
 
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.kv.Leases;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -49,8 +50,14 @@ public interface LeaseRenewer {
      *
      * @param millis the times of the renewed leases, then those of the others; {@link #GONE} or
      *     {@link #ENDING} for a lease without one
+     * @param revision the leader's revision at that moment, or {@link Leases#UNKNOWN_REVISION}
      */
-    record Remaining(List<Long> millis) implements Response {
+    record Remaining(List<Long> millis, long revision) implements Response {
+      /** Creates a response without a revision. */
+      public Remaining(List<Long> millis) {
+        this(millis, Leases.UNKNOWN_REVISION);
+      }
+
       public Remaining {
         millis = List.copyOf(millis);
       }

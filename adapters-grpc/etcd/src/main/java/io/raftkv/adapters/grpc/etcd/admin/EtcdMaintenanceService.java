@@ -112,7 +112,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
           .run(
               () ->
                   EtcdResponder.of(
-                      client, responseHeaders.inCallerShard(_ -> changeAlarm(request))));
+                      client, responseHeaders.afterBriefCatchUp(_ -> changeAlarm(request))));
     }
   }
 

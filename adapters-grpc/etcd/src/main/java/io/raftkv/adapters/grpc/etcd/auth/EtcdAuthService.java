@@ -14,6 +14,7 @@ import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.api.auth.Sessions;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Role;
@@ -126,7 +127,7 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
                 .setToken(token)
                 .build());
     return callContext.holderOf(token) instanceof Admission.Granted caller
-        ? responseHeaders.inCallerShard(_ -> response).apply(caller)
+        ? responseHeaders.inCallerShard(ReadConsistency.STALE, _ -> response).apply(caller)
         : response;
   }
 

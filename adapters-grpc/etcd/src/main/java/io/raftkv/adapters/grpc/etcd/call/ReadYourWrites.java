@@ -79,15 +79,16 @@ public final class ReadYourWrites {
   }
 
   /**
-   * Requests the revision of the range's group, unless the group has reported one since this node
-   * started. Fails without a response, since a header would have a lower revision than before the
-   * start.
+   * Requests the revision of the range's group; a stale one only if the group has reported none
+   * since this node started. Fails without a response, since a header would have too low a
+   * revision.
    */
-  CompletableFuture<Void> whenKnown(KeyValueStore store, KeyRange range) {
-    return isKnown
+  CompletableFuture<Void> whenKnown(
+      KeyValueStore store, KeyRange range, ReadConsistency consistency) {
+    return isKnown && consistency == ReadConsistency.STALE
         ? APPLIED
         : store
-            .get(anyKey(range), ReadConsistency.STALE)
+            .get(anyKey(range), consistency)
             .thenAccept(
                 reply -> {
                   if (reply instanceof ReadFailure.Refused refused) {

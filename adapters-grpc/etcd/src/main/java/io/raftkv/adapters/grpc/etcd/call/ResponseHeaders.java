@@ -2,6 +2,7 @@ package io.raftkv.adapters.grpc.etcd.call;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.Context;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.CallerShards;
 import io.raftkv.application.api.admin.Cluster;
@@ -11,6 +12,7 @@ import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.KeyAccess;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.protocol.etcd.ResponseHeader;
 import java.time.Duration;
@@ -117,6 +119,12 @@ public final class ResponseHeaders {
    * keys are all in one. This is for requests that the first group serves.
    */
   public <R extends Message> EtcdResponder.Work<R> inCallerShard(EtcdResponder.Work<R> work) {
+    return inCallerShard(ReadConsistency.LINEARIZABLE, work);
+  }
+
+  /** Works as the method above. If a stale revision is enough, the shard needs no quorum. */
+  public <R extends Message> EtcdResponder.Work<R> inCallerShard(
+      ReadConsistency least, EtcdResponder.Work<R> work) {
     return caller -> {
       List<KeyRange> readable =
           caller.callerShards().owningGroup() == CallerShards.FIRST
@@ -126,13 +134,7 @@ public final class ResponseHeaders {
         return work.apply(caller);
       }
       KeyRange callerRange = readable.getFirst();
-      ResponseHeaders there = of(caller, callerRange);
-      // Before the work, so that no write is carried out and then refused.
-      CompletableFuture<Void> known =
-          there == this || !there.isOfOneGroup
-              ? CompletableFuture.completedFuture(null)
-              : there.readYourWrites.whenKnown(caller.store(), callerRange);
-      return known
+      return whenKnown(caller, callerRange, least)
           .thenCompose(_ -> work.apply(caller))
           .thenCompose(
               made ->
@@ -151,10 +153,23 @@ public final class ResponseHeaders {
 
   /** Works as {@link #afterCatchUp}, but also without a quorum. */
   public <R extends Message> EtcdResponder.Work<R> afterBriefCatchUp(EtcdResponder.Work<R> work) {
-    return inCallerShard(caller -> tryCatchUp().thenCompose(_ -> work.apply(caller)));
+    return inCallerShard(
+        ReadConsistency.STALE, caller -> tryCatchUp().thenCompose(_ -> work.apply(caller)));
   }
 
-  private CompletableFuture<Void> whenCurrent() {
+  /**
+   * Learns a shard's revision before the work, so that no write is carried out and then refused.
+   */
+  private CompletableFuture<Void> whenKnown(
+      Admission.Granted caller, KeyRange range, ReadConsistency consistency) {
+    ResponseHeaders there = of(caller, range);
+    return there == this || !there.isOfOneGroup
+        ? CompletableFuture.completedFuture(null)
+        : there.readYourWrites.whenKnown(caller.store(), range, consistency);
+  }
+
+  /** Completes once the first group has all acknowledged writes. Fails without a quorum. */
+  public CompletableFuture<Void> whenCurrent() {
     return node.whenCurrent()
         .thenAccept(
             refusal -> {
@@ -190,8 +205,13 @@ public final class ResponseHeaders {
   /** Returns work whose response has the current revision of the shard in which a lock is. */
   public <R extends Message> EtcdResponder.Work<R> atLock(
       ByteString name, EtcdResponder.Work<R> work) {
+    if (name.size() >= Key.MAX_BYTES) {
+      return work; // No lock has such a name, and the work reports that.
+    }
     return caller ->
-        work.apply(caller)
+        whenKnown(caller, queue(name), ReadConsistency.LINEARIZABLE)
+            .thenComposeAsync(
+                _ -> work.apply(caller), Context.current().fixedContextExecutor(Runnable::run))
             .thenCompose(
                 made ->
                     current(caller, queue(name), ReadConsistency.LINEARIZABLE)

@@ -186,11 +186,12 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
 
     private void renew(
         Admission.Granted caller, long id, CompletableFuture<LeaseKeepAliveResponse> response) {
+      long shown = responseHeaders.readYourWrites().last();
       // The lease does not wait for a follower that lags.
       CompletableFuture<LeaseReply<Leases.Held>> renewed = caller.store().leases().renew(id);
       var _ =
           responseHeaders
-              .afterBriefCatchUp(_ -> renewed.thenApply(reply -> response(id, reply)))
+              .inCallerShard(_ -> renewed.thenCompose(reply -> response(id, reply, shown)))
               .apply(caller)
               .whenComplete(
                   (made, error) -> {
@@ -210,12 +211,26 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
       }
     }
 
-    private LeaseKeepAliveResponse response(long id, LeaseReply<Leases.Held> reply) {
-      return LeaseKeepAliveResponse.newBuilder()
-          .setHeader(responseHeaders.now())
-          .setID(id)
-          .setTTL(isGone(reply) ? 0 : done(reply).timeToLive().toSeconds())
-          .build();
+    /**
+     * Returns the response. With the leader's revision, this node need not catch up.
+     *
+     * @param shown this node's revision before the renewal; a later one might include the lease's
+     *     end
+     */
+    private CompletableFuture<LeaseKeepAliveResponse> response(
+        long id, LeaseReply<Leases.Held> reply, long shown) {
+      LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder().setID(id);
+      if (!isGone(reply)) {
+        Leases.Held lease = done(reply);
+        response.setTTL(lease.timeToLive().toSeconds());
+        if (lease.revision() != Leases.UNKNOWN_REVISION) {
+          response.setHeader(responseHeaders.at(Math.max(shown, lease.revision())));
+          return CompletableFuture.completedFuture(response.build());
+        }
+      }
+      return responseHeaders
+          .whenCurrent()
+          .thenApply(_ -> response.setHeader(responseHeaders.now()).build());
     }
 
     @Override

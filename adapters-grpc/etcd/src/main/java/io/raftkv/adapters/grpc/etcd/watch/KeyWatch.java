@@ -192,10 +192,12 @@ final class KeyWatch implements Watcher {
   /** Returns whether the watch can begin at its start revision. If not, it has ended. */
   private CompletableFuture<Boolean> checkStart(WatchQuery query) {
     Key any = ReadYourWrites.anyKey(range);
+    // The first header needs the current revision.
     return first
         .tryCatchUp()
         .thenCompose(
-            _ -> first.current(caller, range, ReadConsistency.STALE)) // for the first header
+            _ -> first.current(caller, range, ReadConsistency.STALE)) // even without a quorum
+        .thenCompose(_ -> first.current(caller, range, ReadConsistency.LINEARIZABLE))
         .thenCompose(_ -> store.getAt(any, query.startRevision() - 1, ReadConsistency.STALE))
         .thenApply(
             before -> {

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.grpc.etcd.call;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -8,12 +9,17 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.protocol.etcd.AuthGrpc;
 import io.raftkv.protocol.etcd.ElectionGrpc;
@@ -24,12 +30,14 @@ import io.raftkv.protocol.etcd.MaintenanceGrpc;
 import io.raftkv.protocol.etcd.PutRequest;
 import io.raftkv.protocol.etcd.ResponseHeader;
 import io.raftkv.protocol.etcd.WatchGrpc;
+import io.raftkv.testkit.time.RealTime;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -73,6 +81,7 @@ final class HeadersTest {
       Resign leader{name:'e' key:'e/2' lease:2 rev:TERM}
       Status
       Alarm
+      Alarm action:DEACTIVATE
       Snapshot
       AuthStatus
       RoleAdd name:'r'
@@ -132,9 +141,9 @@ final class HeadersTest {
       var _ = revision(served, KVGrpc.getPutMethod(), "key:'a'");
       served.barrier =
           () -> served.live.groupCommit().submit(put).thenApply(_ -> new ReadBarrier.Reached(null));
-      // These write keys, need such a write before them, or may be stale.
+      // These write keys, need such a write before them, ask the leader, or may be stale.
       String others =
-          "(Put|DeleteRange key:'absent'|LeaseRevoke|Lock|Unlock|Campaign|Proclaim|Leader|Observe|Snapshot|Watch.*range_end|.*serializable).*";
+          "(Put|DeleteRange key:'absent'|LeaseKeepAlive ID:1|LeaseRevoke|Lock|Unlock|Campaign|Proclaim|Leader|Observe|Snapshot|Watch.*range_end|.*serializable).*";
       for (String line : CALLS.lines().filter(one -> !one.matches(others)).toList()) {
         long applied = ResponseHeaders.toEtcd(served.live.store().revision());
         String[] call = (line.replace("TERM", "1") + " ").split(" ", 2);
@@ -142,6 +151,47 @@ final class HeadersTest {
             revision(served, Objects.requireNonNull(METHODS.get(call[0])), call[1]) > applied,
             line);
       }
+    }
+  }
+
+  @Test
+  void aKeepAliveAtALaggingNodeHasTheLeadersRevisionOrFails() throws IOException {
+    try (ServedEtcd served = new ServedEtcd()) {
+      assertEquals(1, revision(served, LeaseGrpc.getLeaseGrantMethod(), "ID:1 TTL:60"));
+      var _ =
+          served
+              .live
+              .groupCommit()
+              .submit(new Command.Put(Key.of("other"), Value.EMPTY, 0, Precondition.NONE))
+              .join();
+      served.lag = 1;
+      served.barrier =
+          () -> CompletableFuture.completedFuture(new ReadBarrier.Reached(Refusal.TIMED_OUT));
+
+      assertEquals(2, revision(served, LeaseGrpc.getLeaseKeepAliveMethod(), "ID:1"));
+      StatusRuntimeException ofUnknownLease =
+          assertThrows(
+              StatusRuntimeException.class,
+              () -> revision(served, LeaseGrpc.getLeaseKeepAliveMethod(), "ID:9"));
+      assertEquals(Status.Code.UNAVAILABLE, ofUnknownLease.getStatus().getCode());
+    }
+  }
+
+  @Test
+  void aKnownShardWithoutAQuorumHasOnlyAStaleRevision() throws IOException {
+    try (ServedEtcd served = new ServedEtcd()) {
+      ReadYourWrites shard = new ReadYourWrites(() -> 0, RealTime.SCHEDULER);
+      var store = served.live.store();
+      var _ = revision(served, KVGrpc.getPutMethod(), "key:'a'");
+      shard.whenKnown(store, KeyRange.ALL, ReadConsistency.LINEARIZABLE).join();
+      served.barrier =
+          () -> CompletableFuture.completedFuture(new ReadBarrier.Reached(Refusal.NO_LEADER));
+
+      shard.whenKnown(store, KeyRange.ALL, ReadConsistency.STALE).join();
+      assertEquals(1, shard.last());
+      assertThrows(
+          CompletionException.class,
+          shard.whenKnown(store, KeyRange.ALL, ReadConsistency.LINEARIZABLE)::join);
     }
   }
 
