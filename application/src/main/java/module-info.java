@@ -17,7 +17,9 @@ module io.raftkv.application {
   exports io.raftkv.application.batching;
   exports io.raftkv.application.budget;
   exports io.raftkv.application.admission;
+  exports io.raftkv.application.fairness;
   exports io.raftkv.application.folder;
+  exports io.raftkv.application.load;
   exports io.raftkv.application.undo;
   exports io.raftkv.application.syntax;
   exports io.raftkv.application.port;

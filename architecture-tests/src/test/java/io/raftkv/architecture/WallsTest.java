@@ -362,7 +362,6 @@ final class WallsTest {
             "io.raftkv.adapters.raft.replica.ServerShutdown",
             "io.raftkv.adapters.raft.link.PeerThreads",
             "io.raftkv.bootstrap.node.TaskThreads",
-            "io.raftkv.bootstrap.node.Endpoints",
             "io.raftkv.bootstrap.node.GroupFactory",
             "io.raftkv.bootstrap.time.SystemScheduler", // end when idle
             "io.raftkv.client.ClientThreads",

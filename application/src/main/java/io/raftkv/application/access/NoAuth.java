@@ -13,6 +13,7 @@ import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
+import java.util.function.UnaryOperator;
 
 /** Access control that requires no credentials. */
 public final class NoAuth implements AccessControl {
@@ -77,6 +78,11 @@ public final class NoAuth implements AccessControl {
 
   @Override
   public Locks locks(Caller caller) {
-    return new KeyLocks(store(caller), watches, scheduler);
+    return locks(caller, UnaryOperator.identity());
+  }
+
+  @Override
+  public Locks locks(Caller caller, UnaryOperator<KeyValueStore> decorator) {
+    return new KeyLocks(decorator.apply(store(caller)), watches, scheduler);
   }
 }

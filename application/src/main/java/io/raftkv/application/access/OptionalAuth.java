@@ -16,6 +16,7 @@ import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.ShardMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Access control for the transition during which clients get their credentials. It checks
@@ -96,7 +97,12 @@ public record OptionalAuth(
 
   @Override
   public Locks locks(Caller caller) {
-    return delegateFor(caller).locks(caller);
+    return locks(caller, UnaryOperator.identity());
+  }
+
+  @Override
+  public Locks locks(Caller caller, UnaryOperator<KeyValueStore> decorator) {
+    return delegateFor(caller).locks(caller, decorator);
   }
 
   @Override

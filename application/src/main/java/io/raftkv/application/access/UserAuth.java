@@ -42,6 +42,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -397,8 +398,15 @@ public final class UserAuth implements AccessControl {
 
   @Override
   public Locks locks(Caller caller) {
+    return locks(caller, UnaryOperator.identity());
+  }
+
+  @Override
+  public Locks locks(Caller caller, UnaryOperator<KeyValueStore> decorator) {
     return new AuthorizingLocks(
-        new KeyLocks(store(caller), watches(caller), environment.scheduler()), caller, this);
+        new KeyLocks(decorator.apply(store(caller)), watches(caller), environment.scheduler()),
+        caller,
+        this);
   }
 
   /** Returns the revalidator of callers who were admitted earlier. */

@@ -5,6 +5,7 @@ import io.raftkv.application.api.auth.AuthReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.api.watch.Watches;
+import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.namespace.Namespace;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.domain.access.AccessPolicy;
@@ -139,7 +140,10 @@ public sealed interface Admission {
 
     /** Returns the key-value store as the caller may see it. */
     public KeyValueStore store() {
-      return admissionControl.access().store(caller);
+      return admissionControl
+          .fairness()
+          .around(
+              admissionControl.access().store(caller), caller, ClientRequest.of(caller.origin()));
     }
 
     /** Returns the watches, limited to the keys that the caller may see. */
@@ -149,7 +153,12 @@ public sealed interface Admission {
 
     /** Returns the locks and elections as the caller may use them. */
     public Locks locks() {
-      return admissionControl.access().locks(caller);
+      // A contender must leave its queue even after its client has gone.
+      ClientRequest lasting =
+          ClientRequest.untracked(ClientRequest.of(caller.origin()).connection().port());
+      return admissionControl
+          .access()
+          .locks(caller, store -> admissionControl.fairness().around(store, caller, lasting));
     }
   }
 }

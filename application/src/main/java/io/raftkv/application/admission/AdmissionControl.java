@@ -6,6 +6,8 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.api.auth.AuthReply;
 import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.fairness.ClientRequest;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.problem.Problem;
@@ -36,14 +38,20 @@ public final class AdmissionControl {
   private final Scheduler scheduler;
   private final RateLimiter limiter;
   private final SecurityGate gate;
+  private final Fairness fairness;
 
   /** Creates the admission control of a node without peers. */
   public AdmissionControl(AccessControl access, RateLimiter limiter, Scheduler scheduler) {
-    this(access, limiter, scheduler, SecurityGate.OPEN);
+    this(access, limiter, scheduler, SecurityGate.OPEN, Fairness.withDefaults(scheduler));
   }
 
   public AdmissionControl(
-      AccessControl access, RateLimiter limiter, Scheduler scheduler, SecurityGate gate) {
+      AccessControl access,
+      RateLimiter limiter,
+      Scheduler scheduler,
+      SecurityGate gate,
+      Fairness fairness) {
+    this.fairness = fairness;
     this.gate = gate;
     this.access = access;
     this.scheduler = scheduler;
@@ -52,7 +60,7 @@ public final class AdmissionControl {
 
   /** Returns the same admission control without the rate limit, for monitoring. */
   public AdmissionControl unlimited() {
-    return new AdmissionControl(access, RateLimiter.NONE, scheduler, gate);
+    return new AdmissionControl(access, RateLimiter.NONE, scheduler, gate, fairness);
   }
 
   /** Returns whether the node serves requests about users, tokens and API keys now. */
@@ -88,6 +96,11 @@ public final class AdmissionControl {
     return access;
   }
 
+  /** Returns the queues in which admitted callers take turns at the store. */
+  public Fairness fairness() {
+    return fairness;
+  }
+
   /** Returns the timers of the node, for the APIs. */
   public Scheduler scheduler() {
     return scheduler;
@@ -99,17 +112,19 @@ public final class AdmissionControl {
    * @return the problem of a client that sends too many requests; null if the request may continue
    */
   public @Nullable Problem count(Origin origin) {
-    return limiter.equals(RateLimiter.NONE) ? null : excess("ip:" + origin.network());
+    return count(new Caller.Unchecked(origin), false);
   }
 
   /** Counts a request by its user, or by the client's address if there is no user. */
-  private @Nullable Problem count(Caller caller) {
-    if (limiter.equals(RateLimiter.NONE)) {
+  private @Nullable Problem count(Caller caller, boolean isIdentified) {
+    ClientRequest request = ClientRequest.of(caller.origin());
+    fairness.account().addRequest(caller, request.connection()::port);
+    if (limiter.equals(RateLimiter.NONE) || (isIdentified && request.isVital())) {
       return null;
     }
     return caller instanceof Caller.Known known
         ? excess("user:" + known.principal().userId())
-        : count(caller.origin());
+        : excess("ip:" + caller.origin().network());
   }
 
   private @Nullable Problem excess(String client) {
@@ -194,7 +209,7 @@ public final class AdmissionControl {
     boolean isStandby =
         action == Action.READ_CHANGES
             && (!(caller instanceof Caller.Known known) || known.principal().role() == Role.ADMIN);
-    Problem excess = isStandby ? null : count(caller);
+    Problem excess = isStandby ? null : count(caller, true);
     if (excess != null) {
       return new Admission.Refused(excess);
     }

@@ -43,6 +43,15 @@ public final class EventLoops {
     }
   }
 
+  /** Runs the task on the loop, or on other threads if there is none. It never runs at once. */
+  public static void runLater(Executor loop, Executor others, Runnable task) {
+    try {
+      (loop.equals(NONE) ? others : loop).execute(task);
+    } catch (RejectedExecutionException stopped) {
+      others.execute(task);
+    }
+  }
+
   /** Runs the action for the position of each request, in one task for each of their loops. */
   public static <T> void forEach(
       List<T> requests, Function<T, Executor> loopOf, IntConsumer action) {

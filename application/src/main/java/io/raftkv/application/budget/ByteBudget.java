@@ -36,6 +36,11 @@ public final class ByteBudget {
     return taken.get();
   }
 
+  /** Returns whether a client that holds so many bytes still leaves some for other clients. */
+  public boolean isFair(long heldBytes) {
+    return heldBytes <= 8 * (bytesMax - taken.get());
+  }
+
   /** Returns an empty share. */
   public Share newShare() {
     return new Share();

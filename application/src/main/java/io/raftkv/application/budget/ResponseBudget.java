@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * {@link Reservation}. Thread-safe; no method blocks.
  *
  * <p>An eighth of the budget is kept for small responses, so that they never wait for large ones.
- * Responses wait in the order of their arrival. A response that is larger than the budget is sent
- * when no other large one is under way. While responses wait, clients that read too slowly lose
- * their connections.
+ * Medium ones may borrow half of it. Responses wait in the order of their arrival. A response that
+ * is larger than the budget is sent when no other large one is under way. While responses wait,
+ * clients that read too slowly lose their connections.
  */
 public final class ResponseBudget {
   /** The memory for the objects of one key in a response, in bytes. */
@@ -197,13 +197,23 @@ public final class ResponseBudget {
     return bytes <= SMALL_BYTES ? small : large;
   }
 
+  /**
+   * Returns whether a medium response would wait for large ones, and small ones can spare the room.
+   */
+  private boolean passesLarge(long bytes) {
+    return (large.hasWaiters() || !large.fits(bytes)) && small.taken() + bytes <= small.limit / 2;
+  }
+
   /** Sets the reservation to this size if that needs no wait. Otherwise empties it. */
   synchronized boolean tryResize(Reservation reservation, long bytes) {
     MemoryPool before = reservation.pool;
     boolean shrinks = bytes <= reservation.bytes;
     MemoryPool pool = before != null && shrinks ? before : poolFor(bytes);
-    boolean hasTurn = pool == before || !pool.hasWaiters();
     move(reservation, null, 0);
+    if (!shrinks && pool == large && passesLarge(bytes)) {
+      pool = small;
+    }
+    boolean hasTurn = pool == before || !pool.hasWaiters();
     boolean isCounted = bytes > UNCOUNTED_BYTES;
     boolean fits =
         !reservation.isCancelled() && (!isCounted || shrinks || (hasTurn && pool.fits(bytes)));

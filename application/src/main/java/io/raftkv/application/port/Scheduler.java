@@ -34,6 +34,11 @@ public interface Scheduler {
     return pool();
   }
 
+  /** Returns the threads for long scans and their responses. Admission bounds their work. */
+  default Executor scans() {
+    return pool();
+  }
+
   /** Blocks the calling thread for the time. */
   void sleep(Duration time) throws InterruptedException;
 

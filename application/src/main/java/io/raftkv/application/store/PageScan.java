@@ -23,6 +23,19 @@ final class PageScan {
     this.query = query;
   }
 
+  /** Returns whether the scan may visit many keys or changes. */
+  static boolean isLong(StateMachine stateMachine, PageQuery query) {
+    long behind = query.revision() == 0 ? 0 : stateMachine.view().revision() - query.revision();
+    if (query.limit() <= PageQuery.FEW_KEYS) {
+      return query.counts() && behind > PageQuery.FEW_KEYS;
+    }
+    if (behind > 0) {
+      return true; // one revision may have deleted any number of keys
+    }
+    return query.ranges().stream().mapToLong(stateMachine.counter()::estimate).sum()
+        > PageQuery.FEW_KEYS;
+  }
+
   /** Reads the page at the newest revision. No write waits for that. */
   static PageReply newest(StateMachine stateMachine, PageQuery query) {
     while (true) {

@@ -472,7 +472,7 @@ public final class ReplicatedStore implements KeyValueStore {
 
   /** Returns the threads for reads that are too long for the thread of a request. */
   Executor pool() {
-    return environment.scheduler().pool();
+    return environment.scheduler().scans();
   }
 
   private CompletableFuture<ReadReply> readKey(KvRequest.Get get) {
@@ -578,14 +578,24 @@ public final class ReplicatedStore implements KeyValueStore {
       return after(
           whenReadable(query.consistency()),
           scan,
-          () -> pastReads(query.retained()).scan(query, query.revision()));
+          () ->
+              onFitThread(query, () -> pastReads(query.retained()).scan(query, query.revision())));
     }
-    return whenIntentsResolved(query.consistency(), query.ranges())
-        .thenApply(
-            reached ->
-                reached.refusal() == null
-                    ? PageScan.newest(stateMachine, query)
-                    : scan.refused(reached.refusal()));
+    return after(
+        whenIntentsResolved(query.consistency(), query.ranges()),
+        scan,
+        () ->
+            onFitThread(
+                query,
+                () -> CompletableFuture.completedFuture(PageScan.newest(stateMachine, query))));
+  }
+
+  /** Keeps a long scan off the threads that end barriers, which apply commands or serve sockets. */
+  private CompletableFuture<PageReply> onFitThread(
+      PageQuery query, Supplier<CompletableFuture<PageReply>> scan) {
+    return PageScan.isLong(stateMachine, query)
+        ? CompletableFuture.completedFuture(query).thenComposeAsync(_ -> scan.get(), pool())
+        : scan.get();
   }
 
   private CompletableFuture<ChangesReply> listChanges(KvRequest.ListChanges request) {

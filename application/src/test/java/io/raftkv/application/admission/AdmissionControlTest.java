@@ -15,6 +15,7 @@ import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.api.watch.Watches;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.port.RealTime;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.problem.Problem;
@@ -236,7 +237,13 @@ final class AdmissionControlTest {
           }
         };
     AdmissionControl gated =
-        new AdmissionControl(access, RateLimiter.NONE, RealTime.SCHEDULER, gate).unlimited();
+        new AdmissionControl(
+                access,
+                RateLimiter.NONE,
+                RealTime.SCHEDULER,
+                gate,
+                Fairness.withDefaults(RealTime.SCHEDULER))
+            .unlimited();
     Admission.Later waiting =
         assertInstanceOf(Admission.Later.class, gated.admit(Credentials.NONE, ORIGIN, ACTION, ""));
     known.complete(null);

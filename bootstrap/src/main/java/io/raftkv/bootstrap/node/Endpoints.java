@@ -24,8 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
@@ -40,9 +39,6 @@ import org.jspecify.annotations.Nullable;
 final class Endpoints {
   private static final Logger LOG = LogManager.getLogger(Endpoints.class);
 
-  /** The largest number of long gRPC scans at a time. */
-  private static final int SCANS = Math.max(2, Runtime.getRuntime().availableProcessors());
-
   // The addresses are known only once the SecurityGuard has read the data folder.
   private final Lazy<Optional<HttpOptions>> httpOptions;
   private final Lazy<Optional<GrpcOptions>> grpcOptions;
@@ -53,9 +49,6 @@ final class Endpoints {
   private final NodeState status;
   private final ConnectionBudget connectionBudget;
   private final ConnectionMonitor connections;
-  private final ExecutorService scans =
-      Executors.newFixedThreadPool(
-          SCANS, Thread.ofPlatform().name("raftkv-scan-", 0).daemon().factory());
   private @Nullable HttpEndpoint http;
   private @Nullable GrpcEndpoint grpc;
   private @Nullable EtcdEndpoint etcd;
@@ -88,6 +81,7 @@ final class Endpoints {
    * @return one line that says why they cannot listen; null if they do
    */
   @Nullable String open() {
+    Executor scans = useCases.admissionControl().scheduler().scans();
     try {
       if (httpOptions.get().isPresent()) {
         http =
@@ -215,7 +209,6 @@ final class Endpoints {
     if (etcd != null) {
       ended &= etcd.stop(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
     }
-    scans.shutdown();
     return ended;
   }
 }

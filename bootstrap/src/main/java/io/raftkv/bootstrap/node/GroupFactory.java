@@ -542,4 +542,9 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     watching.shutdown();
     disconnect();
   }
+
+  /** Returns whether the node is short of CPU time. */
+  public boolean isBusy() {
+    return turns.isBusy();
+  }
 }

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 
 /**
- * The scheduler of a real node: the JDK's clock, timer and common pool. Its threads for the disk
- * end when they are idle, so there is nothing to close.
+ * The scheduler of a real node: the JDK's clock, timer and common pool. Its other threads end when
+ * they are idle, so there is nothing to close.
  */
 public final class SystemScheduler implements Scheduler {
   public static final Scheduler SCHEDULER = new SystemScheduler();
@@ -27,6 +27,9 @@ public final class SystemScheduler implements Scheduler {
   private static final long IDLE_SECONDS = 30;
 
   private final Executor disk = threadsOnDemand("raftkv-value-reader", DISK_THREADS);
+
+  private final Executor scans =
+      threadsOnDemand("raftkv-scan", Runtime.getRuntime().availableProcessors() + 1);
 
   private SystemScheduler() {}
 
@@ -75,6 +78,11 @@ public final class SystemScheduler implements Scheduler {
   @Override
   public Executor disk() {
     return disk;
+  }
+
+  @Override
+  public Executor scans() {
+    return scans;
   }
 
   @Override

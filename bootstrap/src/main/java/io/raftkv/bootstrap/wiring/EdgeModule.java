@@ -3,13 +3,21 @@ package io.raftkv.bootstrap.wiring;
 import dagger.Binds;
 import dagger.Module;
 import dagger.Provides;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.http.options.EdgeOptions;
+import io.raftkv.application.fairness.Fairness;
+import io.raftkv.application.fairness.FairnessOptions;
 import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.application.port.auth.RateLimiter;
+import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.shard.routing.ShardSpan;
 import io.raftkv.bootstrap.access.BucketRateLimiter;
 import io.raftkv.bootstrap.audit.AuditTrail;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.metrics.AdmissionMeters;
+import io.raftkv.bootstrap.node.GroupFactory;
 import jakarta.inject.Singleton;
 import java.time.InstantSource;
 
@@ -40,5 +48,26 @@ interface EdgeModule {
     return configuration.value(Settings.ENABLE_RATE_LIMIT)
         ? new BucketRateLimiter(configuration.value(Settings.RATE_LIMIT))
         : RateLimiter.NONE;
+  }
+
+  @Provides
+  @Singleton
+  static Fairness fairness(
+      Configuration configuration,
+      HeapBudget heap,
+      ReplicaHost groups,
+      GroupFactory factory,
+      MeterRegistry registry) {
+    Fairness fairness =
+        new Fairness(
+            FairnessOptions.of(
+                Runtime.getRuntime().availableProcessors(),
+                heap.requestBytes(),
+                configuration.value(Settings.WRITE_TIMEOUT).dividedBy(2)),
+            range -> ShardSpan.estimateKeys(range, groups),
+            factory::isBusy,
+            groups.environment().scheduler());
+    AdmissionMeters.bind(registry, fairness);
+    return fairness;
   }
 }

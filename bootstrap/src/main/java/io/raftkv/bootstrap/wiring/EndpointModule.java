@@ -27,6 +27,7 @@ import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.api.auth.Sessions;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.store.ReplicatedStore;
@@ -92,6 +93,7 @@ interface EndpointModule {
   static UseCases useCases(
       AccessControl access,
       RateLimiter limiter,
+      Fairness fairness,
       MemberSecurity members,
       Sessions sessions,
       Accounts accounts,
@@ -110,7 +112,7 @@ interface EndpointModule {
       Environment environment) {
     responseBudget.borrowFrom(() -> node.statistics().heap().unusedBytes());
     return new UseCases(
-        new AdmissionControl(access, limiter, environment.scheduler(), members),
+        new AdmissionControl(access, limiter, environment.scheduler(), members, fairness),
         sessions,
         accounts,
         roles,

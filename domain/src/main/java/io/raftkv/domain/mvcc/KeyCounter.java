@@ -55,6 +55,11 @@ public final class KeyCounter implements KeyReader {
     keySpace.scan(range, revision, reverse, visitor);
   }
 
+  /** Returns the number of keys in the range at some recent revision. */
+  public long estimate(KeyRange range) {
+    return keySpace.counted().count(range);
+  }
+
   private long visit(KeyRange range, long revision) {
     long[] count = new long[1];
     keySpace.scan(range, revision, false, _ -> ++count[0] > 0);

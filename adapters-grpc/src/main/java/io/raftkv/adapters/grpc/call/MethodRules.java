@@ -39,6 +39,7 @@ public final class MethodRules {
         LockGrpc.getLockMethod(),
         LeaderElectionGrpc.getCampaignMethod(),
         LeaderElectionGrpc.getGetLeaderMethod());
+    table.vital(LeaseGrpc.getRenewMethod(), LeaseGrpc.getKeepAliveMethod());
     return table.build();
   }
 

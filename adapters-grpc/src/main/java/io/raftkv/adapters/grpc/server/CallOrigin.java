@@ -4,10 +4,11 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.raftkv.application.admission.ClientNetwork;
-import io.raftkv.application.api.Origin;
+import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.trace.RequestTrace;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +21,25 @@ import org.jspecify.annotations.Nullable;
  * @param forwarded whether a proxy says that it forwards the call
  */
 public record CallOrigin(
-    @Nullable InetAddress client, @Nullable String called, boolean forwarded, RequestTrace trace)
-    implements Origin {
+    @Nullable InetAddress client,
+    @Nullable String called,
+    boolean forwarded,
+    RequestTrace trace,
+    ClientRequest request)
+    implements ClientRequest.Tracked {
   private static final Metadata.Key<String> FORWARDED_FOR =
       Metadata.Key.of("x-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
   private static final Metadata.Key<String> FORWARDED =
       Metadata.Key.of("forwarded", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** Creates the origin of a call that no server has received. */
+  public CallOrigin(
+      @Nullable InetAddress client,
+      @Nullable String called,
+      boolean forwarded,
+      RequestTrace trace) {
+    this(client, called, forwarded, trace, ClientRequest.untracked(0));
+  }
 
   /** Returns the origin of a call. */
   public static CallOrigin of(ServerCall<?, ?> call, Metadata headers, RequestTrace trace) {
@@ -39,7 +53,9 @@ public record CallOrigin(
         isUnix ? InetAddress.getLoopbackAddress() : client,
         call.getAuthority(),
         headers.containsKey(FORWARDED_FOR) || headers.containsKey(FORWARDED),
-        trace);
+        trace,
+        Objects.requireNonNullElseGet(
+            MetricsInterceptor.REQUEST.get(), () -> ClientRequest.untracked(0)));
   }
 
   @Override

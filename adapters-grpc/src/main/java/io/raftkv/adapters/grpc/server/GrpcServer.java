@@ -100,7 +100,7 @@ public final class GrpcServer {
     interceptors.add(requests);
     interceptors.addAll(api.interceptors());
     interceptors.add(new StandbyMetadata(useCases.standby()));
-    interceptors.add(new MetricsInterceptor(observer, useCases.slow(), api.methods()::isLongLived));
+    interceptors.add(new MetricsInterceptor(observer, useCases.slow(), api.methods()));
 
     List<ServerServiceDefinition> services =
         api.services().stream()

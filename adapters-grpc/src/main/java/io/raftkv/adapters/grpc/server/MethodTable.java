@@ -17,11 +17,13 @@ public final class MethodTable {
   private final Set<String> requestStreams;
   private final String login;
   private final Set<String> longLived;
+  private final Set<String> vital;
 
   private MethodTable(Builder builder) {
     actions = Map.copyOf(builder.actions);
     requestStreams = Set.copyOf(builder.requestStreams);
     login = builder.login;
+    vital = Set.copyOf(builder.vital);
     longLived = Set.copyOf(builder.longLived);
   }
 
@@ -45,12 +47,18 @@ public final class MethodTable {
     return longLived.contains(method);
   }
 
+  /** Returns whether the method keeps something alive, so that no rate limit may refuse it. */
+  boolean isVital(String method) {
+    return vital.contains(method);
+  }
+
   /** Collects the rows of a table. For one thread. */
   public static final class Builder {
     private final Map<String, Action> actions = new HashMap<>();
     private final Set<String> requestStreams = new HashSet<>();
     private final String login;
     private final Set<String> longLived = new HashSet<>();
+    private final Set<String> vital = new HashSet<>();
 
     /** Starts a table in which only the method for logging in needs no credentials. */
     public Builder(MethodDescriptor<?, ?> login) {
@@ -83,6 +91,13 @@ public final class MethodTable {
     public void longLived(MethodDescriptor<?, ?>... methods) {
       for (MethodDescriptor<?, ?> method : methods) {
         longLived.add(method.getFullMethodName());
+      }
+    }
+
+    /** Marks methods that keep something alive. */
+    public void vital(MethodDescriptor<?, ?>... methods) {
+      for (MethodDescriptor<?, ?> method : methods) {
+        vital.add(method.getFullMethodName());
       }
     }
 

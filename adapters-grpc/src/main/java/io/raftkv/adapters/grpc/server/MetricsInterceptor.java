@@ -13,13 +13,13 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.raftkv.application.admission.SlowRequests;
+import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.syntax.RequestIds;
 import io.raftkv.application.trace.RequestTrace;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import org.apache.logging.log4j.CloseableThreadContext;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -32,6 +32,8 @@ public final class MetricsInterceptor implements ServerInterceptor {
   /** The ids under which logs know the call. */
   public static final Context.Key<RequestTrace> TRACE = Context.key("trace");
 
+  static final Context.Key<ClientRequest> REQUEST = Context.key("client's request");
+
   public static final Metadata.Key<String> REQUEST_ID_HEADER =
       Metadata.Key.of("x-request-id", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -41,17 +43,11 @@ public final class MetricsInterceptor implements ServerInterceptor {
 
   private final GrpcObserver observer;
   private final SlowRequests slow;
-  private final Predicate<String> longLived;
+  private final MethodTable methods;
   private final RequestIds ids = new RequestIds(ThreadLocalRandom.current());
 
-  /**
-   * Creates the interceptor of one server.
-   *
-   * @param longLived whether the calls of a method, given by its full name, may take long without
-   *     being slow. Streams always may
-   */
-  MetricsInterceptor(GrpcObserver observer, SlowRequests slow, Predicate<String> longLived) {
-    this.longLived = longLived;
+  MetricsInterceptor(GrpcObserver observer, SlowRequests slow, MethodTable methods) {
+    this.methods = methods;
     this.observer = observer;
     this.slow = slow;
   }
@@ -79,6 +75,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
           public void sendMessage(R message) {
             observer.sent(sizeOf(message));
             super.sendMessage(message);
+            ending.request.answered();
           }
 
           @Override
@@ -91,7 +88,11 @@ public final class MetricsInterceptor implements ServerInterceptor {
           }
         };
     ServerCall.Listener<Q> listener =
-        Contexts.interceptCall(Context.current().withValue(TRACE, trace), metered, headers, next);
+        Contexts.interceptCall(
+            Context.current().withValues(TRACE, trace, REQUEST, ending.request),
+            metered,
+            headers,
+            next);
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
       public void onMessage(Q message) {
@@ -122,6 +123,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
   private final class Ending {
     private final ServerCall<?, ?> call;
     private final String name;
+    private final ClientRequest request;
     private final RequestTrace trace;
     private final long began = System.nanoTime();
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -130,12 +132,17 @@ public final class MetricsInterceptor implements ServerInterceptor {
       this.call = call;
       this.name = "/" + call.getMethodDescriptor().getFullMethodName();
       this.trace = trace;
+      request =
+          new ClientRequest(
+              new CallConnection(call, Context.current().getDeadline()),
+              methods.isVital(call.getMethodDescriptor().getFullMethodName()));
     }
 
     void report(Status.Code code) {
       if (!ended.compareAndSet(false, true)) {
         return;
       }
+      request.ended();
       long nanos = System.nanoTime() - began;
       observer.call(name, code.name(), nanos);
       long leftOut = isLongLived() ? SlowRequests.SILENT : slow.leftOut(nanos);
@@ -148,7 +155,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
     private boolean isLongLived() {
       MethodDescriptor<?, ?> method = call.getMethodDescriptor();
       return method.getType() != MethodDescriptor.MethodType.UNARY
-          || longLived.test(method.getFullMethodName());
+          || methods.isLongLived(method.getFullMethodName());
     }
 
     private String peer() {

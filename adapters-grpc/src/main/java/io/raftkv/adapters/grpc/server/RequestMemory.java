@@ -2,6 +2,7 @@ package io.raftkv.adapters.grpc.server;
 
 import io.grpc.Context;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -13,9 +14,12 @@ import io.grpc.StatusRuntimeException;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -32,6 +36,9 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
   public static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Context.Key<Request> REQUEST = Context.key("request");
+
+  /** The counted bytes of the connections that have any. */
+  private final Map<Object, Long> held = new ConcurrentHashMap<>();
 
   private final ByteBudget budget;
   private final Duration readTimeout;
@@ -80,7 +87,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
           super.onMessage(message);
         }
         if (isOneOfMany) {
-          request.share.release();
+          request.release();
         }
       }
 
@@ -94,7 +101,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
         MethodDescriptor<Q, R> method = call.getMethodDescriptor();
         if (!method.getType().serverSendsOneMessage()
             || isLongLived.test(method.getFullMethodName())) {
-          request.share.release();
+          request.release();
         }
       }
 
@@ -109,6 +116,13 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     };
   }
 
+  private static Object connection(ServerCall<?, ?> call) {
+    return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+            instanceof InetSocketAddress address
+        ? address
+        : Integer.valueOf(new CallConnection(call, null).port());
+  }
+
   /** The current message of a call. The message of a short call counts until the call has ended. */
   private final class Request extends ServerStreamTracer {
     private final ByteBudget.Share share = budget.newShare();
@@ -116,6 +130,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     private volatile boolean isRefused;
     // Guarded by this.
     private @Nullable CompletableFuture<Boolean> arrival;
+    private long heldBytes;
     private long wireBytes;
     private long plainBytes;
     private boolean isClosed;
@@ -154,7 +169,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
         return;
       }
       long bytes = Math.max(wireBytes, plainBytes);
-      if (!share.resize(bytes)) {
+      if (!share.resize(bytes) || !hold(bytes > ByteBudget.SMALL_BYTES ? bytes : 0)) {
         refuse(Problems.noMemoryForRequest());
       } else if (arrival == null && bytes > ByteBudget.SMALL_BYTES) {
         arrival = new CompletableFuture<>();
@@ -165,11 +180,28 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       }
     }
 
+    /** Returns whether the other calls of the connection leave enough for other connections. */
+    private boolean hold(long bytes) {
+      ServerCall<?, ?> known = call;
+      if (bytes == heldBytes || known == null) {
+        return true;
+      }
+      Long all =
+          held.merge(connection(known), bytes - heldBytes, (a, b) -> a + b == 0 ? null : a + b);
+      heldBytes = bytes;
+      return bytes == 0 || all == null || budget.isFair(all - bytes);
+    }
+
+    private synchronized void release() {
+      share.release();
+      var _ = hold(0);
+    }
+
     private synchronized void refuse(Problem why) {
       ServerCall<?, ?> refused = call;
       if (refused != null && !isClosed) {
         isRefused = true;
-        share.release();
+        release();
         StatusRuntimeException error = errors.apply(why);
         refused.close(
             error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
@@ -187,7 +219,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     public synchronized void streamClosed(Status status) {
       isClosed = true;
       stopTimer();
-      share.release();
+      release();
     }
   }
 }

@@ -340,8 +340,10 @@ final class KvServiceTest {
     put("large", "x".repeat(500_000));
     put("small", "x");
     GetRequest large = GetRequest.newBuilder().setKey(bytes("large")).build();
-    try (Reservation other = served.responseBudget.open(() -> {})) {
+    try (Reservation other = served.responseBudget.open(() -> {});
+        Reservation medium = served.responseBudget.open(() -> {})) {
       other.force(served.responseBudget.limits().bytes());
+      assertTrue(medium.tryReserve(served.responseBudget.limits().bytes() / 16));
       assertEquals("UNAVAILABLE overloaded", codes(() -> client.get(large)));
       assertEquals(
           bytes("x"),

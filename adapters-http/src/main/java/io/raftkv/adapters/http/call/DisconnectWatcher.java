@@ -4,7 +4,6 @@ import io.undertow.connector.PooledByteBuffer;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpServerConnection;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.xnio.IoUtils;
@@ -57,30 +56,41 @@ public final class DisconnectWatcher {
     }
   }
 
+  /** Returns whether the client of a request that has no response yet has closed its connection. */
+  static boolean hasLeft(HttpServerExchange exchange) {
+    return exchange.getConnection() instanceof HttpServerConnection connection
+        && connection.getExtraBytes() == null
+        && exchange.isRequestComplete()
+        && !exchange.isResponseStarted()
+        && readAhead(connection) < 0;
+  }
+
   private void read(HttpServerConnection connection) {
-    if (over) {
-      return;
-    }
-    PooledByteBuffer pooled = connection.getByteBufferPool().allocate();
-    boolean isKept = false;
-    try {
-      ByteBuffer bytes = pooled.getBuffer();
-      int count = connection.getOriginalSourceConduit().read(bytes);
-      if (count > 0) { // the next request; from now on, a departure is not noticed
-        bytes.flip();
-        connection.setExtraBytes(pooled);
-        isKept = true;
-        end();
-      } else if (count < 0) {
-        leave();
-      }
-    } catch (IOException reset) {
+    int count = over ? 0 : readAhead(connection);
+    if (count > 0) { // the next request; from now on, a departure is not noticed
+      end();
+    } else if (count < 0) {
       leave();
+    }
+  }
+
+  /** Keeps the bytes that have arrived for Undertow, and returns their number; -1 at the end. */
+  private static int readAhead(HttpServerConnection connection) {
+    PooledByteBuffer pooled = connection.getByteBufferPool().allocate();
+    int count = -1;
+    try {
+      count = connection.getOriginalSourceConduit().read(pooled.getBuffer());
+    } catch (IOException reset) {
+      // The client has gone.
     } finally {
-      if (!isKept) {
+      if (count > 0) {
+        pooled.getBuffer().flip();
+        connection.setExtraBytes(pooled);
+      } else {
         pooled.close();
       }
     }
+    return count;
   }
 
   private void leave() {

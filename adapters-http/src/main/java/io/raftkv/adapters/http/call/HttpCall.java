@@ -17,6 +17,7 @@ import io.raftkv.application.api.watch.Watches;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.Reservation;
 import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.problem.AccountProblems;
 import io.raftkv.application.trace.RequestTrace;
 import io.undertow.server.Connectors;
@@ -92,7 +93,12 @@ public final class HttpCall {
     this.reservation =
         responseBudget.open(() -> exchange.getIoThread().execute(this::closeConnection));
     this.route = route;
-    this.origin = new RequestOrigin(exchange, trace, options.edge().trustedProxies());
+    this.origin =
+        new RequestOrigin(
+            exchange,
+            trace,
+            options.edge().trustedProxies(),
+            new ClientRequest(new ExchangeConnection(exchange), route.isVital()));
     this.startNanos = startNanos;
     this.ended = ended;
   }
@@ -133,6 +139,7 @@ public final class HttpCall {
     if (!endNotified) {
       endNotified = true;
       reservation.close();
+      origin.request().ended();
       ended.accept(this);
     }
   }
@@ -328,6 +335,7 @@ public final class HttpCall {
   /** Responds with a body. */
   public void send(int status, String contentType, ByteBuffer content) {
     reservation.startSending();
+    origin.request().answered();
     exchange.setStatusCode(status);
     HeaderMap headers = exchange.getResponseHeaders();
     headers.put(Headers.CONTENT_TYPE, contentType);

@@ -22,6 +22,7 @@ public final class Route {
   private final boolean forMonitoring;
   private final Map<HttpString, Entry> entries = new LinkedHashMap<>();
   private boolean longLived;
+  private boolean vital;
   private boolean ofAccounts;
   private boolean withSlashes;
 
@@ -82,6 +83,19 @@ public final class Route {
   public Route longLived() {
     longLived = true;
     return this;
+  }
+
+  /**
+   * Marks a route that keeps something alive, or serves diagnosis. No rate limit refuses its
+   * callers.
+   */
+  public Route vital() {
+    vital = true;
+    return this;
+  }
+
+  boolean isVital() {
+    return vital;
   }
 
   /** Marks a route that exists only while the node has accounts. */

@@ -2,20 +2,26 @@ package io.raftkv.adapters.http.edge;
 
 import io.raftkv.adapters.http.options.TrustedProxies;
 import io.raftkv.application.admission.ClientNetwork;
-import io.raftkv.application.api.Origin;
+import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.trace.RequestTrace;
 import io.undertow.server.HttpServerExchange;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /** The origin of a request, determined on first use. Used by the thread that has the call. */
-public final class RequestOrigin implements Origin {
+public final class RequestOrigin implements ClientRequest.Tracked {
   private final HttpServerExchange exchange;
   private final RequestTrace trace;
   private final TrustedProxies proxies;
+  private final ClientRequest request;
   private @Nullable InetAddress client;
 
-  public RequestOrigin(HttpServerExchange exchange, RequestTrace trace, TrustedProxies proxies) {
+  public RequestOrigin(
+      HttpServerExchange exchange,
+      RequestTrace trace,
+      TrustedProxies proxies,
+      ClientRequest request) {
+    this.request = request;
     this.exchange = exchange;
     this.trace = trace;
     this.proxies = proxies;
@@ -49,5 +55,10 @@ public final class RequestOrigin implements Origin {
   @Override
   public boolean isLocal() {
     return ClientAddressResolver.isLocal(exchange);
+  }
+
+  @Override
+  public ClientRequest request() {
+    return request;
   }
 }

@@ -178,6 +178,7 @@ public final class AllRoutes {
                     LeaseRoutes::revoke))
         .add(
             Route.at("/leases/{id}/renew")
+                .vital()
                 .on(
                     Methods.POST,
                     Rule.WRITE_KEYS,

@@ -9,6 +9,7 @@ import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.ShardMap;
+import java.util.function.UnaryOperator;
 
 /**
  * Identifies callers and decides what they may do, in the same way for every API. The audit log
@@ -60,6 +61,11 @@ public interface AccessControl {
 
   /** Returns the locks and elections as the caller may use them. */
   Locks locks(Caller caller);
+
+  /** Returns the same locks, whose requests pass a decorator of the caller's store. */
+  default Locks locks(Caller caller, UnaryOperator<KeyValueStore> decorator) {
+    return locks(caller);
+  }
 
   /** Returns the shard map as this node knows it now. */
   default ShardMap shards() {

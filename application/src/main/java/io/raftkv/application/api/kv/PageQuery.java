@@ -33,6 +33,9 @@ public record PageQuery(
    */
   static final long BY_TIME = Long.MAX_VALUE;
 
+  /** The most keys of a scan that is short enough for any thread. */
+  public static final int FEW_KEYS = 1_000;
+
   public PageQuery {
     ranges = List.copyOf(ranges);
     revision = atMillis == 0 ? revision : BY_TIME;

@@ -1,5 +1,7 @@
 package io.raftkv.application.shard.routing;
 
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.group.Group;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -65,5 +67,18 @@ public record ShardSpan(@Nullable Shard shard, List<KeyRange> ranges) {
 
   private ShardSpan with(ShardSpan more) {
     return new ShardSpan(shard, Stream.concat(ranges.stream(), more.ranges.stream()).toList());
+  }
+
+  /** Estimates the keys in a range. A shard without a replica here counts as having many. */
+  public static long estimateKeys(KeyRange range, LocalReplicas groups) {
+    long keys = 0;
+    for (ShardSpan span : of(List.of(range), groups.map())) {
+      Group group = span.shard == null ? groups.first() : groups.of(span.group());
+      keys +=
+          group == null
+              ? PageQuery.FEW_KEYS + 1
+              : group.stateMachine().counter().estimate(span.ranges.getFirst());
+    }
+    return keys;
   }
 }

@@ -222,8 +222,10 @@ final class ListRouteTest extends HttpTestCase {
   @Test
   void largeResponsesNeedTheBudgetThatAllApisShare() throws IOException {
     put("/keys/large", "x".repeat(500_000));
-    try (Reservation other = server.responses.open(() -> {})) {
+    try (Reservation other = server.responses.open(() -> {});
+        Reservation medium = server.responses.open(() -> {})) {
       other.force(server.responses.limits().bytes());
+      assertTrue(medium.tryReserve(server.responses.limits().bytes() / 16));
       assertError(503, "overloaded", get("/keys/large"));
       assertError(503, "overloaded", get("/keys?values=true"));
       assertError(503, "overloaded", delete("/keys?prefix=l&previous=true"));

@@ -42,6 +42,7 @@ public final class EtcdMethodRules {
         MaintenanceGrpc.getDefragmentMethod(),
         MaintenanceGrpc.getHashMethod(),
         MaintenanceGrpc.getHashKVMethod());
+    table.vital(LeaseGrpc.getLeaseKeepAliveMethod());
     return table.build();
   }
 

@@ -65,7 +65,7 @@ public final class RangeReads {
   /**
    * Creates the reads.
    *
-   * @param scans runs scans, which may take long
+   * @param scans builds long responses
    */
   public RangeReads(
       ResponseHeaders responseHeaders,
@@ -358,8 +358,8 @@ public final class RangeReads {
   }
 
   private CompletableFuture<PageReply.Page> scan(KeyValueStore store, PageQuery query) {
-    return CompletableFuture.runAsync(() -> {}, scans)
-        .thenCompose(_ -> store.scan(query))
+    return store
+        .scan(query)
         .thenApply(
             reply ->
                 switch (reply) {

@@ -1,0 +1,34 @@
+package io.raftkv.adapters.grpc.server;
+
+import io.grpc.Deadline;
+import io.grpc.Grpc;
+import io.grpc.ServerCall;
+import io.raftkv.application.fairness.ClientRequest;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The connection of a gRPC call, as admission sees it. */
+record CallConnection(ServerCall<?, ?> call, @Nullable Deadline deadline)
+    implements ClientRequest.Connection {
+  /**
+   * Returns a negative number for a Unix socket, whose connections differ only in their objects.
+   */
+  @Override
+  public int port() {
+    return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+            instanceof InetSocketAddress address
+        ? address.getPort()
+        : -System.identityHashCode(call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
+  }
+
+  @Override
+  public boolean isGone() {
+    return call.isCancelled();
+  }
+
+  @Override
+  public long nanosLeft() {
+    return deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
+  }
+}

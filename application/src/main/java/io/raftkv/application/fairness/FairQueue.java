@@ -1,0 +1,238 @@
+package io.raftkv.application.fairness;
+
+import io.raftkv.application.port.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One class of work, with its limit and its waiting requests. Below the limit, a request starts at
+ * once and is only counted. Beyond it, users take turns, and within a user its connections. A
+ * client without waiting work may also use a small reserve, so a quiet one rarely waits at all.
+ *
+ * <p>Thread-safe; no method blocks.
+ */
+final class FairQueue {
+  static final Duration TICK = Duration.ofMillis(50);
+  private static final int IDLE_FLOWS_MAX = 1_024;
+
+  // A client may queue so many times the free memory. So some is always left for the next client.
+  private static final int CONNECTION_FACTOR = 4;
+  private static final int USER_FACTOR = 8;
+
+  private final long bytesMax;
+  private final long stuckNanos;
+  private final Scheduler scheduler;
+
+  // Guarded by this.
+  private final ConcurrencyLimit limit;
+  private final Flow<Work> waiting = new Flow<>(null);
+  private final UnderWay regular = new UnderWay();
+  private final UnderWay reserve = new UnderWay();
+  private long period;
+  private long periodBegan;
+  private boolean hasTimer;
+  private long refused;
+
+  /** A request's work, which is either started or refused, once. */
+  abstract static class Work {
+    private final long bytes;
+    private final long cost;
+
+    // Guarded by the queue.
+    private @Nullable Flow<Work> flow;
+    private @Nullable UnderWay counted;
+    private long deadline;
+    private long began;
+    private long period;
+    private long round;
+    private boolean wasLight;
+
+    /**
+     * Creates work.
+     *
+     * @param bytes its memory while it waits
+     * @param cost its cost as far as that is known beforehand
+     */
+    Work(long bytes, long cost) {
+      this.bytes = bytes;
+      this.cost = cost;
+    }
+
+    abstract Object user();
+
+    abstract Object connection();
+
+    abstract long waitNanosMax();
+
+    /**
+     * Begins the work, and later calls {@link FairQueue#end}. After a wait, it must do so on
+     * another stack.
+     */
+    abstract void start(boolean hasWaited);
+
+    abstract void refuse();
+  }
+
+  /** The cost of the work that has begun in this period and in the one before, and not ended. */
+  private static final class UnderWay {
+    long recent;
+    long earlier;
+
+    long sum() {
+      return recent + earlier;
+    }
+
+    void age(long periods) {
+      earlier = periods == 1 ? recent : 0;
+      recent = 0;
+    }
+  }
+
+  /**
+   * Creates an empty queue.
+   *
+   * @param bytesMax the memory for waiting work
+   * @param stuck work stops counting after once to twice this time. So a shard without a quorum, or
+   *     a client that does not read, stops nobody else
+   */
+  FairQueue(ConcurrencyLimit limit, long bytesMax, Duration stuck, Scheduler scheduler) {
+    this.limit = limit;
+    this.bytesMax = bytesMax;
+    this.stuckNanos = stuck.toNanos();
+    this.scheduler = scheduler;
+    periodBegan = scheduler.nanoTime();
+  }
+
+  private enum Decision {
+    START,
+    WAIT,
+    REFUSE
+  }
+
+  void submit(Work work) {
+    switch (decide(work, scheduler.nanoTime())) {
+      case START -> work.start(false);
+      case REFUSE -> work.refuse();
+      case WAIT -> {}
+    }
+  }
+
+  private synchronized Decision decide(Work work, long now) {
+    age(now);
+    if (waiting.bytes() == 0 && regular.sum() < limit.now()) {
+      count(work, regular, now);
+      return Decision.START;
+    }
+    setTimer();
+    Flow<Work> user = waiting.child(work.user());
+    Flow<Work> connection = user.child(work.connection());
+    // A user with many connections leaves half of the reserve to other users.
+    long room = limit.least() / (user.bytes() == 0 ? 2 : 4) - reserve.sum();
+    if (connection.bytes() == 0 && work.cost <= room) {
+      count(work, reserve, now);
+      return Decision.START;
+    }
+    long free = bytesMax - waiting.bytes() - work.bytes;
+    if (waiting.bytes() > 0
+        && (connection.bytes() > CONNECTION_FACTOR * free || user.bytes() > USER_FACTOR * free)) {
+      refused++;
+      return Decision.REFUSE;
+    }
+    work.flow = connection;
+    work.deadline = now + work.waitNanosMax();
+    connection.add(work, work.bytes, work.cost);
+    return Decision.WAIT;
+  }
+
+  private void count(Work work, UnderWay in, long now) {
+    work.wasLight = regular.sum() < limit.least();
+    work.counted = in;
+    work.began = now;
+    work.period = period;
+    work.round = limit.round();
+    in.recent += work.cost;
+  }
+
+  private void age(long now) {
+    if (now - periodBegan >= stuckNanos) {
+      long periods = (now - periodBegan) / stuckNanos;
+      regular.age(periods);
+      reserve.age(periods);
+      period += periods;
+      periodBegan += periods * stuckNanos;
+    }
+  }
+
+  /**
+   * Ends started work, and starts the next.
+   *
+   * @param wasServed false if the time of the work says nothing about the load
+   * @param furtherCost the cost that only the reply has shown
+   */
+  void end(Work work, boolean wasServed, long furtherCost) {
+    long now = scheduler.nanoTime();
+    List<Work> due;
+    synchronized (this) {
+      UnderWay counted = Objects.requireNonNull(work.counted);
+      counted.recent -= work.period == period ? work.cost : 0;
+      counted.earlier -= work.period == period - 1 ? work.cost : 0;
+      if (wasServed) {
+        limit.observe(now - work.began, work.round, work.wasLight, waiting.bytes() > 0);
+      }
+      if (waiting.bytes() == 0) {
+        return;
+      }
+      if (work.flow != null && furtherCost > 0) {
+        work.flow.charge(furtherCost);
+      }
+      due = due(now);
+    }
+    due.forEach(next -> next.start(true));
+  }
+
+  private List<Work> due(long now) {
+    age(now);
+    List<Work> due = new ArrayList<>(1);
+    while (waiting.bytes() > 0 && regular.sum() < limit.now()) {
+      due.add(waiting.next());
+      count(due.getLast(), regular, now);
+    }
+    return due;
+  }
+
+  private void setTimer() {
+    if (!hasTimer) {
+      hasTimer = true;
+      scheduler.runAfter(TICK, this::tick);
+    }
+  }
+
+  private void tick() {
+    long now = scheduler.nanoTime();
+    List<Work> overdue = new ArrayList<>();
+    List<Work> due;
+    synchronized (this) {
+      waiting.removeOverdue(work -> now - work.deadline >= 0, overdue);
+      refused += overdue.size();
+      due = due(now);
+      var _ = waiting.forgetIdle(waiting.bytes() == 0 ? 0 : IDLE_FLOWS_MAX);
+      hasTimer = false;
+      if (waiting.bytes() > 0) {
+        setTimer();
+      }
+    }
+    due.forEach(work -> work.start(true));
+    overdue.forEach(Work::refuse);
+  }
+
+  synchronized long waitingBytes() {
+    return waiting.bytes();
+  }
+
+  synchronized long refused() {
+    return refused;
+  }
+}

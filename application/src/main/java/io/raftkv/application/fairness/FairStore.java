@@ -1,0 +1,66 @@
+package io.raftkv.application.fairness;
+
+import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.load.Cost;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A caller's store, whose requests wait for their turns. */
+record FairStore(KeyValueStore store, Turns turns) implements KeyValueStore {
+  @Override
+  public <R> CompletableFuture<R> execute(KvRequest<R> request) {
+    Demand demand = turns.newDemand();
+    demand.add(request);
+    StoreCall<R> call = new StoreCall<>(store, request);
+    // Such a read takes less time than a place in a queue, and must not wait for a quorum.
+    boolean isInstant =
+        request instanceof KvRequest.Get get
+            && get.consistency() == ReadConsistency.STALE
+            && get.revision() == KvRequest.Get.NOW;
+    return isInstant
+        ? turns.skip(demand, call)
+        : turns.take(classOf(request, demand), demand, call);
+  }
+
+  private static WorkClass classOf(KvRequest<?> request, Demand demand) {
+    if (demand.isBulk()) {
+      return WorkClass.BULK;
+    }
+    return request instanceof KvRequest.Read<?>
+            || (request instanceof KvRequest.OrderedTxn txn && txn.transaction().onlyReads())
+        ? WorkClass.READ
+        : WorkClass.WRITE;
+  }
+
+  private record StoreCall<R>(KeyValueStore store, KvRequest<R> request) implements Turns.Call<R> {
+    @Override
+    public CompletableFuture<R> run() {
+      return store.execute(request);
+    }
+
+    @Override
+    public R refused() {
+      return request.refused(Refusal.OVERLOADED);
+    }
+
+    @Override
+    public @Nullable Cost shown(R reply) {
+      return request.refusal(reply) == null ? ReplyCosts.of(request, reply) : null;
+    }
+  }
+
+  @Override
+  public Leases leases() {
+    return new FairLeases(store.leases(), turns);
+  }
+
+  @Override
+  public Deadlines deadlines() {
+    return store.deadlines();
+  }
+}

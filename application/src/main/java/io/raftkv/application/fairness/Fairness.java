@@ -1,0 +1,84 @@
+package io.raftkv.application.fairness;
+
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.load.Cost;
+import io.raftkv.application.load.LoadAccount;
+import io.raftkv.application.port.Scheduler;
+import io.raftkv.domain.key.KeyRange;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
+
+/** The queues of a node, which all its APIs share. Thread-safe. */
+public final class Fairness {
+  private static final Duration STUCK = Duration.ofMillis(250);
+  private static final Duration BULK_STUCK = Duration.ofSeconds(2);
+
+  /** The cost of a scan that has a core to itself. At most four shorter ones share a core. */
+  static final long LONG_SCAN = Cost.of(0, 100_000).weight();
+
+  final FairnessOptions options;
+  final ToLongFunction<KeyRange> keysIn;
+  final Scheduler scheduler;
+  private final LoadAccount account;
+  private final FairQueue reads;
+  private final FairQueue writes;
+  private final FairQueue bulk;
+
+  /**
+   * Creates empty queues.
+   *
+   * @param keysIn estimates the number of keys in a range of the store, without visiting them
+   * @param isBusy whether the node is short of CPU time
+   */
+  public Fairness(
+      FairnessOptions options,
+      ToLongFunction<KeyRange> keysIn,
+      BooleanSupplier isBusy,
+      Scheduler scheduler) {
+    this.options = options;
+    this.keysIn = keysIn;
+    this.scheduler = scheduler;
+    account = new LoadAccount(scheduler::nanoTime);
+    long bytes = options.waitingBytes();
+    long least = options.underWayBytes();
+    long scans = options.scans() * LONG_SCAN;
+    reads = new FairQueue(new ConcurrencyLimit(least, bytes, isBusy), bytes, STUCK, scheduler);
+    writes = new FairQueue(new ConcurrencyLimit(least, bytes, isBusy), bytes, STUCK, scheduler);
+    bulk = new FairQueue(new ConcurrencyLimit(scans, scans, isBusy), bytes, BULK_STUCK, scheduler);
+  }
+
+  /** Returns the queues of a small machine that knows nothing of its keys. */
+  public static Fairness withDefaults(Scheduler scheduler) {
+    return new Fairness(
+        FairnessOptions.of(2, 64 << 20, Duration.ofSeconds(5)), _ -> 0, () -> false, scheduler);
+  }
+
+  /** Returns the caller's store behind the queues. */
+  public KeyValueStore around(KeyValueStore store, Caller caller, ClientRequest request) {
+    return new FairStore(store, new Turns(this, caller, request));
+  }
+
+  public LoadAccount account() {
+    return account;
+  }
+
+  FairQueue queue(WorkClass of) {
+    return switch (of) {
+      case READ -> reads;
+      case WRITE -> writes;
+      case BULK -> bulk;
+    };
+  }
+
+  /** Returns the memory of the requests that wait now. */
+  public long waitingBytes(WorkClass of) {
+    return queue(of).waitingBytes();
+  }
+
+  /** Returns how many requests have found the queue full, or have waited in vain. */
+  public long refused(WorkClass of) {
+    return queue(of).refused();
+  }
+}

@@ -1,0 +1,189 @@
+package io.raftkv.application.fairness;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Runs clients against a server that takes a microsecond for each unit of cost. */
+final class FairQueueTest {
+  private static final int LEAST = 4_000;
+  private static final int BYTES = 1_000_000;
+
+  private final ManualTime time = new ManualTime();
+  private boolean isBusy = true;
+  private final FairQueue queue =
+      new FairQueue(
+          new ConcurrencyLimit(LEAST, BYTES, () -> isBusy), BYTES, Duration.ofMillis(250), time);
+  private long freeAt;
+
+  /** Keeps a number of requests under way, until one is refused. */
+  private final class Client {
+    final String user;
+    final int cost;
+    IntUnaryOperator connection = _ -> 0;
+    int hiddenCost;
+    Duration distance = Duration.ZERO;
+    Duration waitMax = Duration.ofSeconds(5);
+    long served;
+    long longestMillis;
+    int refused;
+
+    Client(String user, int cost) {
+      this.user = user;
+      this.cost = cost;
+    }
+
+    Client on(IntUnaryOperator connectionOfWorker) {
+      connection = connectionOfWorker;
+      return this;
+    }
+
+    Client run(int workers) {
+      IntStream.range(0, workers).forEach(worker -> queue.submit(new Job(this, worker)));
+      return this;
+    }
+  }
+
+  private final class Job extends FairQueue.Work {
+    private final Client client;
+    private final int worker;
+    private final long sent = time.nanoTime();
+
+    Job(Client client, int worker) {
+      super(client.cost, client.cost);
+      this.client = client;
+      this.worker = worker;
+    }
+
+    @Override
+    Object user() {
+      return client.user;
+    }
+
+    @Override
+    Object connection() {
+      return client.connection.applyAsInt(worker);
+    }
+
+    @Override
+    long waitNanosMax() {
+      return client.waitMax.toNanos();
+    }
+
+    @Override
+    void start(boolean hasWaited) {
+      int whole = client.cost + client.hiddenCost;
+      freeAt = Math.max(freeAt, time.nanoTime()) + 1_000L * whole;
+      time.runAfter(
+          client.distance.plusNanos(freeAt - time.nanoTime()),
+          () -> {
+            client.served += whole;
+            client.longestMillis =
+                Math.max(client.longestMillis, (time.nanoTime() - sent) / 1_000_000);
+            queue.end(this, true, client.hiddenCost);
+            queue.submit(new Job(client, worker));
+          });
+    }
+
+    @Override
+    void refuse() {
+      client.refused++;
+    }
+  }
+
+  private void assertHalf(Client client) {
+    time.advance(4_000);
+    assertEquals(0.5, client.served / 4e6, 0.05);
+  }
+
+  @Test
+  void aQuietClientPassesAFlood() {
+    Client greedy = new Client("a", 100).run(5_000);
+    Client quiet = new Client("a", 100).on(_ -> 1).run(1);
+    time.advance(2_000);
+    assertTrue(greedy.longestMillis > 400);
+    assertTrue(quiet.longestMillis < 25, quiet.longestMillis + " ms");
+    assertEquals(2_000_000, greedy.served + quiet.served);
+  }
+
+  @Test
+  void clientsTakeTurnsByCost() {
+    var _ = new Client("a", 3_000).run(100);
+    assertHalf(new Client("b", 100).run(500));
+  }
+
+  @Test
+  void aCostThatOnlyTheReplyShowsCounts() {
+    Client reader = new Client("a", 100);
+    reader.hiddenCost = 900;
+    var _ = new Client("b", 100).run(500);
+    assertHalf(reader.run(500));
+  }
+
+  @Test
+  void manyConnectionsGainAUserNothing() {
+    var _ = new Client("a", 1_500).on(worker -> worker).run(300);
+    assertHalf(new Client("b", 1_500).run(50));
+  }
+
+  @Test
+  void everNewConnectionsStarveNoOldOne() {
+    AtomicInteger ports = new AtomicInteger(1);
+    var _ = new Client("a", 3_000).on(_ -> ports.incrementAndGet()).run(20);
+    Client old = new Client("a", 3_000).run(5);
+    time.advance(4_000);
+    assertTrue(old.served > 4_000_000 / 30, old.served + " served");
+  }
+
+  @Test
+  void aLoneClientKeepsADistantServerBusy() {
+    isBusy = false;
+    Client lone = new Client("a", 100);
+    lone.distance = Duration.ofMillis(100);
+    var _ = lone.run(3_000);
+    time.advance(2_000);
+    lone.served = 0;
+    time.advance(2_000);
+    assertTrue(lone.served > 1_900_000, lone.served + " served");
+  }
+
+  @Test
+  void aFullQueueRefusesOnlyTheClientThatFillsIt() {
+    Client greedy = new Client("a", 3_000).run(1_000);
+    Client sibling = new Client("a", 3_000).on(_ -> 1).run(10);
+    Client many = new Client("a", 3_000).on(worker -> 2 + worker).run(1_000);
+    Client other = new Client("b", 3_000).run(10);
+    assertTrue(greedy.refused > 0 && many.refused > 0);
+    assertEquals(0, sibling.refused + other.refused);
+    assertTrue(queue.waitingBytes() <= BYTES);
+    assertEquals(greedy.refused + many.refused, queue.refused());
+  }
+
+  @Test
+  void waitingEndsInTime() {
+    Client client = new Client("a", 3_000);
+    client.waitMax = Duration.ofMillis(100);
+    client.distance = Duration.ofHours(1);
+    var _ = client.run(10);
+    time.advance(99);
+    assertEquals(0, client.refused);
+    time.advance(1);
+    assertEquals(8, client.refused);
+    assertEquals(0, queue.waitingBytes());
+  }
+
+  @Test
+  void stuckWorkStopsNoOtherWork() {
+    Client stuck = new Client("a", LEAST);
+    stuck.distance = Duration.ofHours(1);
+    var _ = stuck.run(1);
+    Client other = new Client("a", LEAST).run(1);
+    time.advance(1_000);
+    assertTrue(other.served >= 490_000, other.served + " served");
+  }
+}
