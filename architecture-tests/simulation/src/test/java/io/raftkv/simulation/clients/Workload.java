@@ -9,6 +9,7 @@ import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.budget.ResponseValues;
+import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
@@ -112,6 +113,8 @@ public final class Workload {
       clients.add(new FillClient(this));
     } else if (random.chance(0.3)) {
       clients.add(new BurstClient(this));
+    } else if (settings.batchCommands() > 1) {
+      clients.add(new GreedyClient(this));
     }
     clients.forEach(client -> process.start(() -> run(client)));
   }
@@ -188,7 +191,7 @@ public final class Workload {
   private void checkServed(Server server, KvRequest<?> request) {
     for (int attempt = 0; attempt < 5; attempt++) {
       Operation operation = judge.invoke(SimulatedUser.ADMIN, request, Duration.ZERO);
-      var _ = process.await(send(operation, request, server), Duration.ofSeconds(30));
+      var _ = process.await(send(operation, request, server, () -> 0), Duration.ofSeconds(30));
       if (operation.isDecided()) {
         return;
       }
@@ -251,21 +254,30 @@ public final class Workload {
 
   /** Makes one attempt of a request about keys. The judge gets the reply even if it comes late. */
   void attempt(Operation operation, Server server) {
-    var _ = await(send(operation, operation.request(), server));
+    var _ = await(send(operation, operation.request(), server, () -> 0));
   }
 
   void attemptInBackground(Operation operation, Server server) {
-    var _ = send(operation, operation.request(), server);
+    var _ = send(operation, operation.request(), server, () -> 0);
+  }
+
+  void attemptInBackground(
+      Operation operation, Server server, ClientRequest.Connection connection) {
+    var _ = send(operation, operation.request(), server, connection);
   }
 
   private <R> CompletableFuture<Optional<Boolean>> send(
-      Operation operation, KvRequest<R> request, Server server) {
+      Operation operation,
+      KvRequest<R> request,
+      Server server,
+      ClientRequest.Connection connection) {
     boolean onlyReads =
         request instanceof KvRequest.Read
             || (request instanceof KvRequest.OrderedTxn(var txn, _) && txn.onlyReads());
     return server
         .serve(
             operation.user(),
+            connection,
             onlyReads ? Action.READ_KEYS : Action.WRITE_KEYS,
             operation::toString,
             granted -> execute(request, granted, server))

@@ -10,6 +10,7 @@ import io.raftkv.application.account.AuthStore;
 import io.raftkv.application.account.RoleService;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.Cluster;
@@ -21,6 +22,8 @@ import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.batching.WriteTurns;
 import io.raftkv.application.budget.SharedLimit;
+import io.raftkv.application.fairness.ClientRequest;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.health.HealthMonitor;
 import io.raftkv.application.health.ReadWarmup;
@@ -49,6 +52,7 @@ import io.raftkv.application.shard.host.HostOptions;
 import io.raftkv.application.shard.host.ReplicaFactory;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.shard.routing.AuthStatePropagator;
+import io.raftkv.application.shard.routing.ShardSpan;
 import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.application.shard.watch.RangeFeedServer;
@@ -57,6 +61,7 @@ import io.raftkv.application.standby.SiteCheck;
 import io.raftkv.application.standby.StandbyAuth;
 import io.raftkv.application.standby.StandbyFollower;
 import io.raftkv.application.standby.StandbyService;
+import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.domain.access.Action;
 import io.raftkv.simulation.engine.SeededRandom;
@@ -168,7 +173,8 @@ public final class Server implements ReplicaFactory {
             AuditLog.NONE,
             AuthObserver.NONE,
             environment);
-    admission = new AdmissionControl(access, RateLimiter.NONE, process);
+    admission =
+        new AdmissionControl(access, RateLimiter.NONE, process, SecurityGate.OPEN, fairness());
     connections = new Connections(process, settings.responseBytes());
     follower = new StandbyFollower(host, otherSite, this::log);
   }
@@ -190,6 +196,11 @@ public final class Server implements ReplicaFactory {
             new FailingWatchObserver(process.simulator()));
     group.leaseExpirer().checkpointEvery(settings.leaseCheckpointInterval());
     return group;
+  }
+
+  private Fairness fairness() {
+    return new Fairness(
+        settings.fairness(), range -> ShardSpan.estimateKeys(range, host), turns::isBusy, process);
   }
 
   /** Ends the run if a watch fails, which only a bug causes. */
@@ -422,13 +433,25 @@ public final class Server implements ReplicaFactory {
       Action action,
       Supplier<String> description,
       Function<Admission.Granted, CompletableFuture<T>> use) {
+    return serve(user, () -> 0, action, description, use);
+  }
+
+  /** Serves a request that has come on the given connection. */
+  public <T> CompletableFuture<Optional<T>> serve(
+      SimulatedUser user,
+      ClientRequest.Connection connection,
+      Action action,
+      Supplier<String> description,
+      Function<Admission.Granted, CompletableFuture<T>> use) {
+    ClientRequest request = new ClientRequest(connection, false);
+    Origin origin = new TrackedOrigin(ORIGIN.address(), true, ORIGIN.trace(), request);
     CompletableFuture<Optional<T>> reply =
         CompletableFuture.supplyAsync(
-                () -> admission.admit(credentials(user), ORIGIN, action, "request"), process.pool())
+                () -> admission.admit(credentials(user), origin, action, "request"), process.pool())
             .thenCompose(decision -> admitted(user, decision, use));
     long number = requests++;
     unanswered.put(number, description);
-    failOnError(reply.thenRun(() -> unanswered.remove(number)));
+    failOnError(reply.thenRun(request::ended).thenRun(() -> unanswered.remove(number)));
     return reply;
   }
 
@@ -450,6 +473,10 @@ public final class Server implements ReplicaFactory {
       }
     };
   }
+
+  private record TrackedOrigin(
+      String address, boolean isLocal, RequestTrace trace, ClientRequest request)
+      implements ClientRequest.Tracked {}
 
   /** Returns the oldest request that has no reply yet. */
   Optional<String> unanswered() {

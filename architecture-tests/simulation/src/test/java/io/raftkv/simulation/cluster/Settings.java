@@ -2,6 +2,7 @@ package io.raftkv.simulation.cluster;
 
 import io.raftkv.application.batching.WriteTurns;
 import io.raftkv.application.budget.SharedLimit;
+import io.raftkv.application.fairness.FairnessOptions;
 import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.port.log.ValueLog;
@@ -152,6 +153,12 @@ public record Settings(
   /** Returns the interval of leases' checkpoints. The runs with the most snapshots have them. */
   Duration leaseCheckpointInterval() {
     return Duration.ofMillis(snapshotEvery < 100 ? 300 : 0);
+  }
+
+  /** Returns the limits of admission. Runs with little memory for responses have tiny ones. */
+  FairnessOptions fairness() {
+    return new FairnessOptions(
+        responseBytes / 2, keys / 2, 1, 4 * responseBytes, writeTimeout.dividedBy(2));
   }
 
   /** Returns the size of the largest entry. The first group takes larger ones than a shard. */
