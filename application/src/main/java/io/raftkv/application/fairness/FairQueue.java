@@ -129,9 +129,12 @@ final class FairQueue {
     setTimer();
     Flow<Work> user = waiting.child(work.user());
     Flow<Work> connection = user.child(work.connection());
-    // A user with many connections leaves half of the reserve to other users.
-    long room = limit.least() / (user.bytes() == 0 ? 2 : 4) - reserve.sum();
+    work.flow = connection;
+    // A busy connection leaves some of the reserve to others, and so does a busy user.
+    int eighths = 2 + (connection.isIdle() ? 1 : 0) + (user.isIdle() ? 1 : 0);
+    long room = limit.least() * eighths / 8 - reserve.sum();
     if (connection.bytes() == 0 && work.cost <= room) {
+      connection.charge(work.cost);
       count(work, reserve, now);
       return Decision.START;
     }
@@ -141,7 +144,6 @@ final class FairQueue {
       refused++;
       return Decision.REFUSE;
     }
-    work.flow = connection;
     work.deadline = now + work.waitNanosMax();
     connection.add(work, work.bytes, work.cost);
     return Decision.WAIT;
@@ -154,6 +156,9 @@ final class FairQueue {
     work.period = period;
     work.round = limit.round();
     in.recent += work.cost;
+    if (work.flow != null) {
+      work.flow.addUnderWay(work.cost);
+    }
   }
 
   private void age(long now) {
@@ -179,16 +184,26 @@ final class FairQueue {
       UnderWay counted = Objects.requireNonNull(work.counted);
       counted.recent -= work.period == period ? work.cost : 0;
       counted.earlier -= work.period == period - 1 ? work.cost : 0;
+      Flow<Work> flow = work.flow;
+      if (flow != null) {
+        flow.addUnderWay(-work.cost);
+      }
       if (wasServed) {
         limit.observe(now - work.began, work.round, work.wasLight, waiting.bytes() > 0);
       }
       if (waiting.bytes() == 0) {
         return;
       }
-      if (work.flow != null && furtherCost > 0) {
-        work.flow.charge(furtherCost);
+      if (flow != null && furtherCost > 0) {
+        flow.charge(furtherCost);
       }
       due = due(now);
+      // Otherwise the slow work of another client, such as a throttled tenant, would fill the
+      // limit.
+      while (flow != null && furtherCost <= work.cost && flow.isBelowShare(limit.now())) {
+        due.add(flow.next());
+        count(due.getLast(), regular, now);
+      }
     }
     due.forEach(next -> next.start(true));
   }

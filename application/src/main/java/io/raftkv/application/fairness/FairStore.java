@@ -17,10 +17,11 @@ record FairStore(KeyValueStore store, Turns turns) implements KeyValueStore {
     Demand demand = turns.newDemand();
     demand.add(request);
     StoreCall<R> call = new StoreCall<>(store, request);
-    // Such a read takes less time than a place in a queue, and must not wait for a quorum.
+    // A stale get takes less time than a place in a queue, and must not wait for a quorum.
+    // A renewal may need a get for its header.
     boolean isInstant =
         request instanceof KvRequest.Get get
-            && get.consistency() == ReadConsistency.STALE
+            && (get.consistency() == ReadConsistency.STALE || turns.request().isVital())
             && get.revision() == KvRequest.Get.NOW;
     return isInstant
         ? turns.skip(demand, call)

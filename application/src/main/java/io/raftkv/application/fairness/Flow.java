@@ -2,8 +2,8 @@ package io.raftkv.application.fairness;
 
 import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -18,13 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Flow<T> {
   private final @Nullable Flow<T> parent;
-  private final Map<Object, Flow<T>> children = new HashMap<>();
+  private final Map<Object, Flow<T>> children = new LinkedHashMap<>();
   private final TreeSet<Flow<T>> backlog =
       new TreeSet<>(
           Comparator.<Flow<T>>comparingLong(flow -> flow.start)
               .thenComparingLong(flow -> flow.arrival));
   private final Queue<Entry<T>> entries = new ArrayDeque<>(1);
   private long bytes;
+  private long underWay;
   private long start; // the parent's virtual time at which the next turn is due
   private long arrival;
   private long virtualTime;
@@ -43,6 +44,10 @@ final class Flow<T> {
   /** Returns the memory of the waiting work. */
   long bytes() {
     return bytes;
+  }
+
+  boolean isIdle() {
+    return bytes == 0 && underWay == 0;
   }
 
   /** Adds work of at least one byte to a flow without children. */
@@ -83,6 +88,25 @@ final class Flow<T> {
     return first.work();
   }
 
+  /** Counts the cost of work that has begun, or with a negative number of work that has ended. */
+  void addUnderWay(long cost) {
+    underWay += cost;
+    if (parent != null) {
+      parent.addUnderWay(cost);
+    }
+  }
+
+  /**
+   * Returns whether the next work of a flow without children fits into its equal part of the limit.
+   */
+  boolean isBelowShare(long limit) {
+    return !entries.isEmpty() && underWay + entries.element().cost() <= share(limit);
+  }
+
+  private long share(long limit) {
+    return parent == null ? limit : parent.share(limit) / parent.backlog.size();
+  }
+
   /** Delays the next turn of this flow and of its ancestors. */
   void charge(long cost) {
     if (parent != null) {
@@ -106,8 +130,8 @@ final class Flow<T> {
   }
 
   /**
-   * Forgets flows without waiting work. A few are kept until their next turn is due, so that a
-   * client with one costly request at a time pays for it.
+   * Forgets flows without work. A few are kept until their next turn is due, so that a client with
+   * one costly request at a time pays for it.
    *
    * @param room the most flows to keep
    * @return the room that is left
@@ -116,10 +140,11 @@ final class Flow<T> {
     int left = room;
     for (Iterator<Flow<T>> all = children.values().iterator(); all.hasNext(); ) {
       Flow<T> child = all.next();
-      if (child.bytes == 0 && (child.start <= virtualTime || left == 0)) {
+      boolean isIdle = child.isIdle();
+      if (isIdle && (child.start <= virtualTime || left == 0)) {
         all.remove();
       } else {
-        left = child.forgetIdle(child.bytes == 0 ? left - 1 : left);
+        left = child.forgetIdle(isIdle ? left - 1 : left);
       }
     }
     return left;

@@ -186,4 +186,14 @@ final class FairQueueTest {
     time.advance(1_000);
     assertTrue(other.served >= 490_000, other.served + " served");
   }
+
+  @Test
+  void aFloodOfSlowWorkLeavesOthersTheirShare() {
+    Client slow = new Client("a", 100);
+    slow.distance = Duration.ofSeconds(3);
+    var _ = slow.run(2_000);
+    Client other = new Client("b", 100).run(500);
+    time.advance(2_000);
+    assertTrue(other.served > 1_800_000, other.served + " served");
+  }
 }

@@ -18,7 +18,9 @@ import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.HeldLog;
 import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.RealTime;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.port.log.ReplicatedState;
@@ -34,8 +36,10 @@ import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -282,5 +286,31 @@ final class ReplicatedStoreTest {
             && page.leases().stream().map(Leases.Held::id).toList().equals(List.of(3L, 4L))
             && !page.hasMore(),
         reply::toString);
+  }
+
+  @Test
+  void onlyAShortScanRunsOnTheThreadThatEndsItsBarrier() {
+    for (int i = 0; i <= PageQuery.FEW_KEYS; i++) {
+      put("many/" + i, null);
+    }
+    List<Runnable> scans = new ArrayList<>();
+    Scheduler scheduler =
+        new RealTime() {
+          @Override
+          public Executor scans() {
+            return scans::add;
+          }
+        };
+    Environment environment = new Environment(clock, scheduler, () -> 1, () -> 1);
+    ReplicatedStore held =
+        HeapStores.of(
+            groupCommit, new ReadGate(ReadBarrier.ALONE), machine, new NoCache(), environment);
+    held.open();
+    assertTrue(held.scan(new PageQuery(KeyRange.of(A), false, 5_000, 1 << 20, FRESH)).isDone());
+    CompletableFuture<PageReply> all =
+        held.scan(new PageQuery(KeyRange.ALL, false, 5_000, 1 << 20, FRESH));
+    assertFalse(all.isDone());
+    scans.getFirst().run();
+    assertEquals(1_001, ((PageReply.Page) all.join()).entries().size());
   }
 }

@@ -44,6 +44,7 @@ import io.raftkv.protocol.v1.ClusterGrpc;
 import io.raftkv.protocol.v1.KVGrpc;
 import io.raftkv.protocol.v1.KeyRange;
 import io.raftkv.protocol.v1.LeaseGrpc;
+import io.raftkv.protocol.v1.RenewLeaseRequest;
 import io.raftkv.protocol.v1.WatchRequest;
 import io.raftkv.protocol.v1.WatchResponse;
 import io.raftkv.testkit.access.AccessUseCases;
@@ -385,5 +386,20 @@ final class AuthInterceptorTest {
             .sorted()
             .toList());
     asking.onCompleted();
+  }
+
+  @Test
+  void onlyRenewalsWithoutValidCredentialsAreLimited() {
+    var known = LeaseGrpc.newBlockingStub(admin());
+    var unknown = LeaseGrpc.newBlockingStub(served.channel);
+    RenewLeaseRequest renewal = RenewLeaseRequest.newBuilder().setId(7).build();
+    wait.set(1);
+    assertEquals(
+        "NOT_FOUND lease_not_found",
+        ServedCalls.codes(assertThrows(StatusRuntimeException.class, () -> known.renew(renewal))));
+    assertEquals(
+        "RESOURCE_EXHAUSTED rate_limited",
+        ServedCalls.codes(
+            assertThrows(StatusRuntimeException.class, () -> unknown.renew(renewal))));
   }
 }

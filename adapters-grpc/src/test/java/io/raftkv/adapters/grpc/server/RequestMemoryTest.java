@@ -23,6 +23,8 @@ import io.raftkv.protocol.v1.PutRequest;
 import io.raftkv.protocol.v1.PutResponse;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -162,5 +164,30 @@ final class RequestMemoryTest {
 
     @Override
     public void sendMessage(PutResponse message) {}
+  }
+
+  @Test
+  void oneConnectionLeavesMemoryForOthers() throws Exception {
+    ByteBudget budget = new ByteBudget(1_000_000);
+    RequestMemory memory =
+        new RequestMemory(budget, Duration.ofHours(1), _ -> false, UnaryResponder::error);
+    for (int round = 0; round < 2; round++) {
+      List<ServerStreamTracer> open = new ArrayList<>();
+      for (int i = 0; i < 120; i++) {
+        ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
+        ServerCall.Listener<PutRequest> handler = new ServerCall.Listener<>() {};
+        var _ =
+            tracer
+                .filterContext(Context.ROOT)
+                .call(
+                    () ->
+                        memory.interceptCall(
+                            new ClosableCall(), new Metadata(), (_, _) -> handler));
+        tracer.inboundWireSize(10_000);
+        open.add(tracer);
+      }
+      assertEquals(890_000, budget.taken());
+      open.forEach(tracer -> tracer.streamClosed(Status.OK));
+    }
   }
 }

@@ -9,6 +9,7 @@ import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -90,5 +91,14 @@ final class RateLimitTest {
       assertEquals(404, http.read(false).status());
     }
     assertEquals(20, checks.get());
+  }
+
+  @Test
+  void renewalsAreNotLimited() throws IOException {
+    byte[] lease = "{\"ttl\":\"1h\",\"id\":\"7\"}".getBytes(StandardCharsets.UTF_8);
+    assertEquals(201, http.call("POST", "/leases", lease).status());
+    waitNanos.set(1);
+    assertEquals(200, http.call("POST", "/leases/7/renew", HttpTestCase.NO_BODY).status());
+    assertEquals(429, get("/leases/7").status());
   }
 }
