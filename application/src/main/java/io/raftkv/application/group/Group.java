@@ -68,6 +68,7 @@ public final class Group {
   private final Snapshots snapshots;
   private final WatchHub watches;
   private final ValueEraser eraser;
+  private final CleanupTask cleanup;
   private volatile ReplicatedState state;
   private volatile HistoryReach historyReach = HistoryReach.UNKNOWN;
 
@@ -145,11 +146,13 @@ public final class Group {
     watches =
         new WatchHub(
             stateMachine, readGate, store::isReadable, watching, reads, observer, nanoTime);
-    PackingTask packing = new PackingTask(stateMachine, environment.scheduler().disk());
+    PackingTask packing = new PackingTask(stateMachine, environment.scheduler());
+    cleanup = new CleanupTask(stateMachine, () -> state, environment.scheduler());
     publisher.onPublished(
         () -> {
           watches.published();
           packing.startIfDue();
+          cleanup.startIfDue();
         });
     values.repairFrom(
         this.replication.valueReplicas(stateMachine), stateMachine, this::replaceSnapshots);
@@ -256,6 +259,7 @@ public final class Group {
    */
   public void trimHistory() {
     state.trimHistory();
+    cleanup.startIfDue();
   }
 
   boolean dropCompacted() {

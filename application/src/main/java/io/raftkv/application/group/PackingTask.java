@@ -1,25 +1,32 @@
 package io.raftkv.application.group;
 
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.state.StateMachine;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Packs a group's history into blocks, beside the apply thread. Thread-safe. */
 final class PackingTask {
+  /** The time between two blocks of a large deletion, which leaves the processors to clients. */
+  private static final Duration PAUSE = Duration.ofMillis(8);
+
   private final StateMachine state;
   private final Executor disk;
+  private final Executor afterPause;
   private final AtomicBoolean isRunning = new AtomicBoolean();
 
-  PackingTask(StateMachine state, Executor disk) {
+  PackingTask(StateMachine state, Scheduler scheduler) {
     this.state = state;
-    this.disk = disk;
+    this.disk = scheduler.disk();
+    this.afterPause = scheduler.delayed(PAUSE, disk);
   }
 
   /** Starts to pack if a block is due. Does not block. */
   void startIfDue() {
     if (state.packer().isDue() && isRunning.compareAndSet(false, true)) {
-      disk.execute(this::run);
+      (state.packer().mayPause() ? afterPause : disk).execute(this::run);
     }
   }
 

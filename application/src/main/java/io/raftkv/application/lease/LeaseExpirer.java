@@ -59,6 +59,9 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   /** The number of leases that end together. Other writes wait for their keys to be removed. */
   private static final int ENDED_AT_ONCE = 500;
 
+  /** The number of their keys after which no further lease joins them. */
+  private static final int KEYS_AT_ONCE = 2_000;
+
   private static final Comparator<Timer> BY_TIME =
       Comparator.comparingLong((Timer timer) -> timer.checkNanos)
           .thenComparingLong(timer -> timer.lease.id());
@@ -304,13 +307,16 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
 
   private List<Timer> takeOverdue() {
     List<Timer> overdue = new ArrayList<>();
+    long keys = 0;
     while (overdue.size() < ENDED_AT_ONCE
+        && keys < KEYS_AT_ONCE
         && !byTime.isEmpty()
         && byTime.first().checkNanos <= countedNanos) {
       Timer first = byTime.removeFirst();
       if (first.endNanos <= countedNanos) {
         first.isEnding = true;
         overdue.add(first);
+        keys += machine.leases().estimateKeys(first.lease.id(), KEYS_AT_ONCE);
       } else {
         checkpointIfIdle(first);
         schedule(first);

@@ -80,12 +80,7 @@ final class ReplicatedLeases implements Leases {
   }
 
   private boolean areIn(KeyRanges keys, long lease) {
-    for (Key key : machine.leases().keys(lease)) {
-      if (!keys.contains(key)) {
-        return false;
-      }
-    }
-    return true;
+    return machine.leases().firstKeyOutside(lease, keys) == null;
   }
 
   @Override

@@ -3,8 +3,10 @@ package io.raftkv.application.watch;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.ChangeListener;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,11 @@ public final class ChangePublisher implements ChangeListener {
   @Override
   public void changed(Key key, VersionedValue newest) {
     changes.changed(key, newest);
+  }
+
+  @Override
+  public void removed(List<KeyChange> removals) {
+    changes.removed(removals);
   }
 
   @Override

@@ -15,6 +15,9 @@ import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -185,6 +188,22 @@ final class LeaseExpirerTest {
     }
     assertTrue(fixture.machine.leases().all().isEmpty());
     assertTrue(fixture.held.isEmpty());
+  }
+
+  @Test
+  void leasesWithManyKeysEndInSeveralCommands() {
+    fixture.holdsLog = true;
+    for (long id = 1; id <= 6; id++) {
+      fixture.grant(id, 1_000);
+      for (int i = 0; i < 500; i++) {
+        fixture.apply(new Command.Put(Key.of(id + "/" + i), Value.EMPTY, 0, Precondition.NONE, id));
+      }
+    }
+    fixture.pass(1_200);
+    fixture.release();
+    assertEquals(1_000, fixture.machine.view().keys());
+    fixture.release();
+    assertEquals(0, fixture.machine.view().keys());
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -96,6 +97,22 @@ public abstract class PointReadCacheContract {
     apply(new Command.Delete(KEY, Precondition.NONE));
     VersionedValue gone = cache.get(KEY, machine.keySpace()::newest);
     assertEquals(true, gone == null || gone.isTombstone());
+  }
+
+  @Test
+  void aBulkRemovalIsSeenAtOnceAndLeavesNothingCached() {
+    machine.sliceKeys(1);
+    put(1);
+    apply(new Command.Put(Key.of("other"), Value.EMPTY, Command.NO_DEADLINE, Precondition.NONE));
+    for (int i = 0; i < 3; i++) {
+      assertNotNull(cache.get(KEY, machine.keySpace()::newest));
+    }
+    apply(new Command.DeleteRange(List.of(KeyRange.ALL), 2, Long.MAX_VALUE, true, 0));
+    for (int i = 0; i < 3; i++) {
+      VersionedValue gone = cache.get(KEY, machine.keySpace()::newest);
+      assertTrue(gone == null || gone.isTombstone());
+    }
+    assertNull(cache.get(KEY, _ -> null));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.raftkv.races;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -77,7 +78,7 @@ final class KeySpaceRaceTest {
   /** A key space at revision 1 that keeps no history, written in the state machine's order. */
   private static final class Store {
     private final Retention none = new Retention(0, 0);
-    final KeySpace keys = new KeySpace(() -> none);
+    final KeySpace keys = new KeySpace(() -> none, new StateHash());
     private final KeyCounter counter = new KeyCounter(keys, _ -> null);
     volatile long published;
 

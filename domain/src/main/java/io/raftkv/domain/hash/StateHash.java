@@ -17,6 +17,8 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.KeyHash;
+import io.raftkv.domain.mvcc.KeyTotals;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Integrity Checking" (ASIACRYPT 2003), MSet-Add-Hash. Not thread-safe.
  */
 @DomainOnly
-public final class StateHash implements AuthStateListener {
+public final class StateHash implements AuthStateListener, KeyHash {
   private static final int FIXED_BYTES = 64;
 
   /** A marker for a client, in place of a key's length, which is never negative. */
@@ -71,9 +73,22 @@ public final class StateHash implements AuthStateListener {
     digest(key, stored);
   }
 
-  public void remove(Key key, VersionedValue versioned) {
-    digest(key, versioned);
-    subtractDigest();
+  @Override
+  public KeyTotals totalsOf(Key key, VersionedValue version) {
+    digest(key, version);
+    return new KeyTotals(key, version, lanes.getLong(0), lanes.getLong(8));
+  }
+
+  @Override
+  public void add(KeyTotals keys) {
+    high += keys.digestHigh();
+    low += keys.digestLow();
+  }
+
+  @Override
+  public void remove(KeyTotals keys) {
+    high -= keys.digestHigh();
+    low -= keys.digestLow();
   }
 
   public void add(Lease lease) {
@@ -165,7 +180,7 @@ public final class StateHash implements AuthStateListener {
   }
 
   private void digest(Key key, VersionedValue versioned) {
-    if (!(versioned instanceof VersionedValue.Stored stored)) {
+    if (!(versioned instanceof VersionedValue.Extended stored)) {
       digestBytes(key, versioned);
     } else if (stored.hasDigest()) {
       lanes.putLong(0, stored.digestHigh()).putLong(8, stored.digestLow());

@@ -5,6 +5,7 @@ import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.JoinedChanges;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -408,9 +409,19 @@ public final class ChangeHistory {
     return recent.pendingBytes();
   }
 
+  synchronized long backlogBytes() {
+    return recent.backlogBytes();
+  }
+
   /** Returns whether so many records wait for their blocks that no more should come. */
   synchronized boolean hasBacklog() {
     return recent.backlogBytes() > scaleBytes() / BACKLOG_SHARE;
+  }
+
+  /** Returns whether the next block is a piece of a bulk removal, which may need very many. */
+  synchronized boolean isPackingBulkRemoval() {
+    HistoryRecord oldest = recent.oldestPending();
+    return oldest != null && oldest.changes().changes() instanceof JoinedChanges;
   }
 
   /** Adds the block of the oldest pending records, unless they were dropped meanwhile. */

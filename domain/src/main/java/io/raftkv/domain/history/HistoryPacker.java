@@ -1,6 +1,8 @@
 package io.raftkv.domain.history;
 
 import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.mvcc.KeySpace;
@@ -25,11 +27,18 @@ public final class HistoryPacker {
   /** The number of blocks whose segments are merged in the heap. */
   private static final int MERGED_BLOCKS = 32;
 
+  /** The bytes of a bulk removal to pack for each byte that is written behind it. */
+  private static final int PACKED_PER_WRITTEN = 8;
+
+  /** The number of blocks that may wait behind a bulk removal while its packing pauses. */
+  private static final int WAITING_BLOCKS_MAX = 8;
+
   /** Fair, so that the apply thread waits for one block, not for all. */
   private final ReentrantLock turn = new ReentrantLock(true);
 
   private final ChangeHistory history;
   private final KeySpace keys;
+  private long owedBytes; // negative if the apply thread has packed ahead
 
   @DomainOnly
   public HistoryPacker(ChangeHistory history, KeySpace keys) {
@@ -46,10 +55,33 @@ public final class HistoryPacker {
     return history.hasBlocks() && history.pendingBytes() >= blockBytes(history);
   }
 
-  /** Packs records while too many are pending. That slows the writes down to the packer's speed. */
+  /** Returns whether the next block is of a bulk removal that few records follow. Does not wait. */
+  public boolean mayPause() {
+    return history.isPackingBulkRemoval()
+        && history.backlogBytes() < (long) WAITING_BLOCKS_MAX * blockBytes(history);
+  }
+
+  /**
+   * Packs records while too many are pending. That slows the writes down to the packer's speed. Of
+   * a bulk removal, the next batch packs only a share by its own size. Apply thread only.
+   */
   @DomainOnly
-  public void limitBacklog() {
+  public void limitBacklog(CommandBatch next) {
+    boolean isCharged = false;
     while (isDue() && history.hasBacklog()) {
+      if (history.isPackingBulkRemoval()) {
+        if (!isCharged) {
+          isCharged = true;
+          owedBytes =
+              Math.min(0, owedBytes)
+                  + PACKED_PER_WRITTEN
+                      * next.commands().stream().mapToLong(Command::approximateBytes).sum();
+        }
+        if (owedBytes <= 0) {
+          return;
+        }
+        owedBytes -= blockBytes(history);
+      }
       packBlock();
     }
   }

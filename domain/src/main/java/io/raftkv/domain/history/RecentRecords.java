@@ -1,5 +1,6 @@
 package io.raftkv.domain.history;
 
+import io.raftkv.domain.mvcc.JoinedChanges;
 import io.raftkv.domain.mvcc.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,10 +127,8 @@ final class RecentRecords {
   void shrinkOldestPending() {
     Slot whole = slots.get(cached);
     List<KeyChange> changes = whole.record.changes().changes();
-    if (!changes.isEmpty() && changes.stream().allMatch(change -> change.now().isTombstone())) {
-      HistoryRecord bare =
-          whole.record.with(
-              changes.stream().map(change -> change.with(change.now(), null)).toList());
+    if (!changes.isEmpty() && JoinedChanges.areRemovals(changes)) {
+      HistoryRecord bare = whole.record.with(JoinedChanges.withoutReplaced(changes));
       long bytes = bare.changes().approximateBytes() + bare.eventBytes();
       slots.set(cached, new Slot(bare, bytes, false));
       pendingBytes += bytes - whole.bytes;

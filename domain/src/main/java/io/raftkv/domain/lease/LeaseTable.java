@@ -6,6 +6,8 @@ import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.Comparator;
@@ -16,6 +18,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,7 @@ public final class LeaseTable {
   private final List<Consumer<Lease>> endListeners = new CopyOnWriteArrayList<>();
   private final ConcurrentNavigableMap<Key, Owned> byRoot = new ConcurrentSkipListMap<>();
   private volatile boolean hasHadCheckpoint;
+  private volatile @Nullable KeySpace authority;
 
   @DomainOnly
   public LeaseTable() {}
@@ -74,11 +78,52 @@ public final class LeaseTable {
 
   /** Returns a live view of the keys that are attached to the lease, in ascending order. */
   public Iterable<Key> keys(long id) {
-    return () ->
-        attachments.tailSet(new Attachment(id, null)).stream()
-            .takeWhile(attachment -> attachment.lease() == id)
-            .map(attachment -> Objects.requireNonNull(attachment.key()))
-            .iterator();
+    return () -> keysFrom(id, null).iterator();
+  }
+
+  private Stream<Key> keysFrom(long id, @Nullable Key from) {
+    KeySpace keys = authority;
+    return candidates(id, from)
+        .filter(
+            key ->
+                keys == null
+                    || (keys.newest(key) instanceof VersionedValue now && now.lease() == id));
+  }
+
+  /** Returns the keys of the lease, and those that a bulk removal has left in this table. */
+  private Stream<Key> candidates(long id, @Nullable Key from) {
+    return attachments.tailSet(new Attachment(id, from)).stream()
+        .takeWhile(attachment -> attachment.lease() == id)
+        .map(attachment -> Objects.requireNonNull(attachment.key()));
+  }
+
+  /** Returns the next key that has or recently had the lease, or for null the first. */
+  @DomainOnly
+  public @Nullable Key candidateAfter(long id, @Nullable Key key) {
+    Attachment next = attachments.higher(new Attachment(id, key));
+    return next == null || next.lease() != id ? null : next.key();
+  }
+
+  /** Counts the keys that have or recently had the lease, up to a limit. Replicas may differ. */
+  public long estimateKeys(long id, long atMost) {
+    return candidates(id, null).limit(atMost).count();
+  }
+
+  /** Returns the lease's first key outside the ranges, or null. It skips the keys inside. */
+  public @Nullable Key firstKeyOutside(long id, KeyRanges ranges) {
+    Key key = ranges.isAll() ? null : keysFrom(id, null).findFirst().orElse(null);
+    for (KeyRange part : ranges.parts()) {
+      if (key != null && part.contains(key)) {
+        key = part.to() == null ? null : keysFrom(id, part.to()).findFirst().orElse(null);
+      }
+    }
+    return key;
+  }
+
+  /** Hides the entries that the key space contradicts; null if no entry is outdated. */
+  @DomainOnly
+  public void checkAgainst(@Nullable KeySpace keys) {
+    authority = keys;
   }
 
   /**

@@ -31,7 +31,7 @@ public record Changes(
   private static final int AUTHOR_BYTES = 24;
 
   public Changes {
-    changes = List.copyOf(changes);
+    changes = changes instanceof JoinedChanges ? changes : List.copyOf(changes);
   }
 
   /** Creates changes without an author. */
@@ -46,10 +46,7 @@ public record Changes(
   @DomainOnly
   public long approximateBytes() {
     long bytes = author == null ? OVERHEAD_BYTES : OVERHEAD_BYTES + AUTHOR_BYTES;
-    for (KeyChange change : changes) {
-      bytes += change.approximateBytes();
-    }
-    return bytes;
+    return bytes + JoinedChanges.approximateBytes(changes);
   }
 
   /** Returns the same revision with other changes. */

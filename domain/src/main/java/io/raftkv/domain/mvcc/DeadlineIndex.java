@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The keys that have a deadline. The apply thread writes while any number of threads read. */
 public final class DeadlineIndex {
@@ -17,11 +18,24 @@ public final class DeadlineIndex {
           .thenComparing(Deadline::key);
 
   private final ConcurrentSkipListSet<Deadline> deadlines = new ConcurrentSkipListSet<>(BY_TIME);
+  private volatile @Nullable KeySpace authority;
 
   @DomainOnly
   public DeadlineIndex() {}
 
-  private record Deadline(long atMillis, long revision, Key key) {}
+  private record Deadline(long atMillis, long revision, Key key) {
+    boolean isOf(@Nullable VersionedValue version) {
+      return version != null
+          && version.deadlineMillis() == atMillis
+          && version.modRevision() == revision;
+    }
+  }
+
+  /** Hides the entries that the key space contradicts; null if no entry is outdated. */
+  @DomainOnly
+  public void checkAgainst(@Nullable KeySpace keys) {
+    authority = keys;
+  }
 
   public boolean isEmpty() {
     return deadlines.isEmpty();
@@ -40,11 +54,13 @@ public final class DeadlineIndex {
   public List<ExpiredKey> due(long nowMillis, int atMost, long bytesMax, Predicate<Key> isWanted) {
     List<ExpiredKey> due = new ArrayList<>();
     long bytes = 0;
+    KeySpace keys = authority;
     for (Deadline deadline : deadlines) {
       if (deadline.atMillis() > nowMillis || due.size() == atMost || bytes >= bytesMax) {
         break;
       }
-      if (isWanted.test(deadline.key())) {
+      if ((keys == null || deadline.isOf(keys.newest(deadline.key())))
+          && isWanted.test(deadline.key())) {
         due.add(new ExpiredKey(deadline.key(), deadline.revision()));
         bytes += deadline.key().size();
       }

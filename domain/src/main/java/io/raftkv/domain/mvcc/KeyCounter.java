@@ -43,6 +43,9 @@ public final class KeyCounter implements KeyReader {
       if (changes == null) {
         return visit(range, revision); // the history begins later, or skips revisions
       }
+      if (changes.changes() instanceof JoinedChanges many && many.size() > count) {
+        return visit(range, revision);
+      }
       for (KeyChange change : changes.changes()) {
         count -= range.contains(change.key()) ? change.keysAdded() : 0;
       }

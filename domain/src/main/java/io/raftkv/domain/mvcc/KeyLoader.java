@@ -16,13 +16,15 @@ public final class KeyLoader {
 
   private final KeySpace keySpace;
   private final List<KeyEntry> waiting = new ArrayList<>();
+  private KeyTotals totals = new KeyTotals();
 
   public KeyLoader(KeySpace keySpace) {
     this.keySpace = keySpace;
   }
 
   /** Adds a key that is greater than all earlier ones. */
-  public void add(Key key, VersionedValue versioned) {
+  public void add(Key key, VersionedValue versioned, KeyTotals ofKey) {
+    totals.add(ofKey);
     waiting.add(new KeyEntry(key, versioned));
     if (waiting.size() == LEAF_KEYS) {
       flush();
@@ -32,7 +34,8 @@ public final class KeyLoader {
   /** Puts the waiting keys into the key space. Call this before any other use of it. */
   public void flush() {
     if (!waiting.isEmpty()) {
-      keySpace.append(waiting);
+      keySpace.append(waiting, totals);
+      totals = new KeyTotals();
       waiting.clear();
     }
   }

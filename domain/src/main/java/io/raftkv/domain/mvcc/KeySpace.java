@@ -4,11 +4,15 @@ import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +43,13 @@ public final class KeySpace {
    */
   private static final int CACHED_TOMBSTONES = 10_000;
 
-  private final VersionTree newest = new VersionTree();
-  private final ArrayDeque<Superseded> history = new ArrayDeque<>();
+  private final VersionTree newest;
+  private final KeyHash hash;
+
+  /** The keys of bulk removals that are below the floor, but still in the tree. */
+  private final Queue<RemovedKeys> leftovers = new ConcurrentLinkedQueue<>();
+
+  private final ArrayDeque<OldVersions> history = new ArrayDeque<>();
   private Supplier<Retention> limits;
   private int tombstonesMax = Integer.MAX_VALUE;
   private int tombstones; // in the history
@@ -56,7 +65,7 @@ public final class KeySpace {
   private long compactedTo; // by a command; apply thread only
   private volatile long floor;
   private volatile long dropped;
-  private volatile Counted counted = new Counted(TreeNode.Leaf.EMPTY, 0);
+  private volatile Counted counted;
 
   /** The keys as of a revision, for counts only: their versions may be newer. */
   record Counted(TreeNode root, long revision) {
@@ -65,10 +74,24 @@ public final class KeySpace {
     }
   }
 
+  /** Creates an empty key space that keeps its existing keys in the hash. */
   @DomainOnly
-  public KeySpace(Supplier<Retention> limits) {
+  public KeySpace(Supplier<Retention> limits, KeyHash hash) {
+    this.hash = hash;
+    this.newest = new VersionTree(hash);
+    this.counted = new Counted(newest.root(), 0);
     this.limits = limits;
   }
+
+  /** Old versions that are dropped together. */
+  private sealed interface OldVersions {
+    long sinceRevision();
+
+    long bytes();
+  }
+
+  private record RemovedInBulk(BulkRemoval removal, long sinceRevision, long bytes)
+      implements OldVersions {}
 
   /**
    * A version that superseded older ones. It leads to the versions to cut off without a walk along
@@ -79,8 +102,10 @@ public final class KeySpace {
    * @param by the newer version
    * @param bytes the approximate memory of the superseded version
    */
-  private record Superseded(@Nullable Key removed, VersionedValue by, long bytes) {
-    long sinceRevision() {
+  private record Superseded(@Nullable Key removed, VersionedValue by, long bytes)
+      implements OldVersions {
+    @Override
+    public long sinceRevision() {
       return by.modRevision();
     }
   }
@@ -135,6 +160,7 @@ public final class KeySpace {
     }
     newest.scan(
         range,
+        revision,
         reverse,
         (keys, position, head) -> {
           VersionedValue versioned = head.at(revision);
@@ -182,14 +208,56 @@ public final class KeySpace {
     }
   }
 
+  /** Returns the number of keys that the range has now, published or not. Apply thread only. */
+  @DomainOnly
+  public long countNewest(KeyRange range) {
+    return VersionTree.count(newest.root(), range);
+  }
+
+  /** Deletes the keys of the range at a new revision. Apply thread only. */
+  @DomainOnly
+  public BulkRemoval removeRange(KeyRange range, long revision) {
+    BulkRemoval removal = new BulkRemoval(newest, KeyChange.Kind.DELETE, revision);
+    removal.removeRange(range);
+    return addedToHistory(removal);
+  }
+
+  /**
+   * Removes the keys of a lease at a new revision. Apply thread only.
+   *
+   * @param candidateAfter returns the next key that may have the lease, or for null the first
+   */
+  @DomainOnly
+  public BulkRemoval removeLeased(
+      long lease,
+      Function<@Nullable Key, @Nullable Key> candidateAfter,
+      KeyChange.Kind kind,
+      long revision) {
+    BulkRemoval removal = new BulkRemoval(newest, kind, revision);
+    removal.removeLeased(lease, candidateAfter);
+    return addedToHistory(removal);
+  }
+
+  private BulkRemoval addedToHistory(BulkRemoval removal) {
+    if (removal.totals().keys() > 0) {
+      long bytes = removal.totals().historyBytes(VERSION_OVERHEAD_BYTES, true);
+      history.add(new RemovedInBulk(removal, removal.revision(), bytes));
+      historyBytes += bytes;
+      bytesSinceCompaction += bytes;
+      supersededSinceCompaction++;
+      tombstones += removal.totals().keys();
+    }
+    return removal;
+  }
+
   void put(Key key, VersionedValue versioned) {
     newest.put(key, versioned);
     longestKeyBytes = Math.max(longestKeyBytes, key.size());
   }
 
   /** Adds the next keys of a snapshot, which fit into one leaf. */
-  void append(List<KeyEntry> entries) {
-    newest.append(TreeNode.Leaf.of(entries));
+  void append(List<KeyEntry> entries, KeyTotals totals) {
+    newest.append(TreeNode.Leaf.of(entries, totals, hash));
     for (KeyEntry entry : entries) {
       longestKeyBytes = Math.max(longestKeyBytes, entry.key().size());
     }
@@ -315,7 +383,7 @@ public final class KeySpace {
   /** Returns whether versions remain that a compaction has made unreadable. Apply thread only. */
   @DomainOnly
   public boolean hasCompactedVersions() {
-    Superseded oldest = history.peek();
+    OldVersions oldest = history.peek();
     return oldest != null && oldest.sinceRevision() <= compactedTo;
   }
 
@@ -327,20 +395,44 @@ public final class KeySpace {
   @DomainOnly
   public boolean dropMoved(long publishedRevision, Predicate<Key> isOwned) {
     long keptFrom = keptFrom(publishedRevision, limits.get());
-    for (Superseded superseded : history) {
-      Key removed = superseded.removed();
-      VersionedValue last = superseded.by().previous();
-      if (removed != null
-          && last != null
-          && last.modRevision() <= compactedTo
-          && !isOwned.test(removed)) {
-        if (superseded.sinceRevision() > keptFrom || pins.stream().anyMatch(pin -> !pin.keeps)) {
-          return false;
+    for (OldVersions old : history) {
+      for (VersionedValue tombstone : tombstonesOfMoved(old, isOwned)) {
+        VersionedValue last = tombstone.previous();
+        if (last != null && last.modRevision() <= compactedTo) {
+          if (old.sinceRevision() > keptFrom || pins.stream().anyMatch(pin -> !pin.keeps)) {
+            return false;
+          }
+          tombstone.cutHistory();
         }
-        superseded.by().cutHistory();
       }
     }
     return true;
+  }
+
+  private List<VersionedValue> tombstonesOfMoved(OldVersions old, Predicate<Key> isOwned) {
+    if (old instanceof Superseded(Key removed, VersionedValue by, _)) {
+      return removed == null || isOwned.test(removed) ? List.of() : List.of(by);
+    }
+    List<VersionedValue> found = new ArrayList<>();
+    for (RemovedKeys part : ((RemovedInBulk) old).removal().parts()) {
+      for (int i = 0; i < part.size(); i++) {
+        Key key = part.key(i);
+        VersionedValue tombstone = isOwned.test(key) ? null : tombstoneOf(key, part.revision());
+        if (tombstone != null) {
+          if (newest.leafOf(key).isRemovedBy(part.revision())) {
+            newest.put(key, tombstone); // such a leaf has no tombstones that could be cut
+          }
+          found.add(tombstone);
+        }
+      }
+    }
+    return found;
+  }
+
+  private @Nullable VersionedValue tombstoneOf(Key key, long revision) {
+    VersionedValue head = newest.get(key);
+    VersionedValue then = head == null ? null : head.at(revision);
+    return then != null && then.isTombstone() ? then : null;
   }
 
   /** Drops all history that exceeds the {@link Retention}. Apply thread only. */
@@ -356,7 +448,7 @@ public final class KeySpace {
     long keptFrom = keptFrom(publishedRevision, retention);
     long target = Math.min(bytesLeft, retention.imageBytes());
     for (int i = 0; i < versions || historyBytes > target || tombstones > tombstonesMax; i++) {
-      Superseded oldest = history.peek();
+      OldVersions oldest = history.peek();
       if (oldest == null
           || oldest.sinceRevision() > keptFrom
           || (oldest.sinceRevision()
@@ -388,18 +480,48 @@ public final class KeySpace {
     return keptFrom;
   }
 
-  private void drop(Superseded superseded) {
-    VersionedValue kept = superseded.by();
-    dropped = kept.modRevision();
+  private void drop(OldVersions old) {
+    dropped = old.sinceRevision();
     floor =
         Math.max(
             floor,
             dropped); // before the cut, so that a reader that misses a version sees the floor
-    kept.cutHistory();
-    Key removed = superseded.removed();
-    if (removed != null) {
-      tombstones--;
-      newest.remove(removed, kept); // does nothing if the key was created again
+    if (old instanceof Superseded(Key removed, VersionedValue kept, _)) {
+      kept.cutHistory();
+      if (removed != null) {
+        tombstones--;
+        newest.remove(removed, kept); // does nothing if the key was created again
+      }
+    } else if (old instanceof RemovedInBulk(BulkRemoval removal, _, _)) {
+      tombstones -= removal.totals().keys();
+      leftovers.addAll(removal.parts());
+    }
+  }
+
+  /** Returns whether {@link #cleanUp} has work. Thread-safe. */
+  @DomainOnly
+  public boolean hasLeftovers() {
+    return !leftovers.isEmpty();
+  }
+
+  /**
+   * Takes about so many leftovers out of the tree. A whole leaf counts as one. Apply thread only.
+   */
+  @DomainOnly
+  public void cleanUp(long count) {
+    for (long left = count; left > 0 && hasLeftovers(); ) {
+      RemovedKeys part = leftovers.remove();
+      TreeNode.Leaf leaf = newest.leafOf(part.key(0));
+      boolean goesAsWhole = leaf.isRemovedBy(part.revision()) && leaf.find(part.key(0)) >= 0;
+      for (int i = 0; i < (goesAsWhole ? 1 : part.size()); i++) {
+        Key key = part.key(i);
+        VersionedValue tombstone = tombstoneOf(key, part.revision());
+        if (tombstone != null) {
+          tombstone.cutHistory();
+          newest.remove(key, tombstone);
+        }
+        left--;
+      }
     }
   }
 }

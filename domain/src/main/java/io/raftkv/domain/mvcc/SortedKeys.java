@@ -157,6 +157,17 @@ final class SortedKeys {
     return join(new Run(this, from, to));
   }
 
+  /** Returns the keys at the positions whose bits are set. */
+  SortedKeys only(long positions) {
+    Run[] runs = new Run[Long.bitCount(positions)];
+    for (int i = 0, found = 0; found < runs.length; i++) {
+      if (((positions >>> i) & 1) != 0) {
+        runs[found++] = new Run(this, i, i + 1);
+      }
+    }
+    return join(runs);
+  }
+
   /** Returns these keys followed by the given ones. */
   SortedKeys followedBy(SortedKeys next) {
     return join(new Run(this, 0, size()), new Run(next, 0, next.size()));

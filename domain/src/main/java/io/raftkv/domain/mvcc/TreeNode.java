@@ -1,5 +1,6 @@
 package io.raftkv.domain.mvcc;
 
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -49,7 +50,10 @@ abstract sealed class TreeNode {
    */
   abstract TreeNode with(Key key, VersionedValue version);
 
-  /** Returns a copy without the key, or this node unless the version is the key's newest. */
+  /**
+   * Returns a copy without the key, or this node unless the tombstone is the key's newest version.
+   * A leaf that was removed as a whole loses all its keys.
+   */
   abstract TreeNode without(Key key, VersionedValue version);
 
   /**
@@ -62,7 +66,6 @@ abstract sealed class TreeNode {
 
   /** A leaf: keys in ascending order and the newest version of each. */
   static final class Leaf extends TreeNode {
-    static final Leaf EMPTY = new Leaf(SortedKeys.NONE, new VersionedValue[0]);
 
     static final int WIDTH_MAX = 32;
 
@@ -75,7 +78,33 @@ abstract sealed class TreeNode {
     private final int liveKeys;
     private final int livePackedKeys;
 
-    private Leaf(SortedKeys keys, VersionedValue[] newest) {
+    private final KeyHash hash;
+
+    /**
+     * The totals of the living keys. Only the writer uses them, and passes them on to each copy.
+     */
+    private final KeyTotals totals;
+
+    /**
+     * The revision that has removed all keys at once, or 0. The array then still has the versions
+     * before that, and {@link #newest(int)} puts a tombstone in front of them.
+     */
+    private final long removedAt;
+
+    private Leaf(Leaf before, long removedAt) {
+      keys = before.keys;
+      newest = before.newest;
+      liveKeys = 0;
+      livePackedKeys = 0;
+      hash = before.hash;
+      totals = new KeyTotals();
+      this.removedAt = removedAt;
+    }
+
+    private Leaf(SortedKeys keys, VersionedValue[] newest, KeyTotals totals, KeyHash hash) {
+      this.hash = hash;
+      this.totals = totals;
+      this.removedAt = 0;
       this.keys = keys;
       this.newest = newest;
       int live = 0;
@@ -95,10 +124,17 @@ abstract sealed class TreeNode {
       return Math.max(0L, livePackedKeys - 1L) * keys.prefixBytes();
     }
 
-    static Leaf of(List<KeyEntry> entries) {
+    static Leaf empty(KeyHash hash) {
+      return new Leaf(SortedKeys.NONE, new VersionedValue[0], new KeyTotals(), hash);
+    }
+
+    /** Creates a leaf of keys that the hash has already. */
+    static Leaf of(List<KeyEntry> entries, KeyTotals totals, KeyHash hash) {
       return new Leaf(
           SortedKeys.of(entries),
-          entries.stream().map(KeyEntry::versioned).toArray(VersionedValue[]::new));
+          entries.stream().map(KeyEntry::versioned).toArray(VersionedValue[]::new),
+          totals,
+          hash);
     }
 
     SortedKeys keys() {
@@ -106,7 +142,105 @@ abstract sealed class TreeNode {
     }
 
     VersionedValue newest(int position) {
-      return (VersionedValue) SLOT.getAcquire(newest, position);
+      VersionedValue version = (VersionedValue) SLOT.getAcquire(newest, position);
+      return removedAt == 0 ? version : VersionedValue.tombstone(removedAt, version);
+    }
+
+    /** Returns whether this revision or an earlier one has removed the leaf as a whole. */
+    boolean isRemovedBy(long revision) {
+      return removedAt != 0 && removedAt <= revision;
+    }
+
+    /**
+     * Returns a bit for each living key from {@code first} to {@code end - 1}. The leaf must not be
+     * removed as a whole.
+     *
+     * @param lease the lease that the keys must have, unless it is {@link Command#NO_LEASE}
+     */
+    long livePositions(int first, int end, long lease) {
+      if (lease == Command.NO_LEASE && liveKeys == newest.length) {
+        return (1L << end) - (1L << first);
+      }
+      long positions = 0;
+      for (int i = first; i < end; i++) {
+        if (lease == Command.NO_LEASE ? !newest[i].isTombstone() : newest[i].lease() == lease) {
+          positions |= 1L << i;
+        }
+      }
+      return positions;
+    }
+
+    /** Returns some of the {@link #livePositions}, for a call of {@link #withTombstones}. */
+    RemovedKeys select(long positions, KeyChange.Kind kind, long revision) {
+      int count = Long.bitCount(positions);
+      if (count == newest.length) {
+        return new RemovedKeys(kind, revision, keys, newest, totals);
+      }
+      VersionedValue[] versions = new VersionedValue[count];
+      for (int i = 0, found = 0; found < count; i++) {
+        if (((positions >>> i) & 1) != 0) {
+          versions[found++] = newest[i];
+        }
+      }
+      return new RemovedKeys(
+          kind,
+          revision,
+          keys.only(positions),
+          versions,
+          count == liveKeys ? totals : totalsOf(positions));
+    }
+
+    /** Returns a copy in which the selected keys are removed, and takes them out of the hash. */
+    Leaf withTombstones(long positions, RemovedKeys selected) {
+      hash.remove(selected.totals());
+      return selected.size() == newest.length
+          ? new Leaf(this, selected.revision())
+          : new Leaf(
+              keys,
+              tombstones(positions, selected.revision()),
+              totalsWithout(selected.totals()),
+              hash);
+    }
+
+    private VersionedValue[] tombstones(long positions, long revision) {
+      VersionedValue[] others = newest.clone();
+      for (int i = 0; i < others.length; i++) {
+        if (((positions >>> i) & 1) != 0) {
+          others[i] = VersionedValue.tombstone(revision, newest[i]);
+        }
+      }
+      return others;
+    }
+
+    private KeyTotals totalsOf(long positions) {
+      KeyTotals sum = new KeyTotals();
+      for (int i = 0; i < newest.length; i++) {
+        if (((positions >>> i) & 1) != 0) {
+          sum.add(hash.totalsOf(keys.get(i), newest[i]));
+        }
+      }
+      return sum;
+    }
+
+    private KeyTotals totalsWithout(KeyTotals part) {
+      KeyTotals rest = new KeyTotals();
+      rest.add(totals);
+      rest.subtract(part);
+      return rest;
+    }
+
+    /** Updates the totals and the hash for a new version. */
+    private void account(Key key, @Nullable VersionedValue replaced, VersionedValue version) {
+      if (replaced != null && !replaced.isTombstone()) {
+        KeyTotals removed = hash.totalsOf(key, replaced);
+        totals.subtract(removed);
+        hash.remove(removed);
+      }
+      if (!version.isTombstone()) {
+        KeyTotals added = hash.totalsOf(key, version);
+        totals.add(added);
+        hash.add(added);
+      }
     }
 
     /** Returns the position of the key, or {@code -(insertion point) - 1} if the key is absent. */
@@ -122,7 +256,11 @@ abstract sealed class TreeNode {
 
     @Override
     Leaf with(Key key, VersionedValue version) {
+      if (removedAt != 0) {
+        return new Leaf(keys, tombstones(~0L, removedAt), totals, hash).with(key, version);
+      }
       int found = find(key);
+      account(key, found < 0 ? null : newest[found], version);
       if (found >= 0) {
         boolean changesForm =
             !version.isTombstone() && keys.isPacked(found) != SortedKeys.packs(key, version);
@@ -131,7 +269,9 @@ abstract sealed class TreeNode {
           others[found] = version;
           return new Leaf(
               changesForm ? keys.replaced(found, found + 1, SortedKeys.of(key, version)) : keys,
-              others);
+              others,
+              totals,
+              hash);
         }
         SLOT.setRelease(newest, found, version);
         return this;
@@ -140,18 +280,21 @@ abstract sealed class TreeNode {
       VersionedValue[] more = Arrays.copyOf(newest, newest.length + 1);
       more[at] = version;
       System.arraycopy(newest, at, more, at + 1, newest.length - at);
-      return new Leaf(keys.replaced(at, at, SortedKeys.of(key, version)), more);
+      return new Leaf(keys.replaced(at, at, SortedKeys.of(key, version)), more, totals, hash);
     }
 
     @Override
     Leaf without(Key key, VersionedValue version) {
       int at = find(key);
+      if (at >= 0 && isRemovedBy(version.modRevision())) {
+        return empty(hash);
+      }
       if (at < 0 || newest[at] != version) {
         return this;
       }
       VersionedValue[] fewer = Arrays.copyOf(newest, newest.length - 1);
       System.arraycopy(newest, at + 1, fewer, at, fewer.length - at);
-      return new Leaf(keys.without(at), fewer);
+      return new Leaf(keys.without(at), fewer, totals, hash);
     }
 
     @Override
@@ -177,11 +320,13 @@ abstract sealed class TreeNode {
     @Override
     Halves split(boolean last) {
       int at = last ? newest.length - WIDTH_MAX / 4 : newest.length / 2;
-      return new Halves(part(0, at), keys.get(at), part(at, newest.length));
+      KeyTotals right = totalsOf(livePositions(at, newest.length, Command.NO_LEASE));
+      return new Halves(
+          part(0, at, totalsWithout(right)), keys.get(at), part(at, newest.length, right));
     }
 
-    private Leaf part(int from, int to) {
-      return new Leaf(keys.slice(from, to), Arrays.copyOfRange(newest, from, to));
+    private Leaf part(int from, int to, KeyTotals ofPart) {
+      return new Leaf(keys.slice(from, to), Arrays.copyOfRange(newest, from, to), ofPart, hash);
     }
 
     @Override
@@ -189,9 +334,18 @@ abstract sealed class TreeNode {
       if (!(next instanceof Leaf right) || newest.length + right.newest.length > WIDTH_MAX) {
         return null;
       }
+      if (newest.length == 0 || right.newest.length == 0) {
+        return newest.length == 0 ? right : this;
+      }
+      if (removedAt != 0 || right.removedAt != 0) {
+        return null; // that leaf will go as a whole
+      }
+      KeyTotals both = new KeyTotals();
+      both.add(totals);
+      both.add(right.totals);
       VersionedValue[] all = Arrays.copyOf(newest, newest.length + right.newest.length);
       System.arraycopy(right.newest, 0, all, newest.length, right.newest.length);
-      return new Leaf(keys.followedBy(right.keys), all);
+      return new Leaf(keys.followedBy(right.keys), all, both, hash);
     }
   }
 
@@ -243,6 +397,11 @@ abstract sealed class TreeNode {
       return children[last] instanceof Branch child
           ? with(last, child.followedBy(leaf))
           : new Branch(separators.with(last, leaf.keys.get(0)), replaced(last + 1, 0, leaf));
+    }
+
+    /** Returns the branch with a child that has the same keys as the one at this position. */
+    Branch replacing(int position, TreeNode child) {
+      return child == children[position] ? this : new Branch(this, position, child);
     }
 
     TreeNode child(int position) {

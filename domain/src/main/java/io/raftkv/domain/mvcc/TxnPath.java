@@ -19,7 +19,7 @@ public final class TxnPath {
   private final int keysAtMost;
   private final List<Boolean> decisions = new ArrayList<>();
   private final List<TxnTree.Write> writes = new ArrayList<>();
-  private int visited;
+  private long visited;
 
   private TxnPath(KeySpace keySpace, long revision, int keysAtMost) {
     this.keySpace = keySpace;
@@ -84,6 +84,12 @@ public final class TxnPath {
     return visited > keysAtMost;
   }
 
+  /** Counts keys as visited that the caller removes without a visit. */
+  @DomainOnly
+  public void addVisited(long keys) {
+    visited += keys;
+  }
+
   /** Returns the keys of the range. They count as visited. */
   @DomainOnly
   public List<KeyEntry> find(KeyRange range) {
@@ -105,7 +111,7 @@ public final class TxnPath {
       }
       return current != null;
     }
-    int before = visited;
+    long before = visited;
     keySpace.scan(range, revision, false, entry -> ++visited <= keysAtMost && visitor.test(entry));
     return visited > before;
   }

@@ -21,7 +21,12 @@ import org.jspecify.annotations.Nullable;
  * section 2.
  */
 final class VersionTree {
-  private volatile TreeNode root = TreeNode.Leaf.EMPTY;
+  private volatile TreeNode root;
+
+  /** Creates an empty tree that keeps its living keys in the hash. */
+  VersionTree(KeyHash hash) {
+    root = TreeNode.Leaf.empty(hash);
+  }
 
   /** A visitor of keys. */
   @FunctionalInterface
@@ -32,13 +37,18 @@ final class VersionTree {
 
   /** Returns the newest version of the key, or null if the key is not in the tree. */
   @Nullable VersionedValue get(Key key) {
+    TreeNode.Leaf leaf = leafOf(key);
+    int position = leaf.find(key);
+    return position < 0 ? null : leaf.newest(position);
+  }
+
+  /** Returns the leaf that has the key, if the key is in the tree. */
+  TreeNode.Leaf leafOf(Key key) {
     TreeNode node = root;
     while (node instanceof TreeNode.Branch branch) {
       node = branch.child(branch.find(key));
     }
-    TreeNode.Leaf leaf = (TreeNode.Leaf) node;
-    int position = leaf.find(key);
-    return position < 0 ? null : leaf.newest(position);
+    return (TreeNode.Leaf) node;
   }
 
   /** Returns the tree as it is now. Later changes do not affect the counts of living keys. */
@@ -98,6 +108,11 @@ final class VersionTree {
     }
   }
 
+  /** Publishes a changed copy of the root. Writing thread only. */
+  void replaceRoot(TreeNode next) {
+    root = next;
+  }
+
   private void grow(TreeNode next) {
     root = next.isTooWide() ? TreeNode.Branch.of(next.split(true)) : next;
   }
@@ -116,7 +131,12 @@ final class VersionTree {
 
   /** Passes the keys of the range to the visitor in order, until the visitor returns false. */
   void scan(KeyRange range, boolean reverse, Visitor visitor) {
-    var _ = scan(root, range, range.from(), range.to(), reverse, visitor);
+    scan(range, 0, reverse, visitor);
+  }
+
+  /** Scans the range, except for the leaves that were removed as a whole up to the revision. */
+  void scan(KeyRange range, long revision, boolean reverse, Visitor visitor) {
+    var _ = scan(root, range, range.from(), range.to(), revision, reverse, visitor);
   }
 
   /** Scans a node. A bound of the range is null here if it lies outside of the node. */
@@ -125,10 +145,14 @@ final class VersionTree {
       KeyRange range,
       @Nullable Key from,
       @Nullable Key to,
+      long revision,
       boolean reverse,
       Visitor visitor) {
     switch (node) {
       case TreeNode.Leaf leaf -> {
+        if (leaf.isRemovedBy(revision)) {
+          return true;
+        }
         int first = from == null ? 0 : leaf.below(from, !range.fromInclusive());
         int last = (to == null ? leaf.width() : leaf.below(to, range.toInclusive())) - 1;
         for (int step = 0; step <= last - first; step++) {
@@ -148,6 +172,7 @@ final class VersionTree {
               range,
               i == first ? from : null,
               i == last ? to : null,
+              revision,
               reverse,
               visitor)) {
             return false;

@@ -17,6 +17,9 @@ public sealed class VersionedValue {
   /** The deadline of a key whose lease has ended while the group did not serve the key. */
   @DomainOnly public static final long LEASE_ENDED_MILLIS = 1;
 
+  /** The largest value that is hashed again when it is replaced, or when its leaf splits. */
+  private static final int REHASHED_BYTES_MAX = 2048;
+
   /** A {@link StoredValue}, or the bare array of any other value; null for a tombstone. */
   private final @Nullable Object value;
 
@@ -68,18 +71,27 @@ public sealed class VersionedValue {
       return new Stored(
           value, version, createRevision, modRevision, deadlineMillis, lease, previous);
     }
-    return lease == Command.NO_LEASE && deadlineMillis == Command.NO_DEADLINE
+    return lease == Command.NO_LEASE
+            && deadlineMillis == Command.NO_DEADLINE
+            && value.size() <= REHASHED_BYTES_MAX
         ? new VersionedValue(value, version, createRevision, modRevision, previous)
-        : new Expiring(
+        : new Extended(
             value, version, createRevision, modRevision, deadlineMillis, lease, previous);
   }
 
-  /** A version that may have a deadline or a lease. All other keys save the 16 bytes. */
-  static sealed class Expiring extends VersionedValue {
+  /**
+   * A version that may have a deadline, a lease or a large value. It remembers its part of the
+   * state hash. All other keys save the 32 bytes.
+   */
+  public static sealed class Extended extends VersionedValue {
     private final long deadlineMillis;
     private final long lease;
 
-    Expiring(
+    // Written before the tree publishes the version. Two numbers take less memory than an object.
+    private long digestHigh;
+    private long digestLow;
+
+    Extended(
         Value value,
         long version,
         long createRevision,
@@ -101,32 +113,6 @@ public sealed class VersionedValue {
     public long lease() {
       return lease;
     }
-  }
-
-  /**
-   * A version with a {@link StoredValue}. It remembers its part of the state hash, so that neither
-   * its removal nor a start reads the value.
-   */
-  public static final class Stored extends Expiring {
-    // Written before the tree publishes the version. Two numbers take less memory than an object.
-    private long digestHigh;
-    private long digestLow;
-
-    private Stored(
-        Value value,
-        long version,
-        long createRevision,
-        long modRevision,
-        long deadlineMillis,
-        long lease,
-        @Nullable VersionedValue previous) {
-      super(value, version, createRevision, modRevision, deadlineMillis, lease, previous);
-    }
-
-    @Override
-    public StoredValue value() {
-      return (StoredValue) super.value();
-    }
 
     /** Returns whether the digest of the key with this version is known. */
     public boolean hasDigest() {
@@ -145,6 +131,28 @@ public sealed class VersionedValue {
     public void digest(long high, long low) {
       digestHigh = high;
       digestLow = low;
+    }
+  }
+
+  /**
+   * A version with a {@link StoredValue}. Because of its digest, neither its removal nor a start
+   * reads the value.
+   */
+  public static final class Stored extends Extended {
+    private Stored(
+        Value value,
+        long version,
+        long createRevision,
+        long modRevision,
+        long deadlineMillis,
+        long lease,
+        @Nullable VersionedValue previous) {
+      super(value, version, createRevision, modRevision, deadlineMillis, lease, previous);
+    }
+
+    @Override
+    public StoredValue value() {
+      return (StoredValue) super.value();
     }
   }
 

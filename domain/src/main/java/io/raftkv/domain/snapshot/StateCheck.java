@@ -13,6 +13,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.lease.LeaseTable;
+import io.raftkv.domain.mvcc.KeyTotals;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.shard.ShardEntry;
@@ -77,15 +78,16 @@ public class StateCheck implements StateSink {
       long modRevision,
       long deadlineMillis,
       long lease) {
-    check(
-        key,
-        VersionedValue.of(
-            value, version, createRevision, modRevision, deadlineMillis, lease, null));
+    var _ =
+        check(
+            key,
+            VersionedValue.of(
+                value, version, createRevision, modRevision, deadlineMillis, lease, null));
   }
 
   @Override
   public void add(Key key, VersionedValue.Stored stored) {
-    check(key, stored);
+    var _ = check(key, stored);
   }
 
   @Override
@@ -119,7 +121,7 @@ public class StateCheck implements StateSink {
   }
 
   /** Checks, hashes and counts the key. */
-  void check(Key key, VersionedValue versioned) {
+  KeyTotals check(Key key, VersionedValue versioned) {
     if (last != null && last.compareTo(key) >= 0) {
       throw new IllegalArgumentException("keys out of order");
     }
@@ -132,10 +134,12 @@ public class StateCheck implements StateSink {
     if (versioned.lease() != Command.NO_LEASE && leases.get(versioned.lease()) == null) {
       throw new IllegalArgumentException("a key with an unknown lease");
     }
-    hash.add(key, versioned);
+    KeyTotals totals = hash.totalsOf(key, versioned);
+    hash.add(totals);
     keys++;
     last = key;
     accept(key, versioned);
+    return totals;
   }
 
   /** Receives each key after it was checked and counted. */

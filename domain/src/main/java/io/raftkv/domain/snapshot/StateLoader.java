@@ -53,7 +53,7 @@ public final class StateLoader extends StateCheck {
     this.retention = retention;
     this.blocks = blocks;
     parts = blocks == null ? null : new PartLoader(blocks, ownership.journal());
-    keySpace = new KeySpace(retention);
+    keySpace = new KeySpace(retention, hash);
     keys = new KeyLoader(keySpace);
     history = new HistoryLoader(keySpace, retention, values);
   }
@@ -99,8 +99,7 @@ public final class StateLoader extends StateCheck {
   }
 
   private void load(Key key, VersionedValue versioned) {
-    check(key, versioned);
-    keys.add(key, versioned);
+    keys.add(key, versioned, check(key, versioned));
     deadlines.add(key, versioned);
     leases.attach(key, versioned);
     bytes += MemoryEstimate.of(key, versioned);

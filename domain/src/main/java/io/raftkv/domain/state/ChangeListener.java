@@ -3,7 +3,9 @@ package io.raftkv.domain.state;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.VersionedValue;
+import java.util.List;
 
 /** A listener for the changes that the state machine applies. */
 @FunctionalInterface
@@ -16,6 +18,11 @@ public interface ChangeListener {
    * must not block or throw.
    */
   void changed(Key key, VersionedValue newest);
+
+  /** Works as {@link #changed}, for so many removed keys that a visit of each may take long. */
+  default void removed(List<KeyChange> changes) {
+    changes.forEach(change -> changed(change.key(), change.now()));
+  }
 
   /**
    * Called when a lease was granted. Called on the apply thread; must not block or throw, as for

@@ -21,6 +21,15 @@ final class DeleteRangeApplier {
   }
 
   static Outcome apply(KeyApplier keyApplier, Command.DeleteRange command) {
+    if (command.whole() && command.bytesAtMost() == Long.MAX_VALUE) {
+      long keys = command.ranges().stream().mapToLong(keyApplier.keySpace()::countNewest).sum();
+      if (keyApplier.isBulk(keys) && keys <= command.keysAtMost()) {
+        keyApplier.beginRevision();
+        command.ranges().forEach(keyApplier::deleteInBulk);
+        return new Outcome.RangeDeleted(
+            keyApplier.revision(), command.deletedBefore() + keys, null);
+      }
+    }
     DeleteRangeApplier applier = new DeleteRangeApplier(command);
     for (KeyRange range : command.ranges()) {
       if (applier.next == null) {

@@ -22,9 +22,11 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.lease.LeaseTable;
+import io.raftkv.domain.mvcc.BulkRemoval;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.Conditions;
 import io.raftkv.domain.mvcc.DeadlineIndex;
+import io.raftkv.domain.mvcc.JoinedChanges;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeyCounter;
 import io.raftkv.domain.mvcc.KeyEntry;
@@ -64,8 +66,14 @@ final class KeyApplier {
   private final ValueStore values;
   private Map<Key, KeyChange> changed = new LinkedHashMap<>(); // by the current command
   private @Nullable UUID author; // of the current command
+  private final List<BulkChanges> removedInBulk = new ArrayList<>(); // by the current command
+  private int sliceKeys = Integer.MAX_VALUE;
+  private long writtenKeys; // since the last cleanup
   private long revision;
   private volatile long compacted = Command.Compact.NEVER;
+
+  /** The changes of a bulk removal, and the number of the command's other changes before them. */
+  private record BulkChanges(int position, List<KeyChange> changes) {}
 
   /** Creates an applier for an empty key space. */
   KeyApplier(
@@ -77,8 +85,8 @@ final class KeyApplier {
       ChangeListener listener) {
     this.values = values;
     this.ownership = ownership;
-    this.keySpace = new KeySpace(retention);
-    this.indexes = new LiveKeyIndexes(hash);
+    this.keySpace = new KeySpace(retention, hash);
+    this.indexes = new LiveKeyIndexes(keySpace);
     this.hash = hash;
     this.listener = listener;
     this.history = new ChangeHistory(retention, blocks, Mark.beginning(0, 0, 0));
@@ -172,11 +180,74 @@ final class KeyApplier {
   void endCommand(LogEntry entry, long atMillis) {
     List<KeyChange> changes = List.copyOf(changed.values());
     journal.endCommand(
-        new Changes(revision, entry.index(), entry.term(), atMillis, changes, author));
+        new Changes(
+            revision,
+            entry.index(),
+            entry.term(),
+            atMillis,
+            removedInBulk.isEmpty() ? changes : withBulkChanges(changes),
+            author));
     if (changes.size() > HistoryRecord.PIECE_CHANGES) {
       changed = new LinkedHashMap<>(); // clearing its large table would slow each later command
     }
     changed.clear();
+    removedInBulk.clear();
+  }
+
+  private List<KeyChange> withBulkChanges(List<KeyChange> others) {
+    List<List<KeyChange>> parts = new ArrayList<>();
+    int from = 0;
+    for (BulkChanges bulk : removedInBulk) {
+      parts.add(others.subList(from, bulk.position()));
+      parts.add(bulk.changes());
+      from = bulk.position();
+    }
+    parts.add(others.subList(from, others.size()));
+    parts.removeIf(List::isEmpty);
+    return new JoinedChanges(parts);
+  }
+
+  /** Works as {@link StateMachine#sliceKeys}. */
+  void sliceKeys(int keys) {
+    sliceKeys = keys;
+  }
+
+  /** Returns whether so many keys are to be removed in bulk. */
+  boolean isBulk(long keys) {
+    return keys > sliceKeys;
+  }
+
+  /**
+   * Deletes the keys of a range at the current revision, and returns their number. The command must
+   * write none of them.
+   */
+  int deleteInBulk(KeyRange range) {
+    return account(keySpace.removeRange(range, revision));
+  }
+
+  private int account(BulkRemoval removal) {
+    List<KeyChange> changes = new JoinedChanges(removal.parts());
+    if (!changes.isEmpty()) {
+      indexes.remove(removal);
+      removedInBulk.add(new BulkChanges(changed.size(), changes));
+      listener.removed(changes);
+    }
+    return changes.size();
+  }
+
+  /** Returns whether {@link #cleanUp} has work. Thread-safe. */
+  boolean hasLeftovers() {
+    return keySpace.hasLeftovers() || indexes.hasLeftovers();
+  }
+
+  /**
+   * Frees a slice of what bulk removals have left, and more than was written since the last one.
+   */
+  void cleanUp() {
+    long keys = sliceKeys + 2 * writtenKeys;
+    writtenKeys = 0;
+    keySpace.cleanUp(keys);
+    indexes.cleanUp(keys);
   }
 
   /** Skips all revisions up to this one. Earlier revisions cannot be read afterwards. */
@@ -415,7 +486,16 @@ final class KeyApplier {
   int removeKeysOf(Collection<Lease> ended, KeyChange.Kind kind) {
     int removed = 0;
     for (Lease lease : ended) {
-      for (Key key : leases().keys(lease.id())) {
+      long id = lease.id();
+      if (isBulk(leases().estimateKeys(id, sliceKeys + 1L))
+          && leases().firstKeyOutside(id, ownership.ownedRanges()) == null) {
+        long at = removed == 0 ? revision + 1 : revision;
+        removed +=
+            account(keySpace.removeLeased(id, key -> leases().candidateAfter(id, key), kind, at));
+        revision = removed == 0 ? revision : at;
+        continue;
+      }
+      for (Key key : leases().keys(id)) {
         if (!ownership.owns(key)) { // another group serves it, or soon will
           transfer.endLease(key, revision);
           continue;
@@ -481,6 +561,7 @@ final class KeyApplier {
     if (current != null) {
       indexes.remove(key, current);
     }
+    writtenKeys++;
     indexes.add(key, next);
     keySpace.add(key, next, current);
     changed.put(key, change);

@@ -5,11 +5,13 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.TxnPath;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +31,17 @@ final class OrderedTxnApplier {
     TxnPath path =
         TxnPath.of(txn.branches(), keyApplier.keySpace(), keyApplier.revision(), txn.keysAtMost());
     List<List<KeyEntry>> found = new ArrayList<>();
+    BitSet inBulk = new BitSet();
     boolean changes = false;
     boolean lacksKey = false;
     boolean lacksLease = false;
     for (TxnTree.Write write : path.writes()) {
       boolean isPut = write instanceof TxnTree.Write.Put; // needs no search for its key
-      List<KeyEntry> keys = isPut ? List.of() : path.find(write.range());
-      changes |= isPut || !keys.isEmpty();
+      long bulkKeys = applier.bulkKeys(write, path);
+      path.addVisited(bulkKeys);
+      inBulk.set(found.size(), bulkKeys > 0);
+      List<KeyEntry> keys = isPut || bulkKeys > 0 ? List.of() : path.find(write.range());
+      changes |= isPut || bulkKeys > 0 || !keys.isEmpty();
       lacksKey |= write instanceof TxnTree.Write.Rewrite && keys.isEmpty();
       lacksLease |= keyApplier.lacksLease(lease(write));
       found.add(keys);
@@ -54,9 +60,31 @@ final class OrderedTxnApplier {
     }
     List<Long> effects = new ArrayList<>();
     for (int i = 0; i < found.size(); i++) {
-      effects.add(applier.apply(path.writes().get(i), found.get(i)));
+      TxnTree.Write write = path.writes().get(i);
+      effects.add(
+          inBulk.get(i)
+              ? keyApplier.deleteInBulk(write.range())
+              : applier.apply(write, found.get(i)));
     }
     return new Outcome.OrderedTxnApplied(keyApplier.revision(), path.decisions(), effects);
+  }
+
+  /**
+   * Returns the number of keys in the write's range if it deletes them in bulk, and otherwise 0.
+   */
+  private long bulkKeys(TxnTree.Write write, TxnPath path) {
+    if (!(write instanceof TxnTree.Write.Delete(KeyRange range)) || range.soleKey() != null) {
+      return 0;
+    }
+    long keys = keyApplier.keySpace().countNewest(range);
+    boolean isBulk =
+        keyApplier.isBulk(keys)
+            && path.writes().stream()
+                .allMatch(
+                    other ->
+                        other instanceof TxnTree.Write.Delete
+                            || other.range().and(range).isEmpty());
+    return isBulk ? keys : 0;
   }
 
   private static long lease(TxnTree.Write write) {

@@ -65,9 +65,13 @@ public final class StateMachine {
    */
   private static final long BEHIND_MILLIS = 2 * CommandBatch.CLOCKS_APART_MILLIS;
 
+  /** The usual {@link #sliceKeys}, which take about a millisecond. */
+  private static final int SLICE_KEYS = 500;
+
   private static final Outcome WRONG_SHARD = new Outcome.WrongShard();
   private static final Outcome DENIED_ANONYMOUS = new Outcome.Denied(Denial.NO_CREDENTIAL);
 
+  private volatile int sliceKeys = SLICE_KEYS;
   private volatile Retention retention;
   private final RequestLimits limits;
   private final ValueStore values;
@@ -128,6 +132,27 @@ public final class StateMachine {
   /** Sets other limits for history. They may differ between replicas. */
   public void retain(Retention other) {
     retention = other;
+  }
+
+  /**
+   * Sets the most keys that a range or a lease loses one by one, and the size of a {@link
+   * #cleanUp}. The number must be positive, and may differ between replicas.
+   */
+  public void sliceKeys(int count) {
+    sliceKeys = count;
+  }
+
+  /** Returns whether {@link #cleanUp} has work. */
+  public boolean hasLeftovers() {
+    return keys.hasLeftovers();
+  }
+
+  /**
+   * Frees a slice of the memory that large deletions have left, as each entry does too. No reader
+   * notices that. No entry may be applied during this call.
+   */
+  public void cleanUp() {
+    keys.cleanUp();
   }
 
   /** Returns the view that readers may see now. */
@@ -221,7 +246,14 @@ public final class StateMachine {
    */
   public List<StoredValue> neededValues(CommandBatch batch) {
     return storesValues()
-        ? NeededValues.of(batch, keySpace(), leases()::keys, ownership::owns)
+        ? NeededValues.of(
+            batch,
+            keySpace(),
+            id ->
+                leases().firstKeyOutside(id, ownership.ownedRanges()) == null
+                    ? List.of()
+                    : leases().keys(id),
+            ownership::owns)
         : List.of();
   }
 
@@ -292,6 +324,7 @@ public final class StateMachine {
    */
   public boolean dropCompacted() {
     keySpace().trim(view.revision());
+    keySpace().cleanUp(Long.MAX_VALUE);
     return (ownership.ownedRanges().isAll()
             || keySpace().dropMoved(view.revision(), ownership::owns))
         && !keySpace().hasCompactedVersions();
@@ -361,7 +394,8 @@ public final class StateMachine {
     }
     checkWhole();
     values.awaitRoom();
-    keys.packer().limitBacklog();
+    keys.packer().limitBacklog(entry.batch());
+    keys.sliceKeys(sliceKeys);
     current = entry;
     if (isLoading) {
       isLoading = false; // the loaded state was not used
@@ -398,6 +432,7 @@ public final class StateMachine {
     role.publish();
     ownership.intents().publish();
     keys.keySpace().compact(keys.revision());
+    keys.cleanUp();
     current = null;
     values.writeKept();
     listener.published(view);
@@ -628,11 +663,18 @@ public final class StateMachine {
           when leases().revokesForeign(authenticated.command(), caller) ->
           Denial.SCOPE;
       case Resolution.Known(Principal caller) ->
-          CommandPolicy.decide(caller, authenticated.command(), authState, leases()::keys)
+          CommandPolicy.decide(
+                      caller, authenticated.command(), authState, id -> forbiddenKey(id, caller))
                   instanceof Decision.Denied(Denial why)
               ? why
               : null;
     };
+  }
+
+  /** Returns a key of the lease that the caller may not delete, if any. No other key matters. */
+  private List<Key> forbiddenKey(long lease, Principal caller) {
+    Key key = leases().firstKeyOutside(lease, caller.rights().writable());
+    return key == null ? List.of() : List.of(key);
   }
 
   private Outcome bumpRevision(long above) {

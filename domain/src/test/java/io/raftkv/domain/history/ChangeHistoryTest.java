@@ -26,7 +26,9 @@ final class ChangeHistoryTest {
       new ChangeHistory(() -> limits, null, Mark.beginning(0, 0, 0));
   private final PastKeys past =
       new PastKeys(
-          history, new KeySpace(() -> limits), new ShardOwnership(new StateHash()).journal());
+          history,
+          new KeySpace(() -> limits, new StateHash()),
+          new ShardOwnership(new StateHash()).journal());
 
   private void add(long revision, long millis) {
     VersionedValue gone = VersionedValue.tombstone(revision, null);

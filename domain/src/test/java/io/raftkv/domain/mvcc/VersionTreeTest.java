@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -24,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares {@link VersionTree} with the JDK's red-black tree. */
 final class VersionTreeTest {
-  private final VersionTree tree = new VersionTree();
+  private final StateHash hash = new StateHash();
+  private final VersionTree tree = new VersionTree(hash);
   private final TreeMap<Key, VersionedValue> model = new TreeMap<>();
   private long revision;
 
@@ -217,7 +219,7 @@ final class VersionTreeTest {
         entries.add(new KeyEntry(key(2 * model.size()), version()));
         model.put(entries.getLast().key(), entries.getLast().versioned());
       }
-      tree.append(TreeNode.Leaf.of(entries));
+      tree.append(TreeNode.Leaf.of(entries, new KeyTotals(), hash));
     }
     assertEqualsModel();
     int range = 3 * model.size();

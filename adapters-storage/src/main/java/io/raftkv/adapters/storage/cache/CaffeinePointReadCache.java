@@ -6,8 +6,10 @@ import com.github.benmanes.caffeine.cache.stats.CacheStats;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * the write itself costs, also for each write that a start replays.
  */
 public final class CaffeinePointReadCache implements PointReadCache {
+  /** The most removed keys to look up. For more, the cache begins anew. */
+  private static final int INVALIDATED_MAX = 5_000;
+
   private final Caffeine<Object, Object> builder;
   private final AdmissionFilter admission;
 
@@ -71,7 +76,14 @@ public final class CaffeinePointReadCache implements PointReadCache {
     if (cached != null) {
       return cached;
     }
-    return admission.isRepeated(key) ? cache.get(key, load) : load.apply(key);
+    if (!admission.isRepeated(key)) {
+      return load.apply(key);
+    }
+    VersionedValue loaded = cache.get(key, load);
+    if (loaded != null && loaded.isTombstone()) {
+      cache.invalidate(key); // the tombstone of a bulk removal would keep the old value in memory
+    }
+    return loaded;
   }
 
   @Override
@@ -81,6 +93,15 @@ public final class CaffeinePointReadCache implements PointReadCache {
       cache.put(key, newest);
     } else {
       cache.invalidate(key); // waits for a load under way, which may have read the old value
+    }
+  }
+
+  @Override
+  public void removed(List<KeyChange> removals) {
+    if (removals.size() > Math.min(INVALIDATED_MAX, generation.cache().estimatedSize())) {
+      replaced();
+    } else {
+      PointReadCache.super.removed(removals);
     }
   }
 

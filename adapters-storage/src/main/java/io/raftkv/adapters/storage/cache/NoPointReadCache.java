@@ -3,7 +3,9 @@ package io.raftkv.adapters.storage.cache;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.VersionedValue;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,9 @@ public final class NoPointReadCache implements PointReadCache {
   public @Nullable VersionedValue get(Key key, Function<Key, @Nullable VersionedValue> load) {
     return load.apply(key);
   }
+
+  @Override
+  public void removed(List<KeyChange> removals) {}
 
   @Override
   public void changed(Key key, VersionedValue newest) {}

@@ -188,6 +188,9 @@ public final class Server implements ReplicaFactory {
             environment,
             watching,
             new FailingWatchObserver(process.simulator()));
+    if (name().hashCode() % 2 != 0) {
+      group.stateMachine().sliceKeys(1); // the hashes compare its bulk removals with plain ones
+    }
     group.leaseExpirer().checkpointEvery(settings.leaseCheckpointInterval());
     return group;
   }

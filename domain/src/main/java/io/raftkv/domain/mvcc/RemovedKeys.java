@@ -1,0 +1,69 @@
+package io.raftkv.domain.mvcc;
+
+import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.key.Key;
+import java.util.AbstractList;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that a {@link BulkRemoval} has taken from one leaf. Their changes are created as they
+ * are read, and take no memory before. Immutable.
+ */
+@DomainOnly
+public final class RemovedKeys extends AbstractList<KeyChange> {
+  private final KeyChange.Kind kind;
+  private final long revision;
+  private final SortedKeys keys;
+  private final VersionedValue @Nullable [] versions;
+  private final KeyTotals totals;
+
+  RemovedKeys(
+      KeyChange.Kind kind,
+      long revision,
+      SortedKeys keys,
+      VersionedValue @Nullable [] versions,
+      KeyTotals totals) {
+    this.kind = kind;
+    this.revision = revision;
+    this.keys = keys;
+    this.versions = versions;
+    this.totals = totals;
+  }
+
+  @Override
+  public int size() {
+    return keys.size();
+  }
+
+  @Override
+  public KeyChange get(int position) {
+    VersionedValue removed = versions == null ? null : versions[position];
+    return new KeyChange(kind, key(position), VersionedValue.tombstone(revision, removed), false);
+  }
+
+  public Key key(int position) {
+    return keys.get(position);
+  }
+
+  /** Returns the version that the key had before its removal. */
+  public VersionedValue version(int position) {
+    return Objects.requireNonNull(versions)[position];
+  }
+
+  public KeyTotals totals() {
+    return totals;
+  }
+
+  long revision() {
+    return revision;
+  }
+
+  long approximateBytes() {
+    return totals.historyBytes(KeyChange.OVERHEAD_BYTES, versions != null);
+  }
+
+  RemovedKeys withoutVersions() {
+    return new RemovedKeys(kind, revision, keys, null, totals);
+  }
+}
