@@ -135,7 +135,7 @@ public sealed interface Step {
     return delete(KeyRange.key(key));
   }
 
-  /** Returns a deletion of all keys of a range, at most 100,000. */
+  /** Returns a deletion of all keys of a range. */
   static Step delete(KeyRange range) {
     return new Delete(range);
   }

@@ -90,8 +90,9 @@ record TxnWrites(
   private CompletableFuture<OrderedTxnReply> submit(
       OrderedTransaction transaction, TxnReads reads) {
     TxnTree tree = reads.namedIn(OrderedTxnValidator.tree(transaction));
+    int keysAtMost = tree.comparesRanges() ? OrderedTransaction.KEYS_MAX : Integer.MAX_VALUE;
     return store
-        .submit(new Command.OrderedTxn(tree, OrderedTransaction.KEYS_MAX), id)
+        .submit(new Command.OrderedTxn(tree, keysAtMost), id)
         .thenCompose(
             reply -> {
               if (reply instanceof WriteReply.Applied(Outcome.OrderedTxnApplied applied)) {

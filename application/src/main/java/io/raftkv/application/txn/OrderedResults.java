@@ -11,6 +11,7 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.TxnTree.Write;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.KeySpace;
@@ -47,8 +48,11 @@ public final class OrderedResults {
   private final Iterator<Boolean> path;
   private final Iterator<Long> effects;
 
-  /** The keys that the operations so far have changed. A deleted key has no version. */
+  /** The keys that the operations so far have written. */
   private final TreeMap<Key, Changed> changed = new TreeMap<>();
+
+  /** The ranges that they have deleted. A valid transaction writes none of these keys. */
+  private final List<KeyRange> deleted = new ArrayList<>();
 
   private long visited;
   private long values;
@@ -253,13 +257,7 @@ public final class OrderedResults {
             case Operation.Nested(OrderedTransaction inner) -> new Result.Nested(chosen(inner));
             case Operation.Read read -> new Reading(read).run();
             case Operation.Write(Write.Delete(KeyRange range)) -> {
-              scan(
-                  range,
-                  false,
-                  entry -> {
-                    changed.put(entry.key(), new Changed(null));
-                    return ++visited <= visitsAtMost;
-                  });
+              deleted.add(range);
               yield new Result.Deleted(effects.next());
             }
             case Operation.Write(Write.Put put) -> written(put.put().key(), put.put().value());
@@ -325,11 +323,16 @@ public final class OrderedResults {
     }
 
     Result run() {
+      KeyRanges gone = KeyRanges.of(deleted);
       advance();
       scan(
           read.range(),
           read.reverse(),
           found -> {
+            if (!gone.isEmpty() && gone.contains(found.key())) {
+              visited++;
+              return isUnfinished();
+            }
             takeBefore(found.key());
             return changed.containsKey(found.key()) ? isUnfinished() : take(found);
           });

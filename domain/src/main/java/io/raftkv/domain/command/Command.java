@@ -288,7 +288,7 @@ public sealed interface Command {
    * nested branches, and writes that keep the value.
    *
    * @param keysAtMost the greatest number of keys that conditions over ranges and deletions of
-   *     ranges may visit together. Other commands wait for that long
+   *     ranges may have together
    */
   record OrderedTxn(TxnTree branches, int keysAtMost) implements KeyCommand {
     @Override

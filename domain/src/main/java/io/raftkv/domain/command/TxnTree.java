@@ -127,6 +127,17 @@ public record TxnTree(List<Condition> conditions, List<Step> then, List<Step> ot
                     }));
   }
 
+  /** Returns whether a condition of some branch must visit the keys of a range. */
+  public boolean comparesRanges() {
+    for (Condition condition : conditions) {
+      if (condition.range().soleKey() == null && !condition.alwaysHolds()) {
+        return true;
+      }
+    }
+    return steps()
+        .anyMatch(step -> step instanceof Step.Nested(TxnTree inner) && inner.comparesRanges());
+  }
+
   private Stream<Step> steps() {
     return Stream.concat(then.stream(), otherwise.stream());
   }

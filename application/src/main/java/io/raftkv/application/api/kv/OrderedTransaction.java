@@ -41,8 +41,8 @@ public record OrderedTransaction(
   public static final int OPERATIONS_MAX = 1_024;
 
   /**
-   * The greatest number of keys that conditions and deletions over ranges may visit. Other writes
-   * wait meanwhile, a millisecond for about 1,000 deleted keys.
+   * The greatest number of keys that conditions and deletions over ranges may have together, if any
+   * condition is over a range. Other writes wait while conditions visit their keys.
    */
   public static final int KEYS_MAX = 100_000;
 

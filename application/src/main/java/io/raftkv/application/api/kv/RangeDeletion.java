@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ranges the ranges, ascending and disjoint
  * @param atOnceKeys 0 to delete in steps. Otherwise all keys are deleted at one revision, or none
- *     if there are more than this number. Other writes wait meanwhile, about 10 ms for 1,000 keys
+ *     if there are more than this number
  * @param previousBytes the greatest total size of the deleted values to return, in bytes; 0 if the
  *     caller needs none
  * @param deletedBefore the number of keys that the request has deleted in other shards. It is

@@ -317,18 +317,28 @@ final class OrderedTransactionTest {
   }
 
   @Test
-  void rangesBeyondTheLimitChangeNothing() {
+  void onlyATransactionThatComparesARangeHasALimitOfKeys() {
     List<Command.Change> puts = new ArrayList<>();
     for (int i = 0; i <= OrderedTransaction.KEYS_MAX; i++) {
       puts.add(
           new Command.Put(Key.of("k" + i), Value.of("v"), Command.NO_DEADLINE, Precondition.NONE));
     }
     live.store().batch(puts, null).join();
+    OrderedTransaction deletion = all(put("a", "1"), delete(KeyRange.prefix(new byte[] {'k'})));
+    TxnTree.Condition ofRange =
+        new TxnTree.Condition(
+            KeyRange.prefix(new byte[] {'a'}),
+            Comparison.Relation.EQUAL,
+            new Comparison.Operand.Version(0));
     assertEquals(
         new OrderedTxnReply.Failed(new WriteReply.Applied(new Outcome.TooManyKeys())),
-        run(all(put("a", "1"), delete(KeyRange.prefix(new byte[] {'k'})))));
+        run(
+            all(
+                new Operation.Nested(
+                    deletion.with(List.of(ofRange), deletion.then(), List.of())))));
     assertEquals(1, live.machine().view().revision());
-    var _ = run(all(put("a", "1"), delete(KeyRange.prefix(new byte[] {'k', '1'}))));
+    var _ = run(deletion);
+    assertEquals(1, live.machine().view().keys());
     assertEquals(2, live.machine().view().revision());
   }
 

@@ -44,12 +44,6 @@ import java.util.concurrent.CompletableFuture;
 /** etcd's KV service, on RaftKV's store. */
 public final class EtcdKvService extends KVGrpc.KVImplBase {
 
-  /**
-   * The greatest number of keys that one request deletes. They leave at one revision, and other
-   * writes wait for about a second meanwhile.
-   */
-  private static final int DELETED_AT_ONCE = 100_000;
-
   private final ResponseHeaders responseHeaders;
   private final RangeReads reads;
   private final int maxRequestBytes;
@@ -149,7 +143,7 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
             store
                 .deleteRange(
                     new RangeDeletion(
-                        range.isEmpty() ? List.of() : List.of(range), DELETED_AT_ONCE, 0),
+                        range.isEmpty() ? List.of() : List.of(range), Integer.MAX_VALUE, 0),
                     null)
                 .thenApply(reply -> response(responseHeaders.of(caller, range), reply));
     return (range.isEmpty() ? responseHeaders.afterCatchUp(deletion) : deletion).apply(caller);
