@@ -9,10 +9,11 @@
 #                         "machine cluster" for three nodes, "machine grpc watchers" for gRPC,
 #                         "machine etcd" for etcd's own benchmark program,
 #                         "machine shards-growth shards-costs shards-nodes" for shards, "bare-grpc" for gRPC alone,
-#                         "machine kubernetes control-plane one-key check-perf shards-goals restart" for the goals,
+#                         "machine kubernetes control-plane one-key check-perf shards-goals restart overload" for the goals,
 #                         "machine history history-watch history-cpu" for the history
 #              KEYS, FIRST, SECOND  the history's keys, and its two numbers of updates
 #              BASELINE, ROUNDS     the distribution with which history-cpu compares, and its rounds
+#              CASES, SIDES         the cases of overload, and its stores: raftkv, etcd; by default all
 #              LOAD       the program in control-plane, if it is built already
 #              DOCS       a document in which the report replaces the text between two marks
 # A section or row that fails is marked in the report. The others still run, and the exit status is 1.
@@ -44,6 +45,7 @@ for name in $sections; do
   case $name in
     history-cpu) [ -x "${BASELINE:-}/bin/kvstore" ] || fail "history-cpu needs another distribution in BASELINE" ;;
     machine | history | history-watch | bare-grpc) ;;
+    overload) [ "${SIDES:-}" = raftkv ] || programs="$programs etcd" ;;
     *) programs="etcd wrk" ;;
   esac
 done
@@ -67,7 +69,7 @@ case " $sections " in *" kubernetes "*)
     command -v "$program" >/dev/null || fail "$program is not in the PATH; see docs/benchmarks.md"
   done ;;
 esac
-case " $sections " in *" control-plane "* | *" bare-grpc "* | *" restart "* | *" watchers "* | *" history"*)
+case " $sections " in *" control-plane "* | *" bare-grpc "* | *" restart "* | *" overload "* | *" watchers "* | *" history"*)
   [ -n "${LOAD:-}" ] || go build -C bootstrap/benchmarks/control-plane -o "$load" . ||
     fail "cannot build the load of a control plane; install the Go that its go.mod names" ;;
 esac
@@ -103,6 +105,9 @@ section() {
       netty=-Dio.grpc.netty.shaded.io.netty
       measure bare-grpc --sun-misc-unsafe-memory-access=allow "$netty.leakDetection.level=disabled" \
         "$netty.jfr.enabled=false" "$netty.eventLoopThreads=$(nproc)"
+      ;;
+    overload)
+      measure overload -XX:TieredStopAtLevel=1 -Draftkv.bench.cases="${CASES:-}" -Draftkv.bench.sides="${SIDES:-}"
       ;;
     history*)
       measure "$1" -XX:TieredStopAtLevel=1 -Draftkv.bench.keys="${KEYS:-}" -Draftkv.bench.first="${FIRST:-}" \

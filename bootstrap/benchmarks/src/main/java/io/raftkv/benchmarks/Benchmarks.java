@@ -14,6 +14,7 @@ import io.raftkv.benchmarks.controlplane.ControlPlaneComparison;
 import io.raftkv.benchmarks.controlplane.HistoryGoals;
 import io.raftkv.benchmarks.controlplane.KubernetesComparison;
 import io.raftkv.benchmarks.controlplane.LargeRestart;
+import io.raftkv.benchmarks.controlplane.OverloadGoals;
 import io.raftkv.benchmarks.controlplane.WatcherCost;
 import io.raftkv.benchmarks.micro.Microbenchmarks;
 import io.raftkv.benchmarks.report.Effort;
@@ -59,6 +60,7 @@ public final class Benchmarks {
           case "shards-nodes" -> ShardGoals.sixNodes(effort);
           case "bare-grpc" -> ControlPlaneComparison.bareGrpc(effort);
           case "check-perf" -> CheckPerf.section();
+          case "overload" -> OverloadGoals.section(effort);
           case "restart" -> LargeRestart.section(effort);
           case "history" -> HistoryGoals.growth(effort);
           case "history-watch" -> HistoryGoals.watches(effort);

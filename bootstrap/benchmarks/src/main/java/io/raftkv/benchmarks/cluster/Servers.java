@@ -367,6 +367,10 @@ public abstract class Servers implements AutoCloseable {
     return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
   }
 
+  public List<Long> pids() {
+    return processes.stream().map(Process::pid).toList();
+  }
+
   String nameOf(int node) {
     return "n" + (node + 1);
   }

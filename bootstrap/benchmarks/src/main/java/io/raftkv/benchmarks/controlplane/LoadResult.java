@@ -50,7 +50,7 @@ record LoadResult(String json, Usage usage) {
     return Usage.seconds(ProcessHandle.current().info().totalCpuDuration().orElseThrow());
   }
 
-  private static String run(String endpoints, String name, int keys, int seconds, String... flags)
+  static String run(String endpoints, String name, int keys, int seconds, String... flags)
       throws InterruptedException {
     Stream<String> usual =
         Stream.of(
@@ -77,6 +77,11 @@ record LoadResult(String json, Usage usage) {
       throw new IllegalStateException("the load printed no " + field + ": " + json);
     }
     return Double.parseDouble(number.group(1));
+  }
+
+  /** Returns a number that the program may leave out, or NaN. */
+  double optional(String field) {
+    return json.contains("\"" + field + "\":") ? field(field) : Double.NaN;
   }
 
   double perSecond() {
