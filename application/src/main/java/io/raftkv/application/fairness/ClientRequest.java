@@ -75,6 +75,11 @@ public final class ClientRequest {
     return connection;
   }
 
+  /** Tells whether the client has gone, on the request's event loop. Any thread may ask. */
+  public CompletableFuture<Boolean> checkGone() {
+    return CompletableFuture.supplyAsync(connection::isGone, task -> EventLoops.run(loop, task));
+  }
+
   Executor loop() {
     return loop;
   }
