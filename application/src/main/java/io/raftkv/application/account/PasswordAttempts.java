@@ -1,6 +1,9 @@
 package io.raftkv.application.account;
 
+import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
+import io.raftkv.application.fairness.ClientId;
+import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.auth.AttemptLimiter;
 import io.raftkv.application.port.auth.Passwords;
@@ -9,9 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The queue of attempts to prove a password. The {@link AttemptLimiter} counts an attempt as failed
  * until it has succeeded. So an attempt over the limit waits for those under way, and is refused
- * only if they fail. Thread-safe.
+ * only if they fail. Networks take turns at the hasher, and within a network its connections.
+ * Thread-safe.
  */
 final class PasswordAttempts {
   /** The most attempts under way. They leave room for new passwords in the hasher's queue. */
@@ -30,6 +36,11 @@ final class PasswordAttempts {
 
   /** The wait after which the client has probably gone. */
   static final Duration WAIT_MAX = Duration.ofSeconds(20);
+
+  /** The longest name and password of an attempt that waits. They may be as long as a request. */
+  private static final int WAITING_CHARS_MAX = 512;
+
+  private static final Duration GONE_CHECK = Duration.ofMillis(250);
 
   private final Passwords passwords;
   private final AttemptLimiter limiter;
@@ -42,6 +53,7 @@ final class PasswordAttempts {
   private final class Attempt {
     final String name;
     final Origin origin;
+    final ClientId client;
     final String password;
     final String hash;
     final long sinceNanos = scheduler.nanoTime();
@@ -54,12 +66,17 @@ final class PasswordAttempts {
     Attempt(String name, Origin origin, String password, String hash) {
       this.name = name;
       this.origin = origin;
+      this.client = ClientId.of(new Caller.Unchecked(origin));
       this.password = password;
       this.hash = hash;
     }
 
     boolean sharesNetwork(Attempt other) {
-      return origin.network().equals(other.origin.network());
+      return client.user().equals(other.client.user());
+    }
+
+    boolean sharesConnection(Attempt other) {
+      return client.equals(other.client);
     }
 
     boolean sharesLimit(Attempt other) {
@@ -105,12 +122,39 @@ final class PasswordAttempts {
     Duration decided = startOrQueue(attempt);
     if (decided != null) {
       attempt.admission.complete(decided);
+    } else {
+      dropWhenGone(attempt);
     }
     return attempt.admission.thenCompose(
         wait ->
             wait.isPositive()
                 ? CompletableFuture.completedFuture(throttled.apply(wait))
                 : finish(attempt, checked));
+  }
+
+  private void dropWhenGone(Attempt attempt) {
+    scheduler.runAfter(
+        GONE_CHECK,
+        () -> {
+          if (!attempt.admission.isDone()) {
+            var _ =
+                ClientRequest.of(attempt.origin)
+                    .checkGone()
+                    .thenAccept(isGone -> dropIf(isGone, attempt));
+          }
+        });
+  }
+
+  private void dropIf(boolean isGone, Attempt attempt) {
+    if (!isGone) {
+      dropWhenGone(attempt);
+    } else if (stopWaiting(attempt)) {
+      attempt.admission.complete(HashingOverload.RETRY);
+    }
+  }
+
+  private synchronized boolean stopWaiting(Attempt attempt) {
+    return waiting.remove(attempt);
   }
 
   /** Ends the attempt once the limiter knows its result, which may be long before the reply. */
@@ -136,7 +180,7 @@ final class PasswordAttempts {
     if (decided != null) {
       return decided;
     }
-    if (!attempt.isPlausible()
+    if (attempt.name.length() + attempt.password.length() > WAITING_CHARS_MAX
         || waiting.size() >= WAITING_MAX
         || waiting.stream().filter(attempt::sharesNetwork).count() >= WAITING_MAX / 2) {
       return HashingOverload.RETRY;
@@ -150,34 +194,43 @@ final class PasswordAttempts {
     if (scheduler.nanoTime() - attempt.sinceNanos > WAIT_MAX.toNanos()) {
       return HashingOverload.RETRY;
     }
-    if (running.size() >= RUNNING_MAX) {
+    // The replicas of a program start together, and one slow check serves them all.
+    Optional<CompletableFuture<Boolean>> shared =
+        running.stream()
+            .filter(same -> !same.check.isDone() && attempt.repeats(same))
+            .findAny()
+            .map(same -> same.check);
+    if (running.size() >= RUNNING_MAX || (shared.isEmpty() && isHasherBusy())) {
       return null;
     }
     Duration wait = limiter.admit(attempt.name, attempt.origin);
     if (wait.isPositive()) {
       return running.stream().anyMatch(attempt::sharesLimit) ? null : wait;
     }
-    // The replicas of a program start together, and one slow check serves them all.
-    attempt.check =
-        running.stream()
-            .filter(attempt::repeats)
-            .findAny()
-            .map(same -> same.check)
-            .orElseGet(() -> passwords.matches(attempt.password, attempt.hash));
+    attempt.check = shared.orElseGet(() -> passwords.matches(attempt.password, attempt.hash));
     running.add(attempt);
     return Duration.ZERO;
   }
 
+  private boolean isHasherBusy() {
+    return running.stream().map(one -> one.check).distinct().count() >= passwords.parallelism();
+  }
+
   private synchronized void end(Attempt attempt) {
-    running.remove(attempt);
-    if (!waiting.isEmpty()) {
-      scheduler.pool().execute(this::resume);
+    if (waiting.isEmpty()) {
+      running.remove(attempt);
+    } else { // the attempt keeps its place until then, so that no new one passes the queue
+      scheduler.pool().execute(() -> resume(attempt));
     }
   }
 
-  private void resume() {
+  private void resume(Attempt ended) {
     Map<Attempt, Duration> decided = new LinkedHashMap<>();
     synchronized (this) {
+      running.remove(ended);
+      // The sort is stable, so the client that has had its turn goes to the back.
+      waiting.sort(
+          Comparator.comparing(ended::sharesNetwork).thenComparing(ended::sharesConnection));
       for (Attempt attempt : waiting) {
         Duration wait = tryStart(attempt);
         if (wait != null) {

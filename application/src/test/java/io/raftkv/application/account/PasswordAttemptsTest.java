@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Origin;
+import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.port.RealTime;
 import io.raftkv.application.port.auth.AttemptLimiter;
 import io.raftkv.application.port.auth.Passwords;
+import io.raftkv.application.trace.RequestTrace;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PasswordAttemptsTest {
   private static final int LIMIT = 10;
@@ -25,6 +29,7 @@ final class PasswordAttemptsTest {
   private final List<String> replies = new ArrayList<>();
   private final Fakes fakes = new Fakes();
   private final PasswordAttempts attempts = new PasswordAttempts(fakes, fakes, fakes);
+  private final Queue<Runnable> timers = new ArrayDeque<>();
   private int checks;
   private long nanos;
 
@@ -34,6 +39,11 @@ final class PasswordAttemptsTest {
     @Override
     public long nanoTime() {
       return nanos;
+    }
+
+    @Override
+    public void runAfter(Duration delay, Runnable task) {
+      timers.add(task);
     }
 
     @Override
@@ -66,7 +76,10 @@ final class PasswordAttemptsTest {
   }
 
   private void login(int times, String name, String address, String password) {
-    Origin origin = Origin.of(address, false, "r");
+    login(times, name, Origin.of(address, false, "r"), password);
+  }
+
+  private void login(int times, String name, Origin origin, String password) {
     for (int i = 0; i < times; i++) {
       var _ =
           attempts
@@ -143,5 +156,45 @@ final class PasswordAttemptsTest {
     login(LIMIT + 1, "ann", "a", "right");
     nanos += PasswordAttempts.WAIT_MAX.toNanos() + 1;
     assertEnd(LIMIT, 0, 1);
+  }
+
+  private record Remote(String address, int port, boolean isGone)
+      implements ClientRequest.Tracked, ClientRequest.Connection {
+    @Override
+    public ClientRequest request() {
+      return new ClientRequest(this, false);
+    }
+
+    @Override
+    public boolean isLocal() {
+      return false;
+    }
+
+    @Override
+    public RequestTrace trace() {
+      return new RequestTrace("r", null, false);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"b, 100", "a, 1"})
+  void aRightLoginWaitsForOneCheckOfAFlood(String address, int greedyConnections) {
+    for (int i = 0; i < 100; i++) {
+      login(1, "user" + i, new Remote("a", i % greedyConnections, false), "guess");
+    }
+    login(1, "ann", new Remote(address, -1, false), "right");
+    assertEnd(1, 100, 0);
+    assertEquals(1, replies.indexOf("in"));
+  }
+
+  @Test
+  void theAttemptsOfAGoneClientAreNotChecked() {
+    for (int i = 0; i < 100; i++) {
+      login(1, "user" + i, new Remote("a", 1, true), "guess");
+    }
+    login(1, "ann", new Remote("a", 2, false), "right");
+    List.copyOf(timers).forEach(Runnable::run);
+    assertEnd(1, 1, 99);
+    assertEquals(2, checks);
   }
 }

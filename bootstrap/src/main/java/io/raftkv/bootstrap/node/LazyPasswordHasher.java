@@ -35,6 +35,11 @@ public final class LazyPasswordHasher implements Passwords, AutoCloseable {
   }
 
   @Override
+  public int parallelism() {
+    return passwords().parallelism();
+  }
+
+  @Override
   public CompletableFuture<Boolean> matches(String password, String hash) {
     return passwords().matches(password, hash);
   }

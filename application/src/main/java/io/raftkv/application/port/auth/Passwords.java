@@ -34,4 +34,11 @@ public interface Passwords {
    *     time
    */
   CompletableFuture<Boolean> matches(String password, String hash);
+
+  /**
+   * Returns the number of calls that run at once. Further ones wait in the order of their arrival.
+   */
+  default int parallelism() {
+    return 1;
+  }
 }

@@ -147,6 +147,11 @@ public final class BcryptPasswords implements Passwords, AutoCloseable {
     }
   }
 
+  @Override
+  public int parallelism() {
+    return threads.getMaximumPoolSize();
+  }
+
   int threads() {
     return threads.getPoolSize();
   }
