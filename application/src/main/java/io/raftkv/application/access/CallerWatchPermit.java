@@ -1,6 +1,7 @@
 package io.raftkv.application.access;
 
 import io.raftkv.application.api.Caller;
+import io.raftkv.application.fairness.ClientId;
 import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
@@ -16,6 +17,11 @@ final class CallerWatchPermit implements WatchPermit {
   CallerWatchPermit(Caller caller, UserAuth access) {
     this.caller = caller;
     this.access = access;
+  }
+
+  @Override
+  public ClientId client() {
+    return ClientId.of(caller);
   }
 
   @Override

@@ -8,9 +8,12 @@ import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.api.watch.Watches;
+import io.raftkv.application.fairness.ClientId;
 import io.raftkv.application.lock.KeyLocks;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.auth.AuditLog;
+import io.raftkv.application.watch.PermittedWatches;
+import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
 import java.util.function.UnaryOperator;
@@ -73,7 +76,9 @@ public final class NoAuth implements AccessControl {
 
   @Override
   public Watches watches(Caller caller) {
-    return watches;
+    return watches instanceof PermittedWatches permitted
+        ? permitted.under(() -> WatchPermit.full(ClientId.of(caller)))
+        : watches;
   }
 
   @Override
@@ -83,6 +88,6 @@ public final class NoAuth implements AccessControl {
 
   @Override
   public Locks locks(Caller caller, UnaryOperator<KeyValueStore> decorator) {
-    return new KeyLocks(decorator.apply(store(caller)), watches, scheduler);
+    return new KeyLocks(decorator.apply(store(caller)), watches(caller), scheduler);
   }
 }

@@ -7,6 +7,7 @@ import io.raftkv.domain.history.HistoryReader;
 import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.history.Mark;
 import io.raftkv.domain.history.RangeReader;
+import io.raftkv.domain.key.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,21 +36,67 @@ final class BlockScan {
     this.upTo = upTo;
   }
 
-  /** Returns steps of about this size together; none if the history lacks the start. */
-  List<Step> read(long bytes) {
-    room = bytes;
-    RangeReader records = new RangeReader(reader, filter.ranges());
+  Position start() {
+    return start;
+  }
+
+  boolean sharesHistory(BlockScan other) {
+    return reader.history().equals(other.reader.history());
+  }
+
+  /**
+   * Reads for several watches at once, since decoding a block costs far more than filtering it.
+   * Returns the steps of each scan. The first scan has none if the history lacks its start. Only
+   * that scan is sure to advance.
+   *
+   * @param scans scans of one history, in the order of their starts
+   * @param bytes the approximate size of each scan's steps
+   * @param bytesMax the same for all steps together
+   */
+  static List<List<Step>> read(List<BlockScan> scans, long bytes, long bytesMax) {
+    BlockScan first = scans.getFirst();
+    scans.forEach(scan -> scan.room = bytes);
     try {
-      for (int i = 0; i < LOOKUPS_MAX && !isFull(); i++) {
-        records.read(this::isAhead).forEach(this::add);
-      }
+      advance(scans, bytesMax);
     } catch (DamagedHistoryException e) {
-      if (at.equals(start) && isKept()) { // otherwise the watcher first gets what lies before
-        throw e;
+      if (first.at.equals(first.start)
+          && first.isKept()) { // otherwise the watcher first gets what lies before
+        if (scans.size() == 1) {
+          throw e;
+        }
+        var _ = read(List.of(first), bytes, bytesMax); // perhaps only the others need the block
       }
     }
+    return scans.stream().map(scan -> scan.result(scan.equals(first))).toList();
+  }
+
+  private static void advance(List<BlockScan> scans, long bytesMax) {
+    List<KeyRange> ranges =
+        scans.stream().flatMap(scan -> scan.filter.ranges().stream()).distinct().toList();
+    RangeReader records = new RangeReader(scans.getFirst().reader, ranges);
+    long left = bytesMax;
+    for (int i = 0; i < LOOKUPS_MAX; i++) {
+      List<BlockScan> open = scans.stream().filter(scan -> !scan.isFull()).toList();
+      if (open.isEmpty()) {
+        return;
+      }
+      for (HistoryRecord record : records.read(open.getFirst()::isAhead)) {
+        for (BlockScan scan : open) {
+          left -= scan.isFull() ? 0 : scan.add(record);
+          if (left < 0) {
+            return;
+          }
+        }
+      }
+    }
+  }
+
+  private List<Step> result(boolean isFirst) {
+    if (!isKept() || at.equals(start)) {
+      return isFirst ? List.of() : List.of(new Step(null, start, 0));
+    }
     steps.add(new Step(null, at, 0));
-    return isKept() && !at.equals(start) ? steps : List.of();
+    return steps;
   }
 
   private boolean isKept() {
@@ -66,9 +113,13 @@ final class BlockScan {
         || (mark.revision() == at.revision() && (mark.offset() > at.offset() || mark.left() == 0));
   }
 
-  private void add(HistoryRecord record) {
+  /**
+   * Adds a whole record, since most watchers cannot send less. Returns the size of the new steps.
+   */
+  private long add(HistoryRecord record) {
+    long before = room;
     Mark to = record.to();
-    while (!isFull() && isAhead(to)) {
+    while (at.revision() <= upTo && isAhead(to)) {
       if (to.revision() > upTo || (!record.hasKeys() && to.left() == 0)) {
         at = new Position(Math.min(to.revision(), upTo) + 1, 0);
       } else if (!record.hasKeys()) {
@@ -84,5 +135,6 @@ final class BlockScan {
         }
       }
     }
+    return before - room;
   }
 }

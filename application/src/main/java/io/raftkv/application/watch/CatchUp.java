@@ -124,7 +124,7 @@ final class CatchUp {
   }
 
   private void read(Position from, long upTo) {
-    ahead.read(new BlockScan(stateMachine.past().reader(), filter, from, upTo)::read);
+    ahead.read(new BlockScan(stateMachine.past().reader(), filter, from, upTo));
   }
 
   private @Nullable Step nextKeys(InitialKeys initial) {
@@ -160,6 +160,6 @@ final class CatchUp {
   }
 
   void close() {
-    ahead.clear();
+    ahead.close();
   }
 }

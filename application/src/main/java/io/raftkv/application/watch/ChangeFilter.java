@@ -27,8 +27,13 @@ record ChangeFilter(WatchQuery query, List<KeyRange> ranges) {
    * @param signal null if the watcher is to see nothing
    * @param next the position after the step
    * @param bytes the approximate memory of the signal, if nothing else holds its keys and values
+   * @param skipped the number of changes that were looked at, and are not shown
    */
-  record Step(@Nullable WatchSignal signal, Position next, long bytes) {}
+  record Step(@Nullable WatchSignal signal, Position next, long bytes, int skipped) {
+    Step(@Nullable WatchSignal signal, Position next, long bytes) {
+      this(signal, next, bytes, 0);
+    }
+  }
 
   /** The approximate memory of a decoded change and its signal, besides key and values. */
   static final int CHANGE_BYTES = 320;
@@ -49,7 +54,7 @@ record ChangeFilter(WatchQuery query, List<KeyRange> ranges) {
     long bytes = 0;
     for (; at < end && at - from < HistoryRecord.PIECE_CHANGES && bytes < bytesMax; at++) {
       KeyChange change = piece.changes().get(at - first);
-      if (query.wants(change.kind()) && sees(change.key())) {
+      if (sees(change.key()) && query.wants(change.kind())) {
         shown.add(change);
         positions.add(at);
         bytes +=
@@ -65,11 +70,13 @@ record ChangeFilter(WatchQuery query, List<KeyRange> ranges) {
             ? null
             : new WatchSignal.Changed(piece.with(List.of()), shown, positions, hasMore),
         hasMore ? new Position(piece.revision(), at) : new Position(piece.revision() + 1, 0),
-        bytes);
+        bytes,
+        at - from - shown.size());
   }
 
   private boolean sees(Key key) {
-    for (KeyRange range : ranges) {
+    for (int i = 0; i < ranges.size(); i++) {
+      KeyRange range = ranges.get(i);
       if (range.reachesDownTo(key) && range.reachesUpTo(key)) {
         return true;
       }

@@ -3,6 +3,7 @@ package io.raftkv.application.watch;
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.api.watch.Watcher;
+import io.raftkv.application.fairness.ClientId;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Subscription {
   final WatchQuery query;
   final WatchPermit permit;
+  final ClientId client;
   private final Watcher watcher;
   private final boolean wantsAllKinds;
   private List<KeyRange> ranges = List.of();
@@ -46,6 +48,7 @@ final class Subscription {
   Subscription(WatchQuery query, WatchPermit permit, Watcher watcher) {
     this.query = query;
     this.permit = permit;
+    this.client = permit.client();
     this.watcher = watcher;
     this.wantsAllKinds = Stream.of(KeyChange.Kind.values()).allMatch(query::wants);
   }

@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * costs less when there are many.
  */
 public final class WatchHub implements PermittedWatches {
-  /** The greatest number of watches. A watch uses about a kilobyte. */
-  private static final int WATCHES_MAX = 100_000;
-
   /**
    * The interval at which the loop reports progress and authorizes callers again while nothing is
    * published.
@@ -159,8 +156,6 @@ public final class WatchHub implements PermittedWatches {
       begin(subscription, stopping ? Refusal.SHUTTING_DOWN : Refusal.RECOVERING);
     } else if (query.resume() != null) { // from a store with shards
       execute(() -> loop.end(subscription, WatchSignal.Compacted.OVER_SHARDS));
-    } else if (loop.count() >= WATCHES_MAX) {
-      begin(subscription, Refusal.OVERLOADED);
     } else {
       var _ =
           whenStartable(query)

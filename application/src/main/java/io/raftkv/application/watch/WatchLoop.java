@@ -2,6 +2,7 @@ package io.raftkv.application.watch;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.fairness.ClientQueue;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.key.KeyRange;
@@ -31,8 +32,16 @@ import org.jspecify.annotations.Nullable;
  * {@link WatchSignal.Failed}; the other watches go on.
  */
 final class WatchLoop {
-  /** The number of changes from history after which a watch lets the others have a turn. */
-  private static final int CHANGES_PER_TURN = 1024;
+  /** The number of watches that one client may use up. A watch uses about a kilobyte. */
+  private static final int WATCHES_MAX = 100_000;
+
+  /** The cost of a change from history that is sent. One that is only looked at costs 1. */
+  private static final int EVENT_COST = 16;
+
+  /** The cost after which watches that are behind let other tasks and clients have the thread. */
+  private static final int TURN_COST = 1024 * EVENT_COST;
+
+  private static final int RESUME_COST = 4 * EVENT_COST;
 
   private final StateMachine stateMachine;
   private final Executor later;
@@ -42,10 +51,14 @@ final class WatchLoop {
   private final LongSupplier nanoTime;
   private final Set<Subscription> all = new LinkedHashSet<>();
   private final Set<Subscription> awaitingTurn = new HashSet<>();
+  private final ClientQueue<Subscription> turns = new ClientQueue<>();
+  private final WatchLimit limit = new WatchLimit(WATCHES_MAX);
   private final SyncedWatches synced = new SyncedWatches();
   private final List<Subscription> matching = new ArrayList<>();
   private final List<Subscription> deliveredInTurn = new ArrayList<>();
   private volatile int count;
+  private long spent; // on catching up, since other tasks last had the thread
+  private boolean isTurnScheduled;
   private long dispatched; // up to here, each change of a synced watch is delivered or due
   private long dispatchedAtTick;
   private long keptAfter; // open watches get later changes even if they are compacted
@@ -91,6 +104,10 @@ final class WatchLoop {
 
   private void start(Subscription watch) {
     if (watch.state() == Subscription.State.ENDED) { // cancelled meanwhile
+      return;
+    }
+    if (!limit.tryAdd(watch.client)) {
+      end(watch, new WatchSignal.Refused(Refusal.OVERLOADED));
       return;
     }
     boolean first = all.isEmpty();
@@ -270,14 +287,58 @@ final class WatchLoop {
     resume(watch);
   }
 
-  /** Reports to a watch that is behind as much as its watcher can take now. */
+  /** Reports to a watch that is behind as much as its watcher can take, in its client's turn. */
   void resume(Subscription watch) {
+    if (isTurnScheduled && watch.state() == Subscription.State.BEHIND && !hasCaughtUp(watch)) {
+      awaitTurn(watch);
+    } else {
+      step(watch, this::catchUp);
+    }
+  }
+
+  private boolean hasCaughtUp(Subscription watch) {
+    return watch.initial() == null && watch.nextRevision() > dispatched;
+  }
+
+  private void awaitTurn(Subscription watch) {
+    if (awaitingTurn.add(watch)) { // once only, though reads and the watcher resume the watch, too
+      turns.add(watch.client, watch, RESUME_COST);
+    }
+  }
+
+  /** Counts work. However many watches are behind, they have one task in the thread's queue. */
+  private void spend(long cost) {
+    spent += cost;
+    if (spent >= TURN_COST && !isTurnScheduled) {
+      isTurnScheduled = true;
+      later.execute(this::takeTurns);
+    }
+  }
+
+  private void takeTurns() {
+    spent = 0;
+    isTurnScheduled = false;
+    while (!isTurnScheduled && !turns.isEmpty()) {
+      Subscription watch = turns.next();
+      awaitingTurn.remove(watch);
+      long before = spent;
+      runTurn(watch);
+      turns.charge(watch.client, spent - before);
+      spend(RESUME_COST);
+    }
+  }
+
+  private void runTurn(Subscription watch) {
     step(watch, this::catchUp);
+    endTurn();
   }
 
   private CatchUp sourceOf(Subscription watch) {
+    // A read has waited for its turn already, and its result might not be kept until another one.
     return watch.catchUp(
-        () -> new CatchUp(stateMachine, watch, reads.new Buffer(later, () -> resume(watch))));
+        () ->
+            new CatchUp(
+                stateMachine, watch, reads.new Buffer(watch.client, later, () -> runTurn(watch))));
   }
 
   private void catchUp(Subscription watch) {
@@ -285,8 +346,8 @@ final class WatchLoop {
         || (!watch.permit.isCurrent() && !isAllowed(watch))) {
       return;
     }
-    for (int work = 0; work < CHANGES_PER_TURN; ) {
-      if (watch.initial() == null && watch.nextRevision() > dispatched) {
+    for (long before = spent; spent - before < TURN_COST; ) {
+      if (hasCaughtUp(watch)) {
         synced.add(watch);
         watch.state(Subscription.State.SYNCED);
         reportRequestedProgress(watch);
@@ -300,21 +361,15 @@ final class WatchLoop {
       if (step == null) {
         return;
       }
-      work += take(watch, step);
+      spend(take(watch, step));
       if (watch.state() == Subscription.State.ENDED) {
         return;
       }
     }
-    if (awaitingTurn.add(watch)) { // once only, though reads and the watcher resume the watch, too
-      later.execute(
-          () -> {
-            awaitingTurn.remove(watch);
-            resume(watch);
-          });
-    }
+    awaitTurn(watch);
   }
 
-  /** Passes a step to the watcher, and returns the number of changes that it counts as. */
+  /** Passes a step to the watcher, and returns its cost. */
   private int take(Subscription watch, ChangeFilter.Step step) {
     WatchSignal signal = step.signal();
     Changes unfinished = watch.unfinished();
@@ -328,12 +383,12 @@ final class WatchLoop {
       end(watch, why);
     } else if (signal instanceof WatchSignal.Initial part && deliver(watch, part)) {
       watch.initial(Objects.requireNonNull(watch.initial()).after(part));
-      return CHANGES_PER_TURN;
+      return TURN_COST;
     } else if (signal instanceof WatchSignal.Changed part && deliver(watch, part)) {
       observer.delivered(part.shown().size());
-      return part.shown().size();
+      return part.shown().size() * EVENT_COST + step.skipped();
     }
-    return step.next().offset() > 0 ? CHANGES_PER_TURN : 1;
+    return EVENT_COST + step.skipped();
   }
 
   /**
@@ -451,8 +506,9 @@ final class WatchLoop {
       synced.remove(watch);
     }
     watch.state(Subscription.State.ENDED);
-    all.remove(watch);
-
+    if (all.remove(watch)) {
+      limit.remove(watch.client);
+    }
     count = all.size();
     return true;
   }

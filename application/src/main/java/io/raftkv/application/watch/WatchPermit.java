@@ -1,5 +1,6 @@
 package io.raftkv.application.watch;
 
+import io.raftkv.application.fairness.ClientId;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.KeyRange;
 import java.util.List;
@@ -10,18 +11,32 @@ import java.util.List;
  */
 public interface WatchPermit {
   /** A permit for all keys, which never changes. */
-  WatchPermit FULL =
-      new WatchPermit() {
-        @Override
-        public boolean isCurrent() {
-          return true;
-        }
+  WatchPermit FULL = full(ClientId.INTERNAL);
 
-        @Override
-        public Verdict authorize(KeyRange requested) {
-          return new Verdict.Visible(List.of(requested));
-        }
-      };
+  /** Returns a client's permit for all keys. */
+  static WatchPermit full(ClientId client) {
+    return new WatchPermit() {
+      @Override
+      public boolean isCurrent() {
+        return true;
+      }
+
+      @Override
+      public Verdict authorize(KeyRange requested) {
+        return new Verdict.Visible(List.of(requested));
+      }
+
+      @Override
+      public ClientId client() {
+        return client;
+      }
+    };
+  }
+
+  /** Returns the client whose turns the watch uses. Any thread may ask before the watch begins. */
+  default ClientId client() {
+    return ClientId.INTERNAL;
+  }
 
   /** Returns whether the last verdict still holds for what this node has applied. Cheap. */
   boolean isCurrent();

@@ -1,13 +1,18 @@
 package io.raftkv.application.watch;
 
+import io.raftkv.application.fairness.ClientId;
+import io.raftkv.application.fairness.ClientQueue;
 import io.raftkv.application.watch.ChangeFilter.Step;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.SequencedSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
@@ -15,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The reads from disk for all watches of a node that are behind, and the memory for their results.
- * Watches take turns. If the memory is full, the oldest results go and are read again later, so a
+ * Clients take turns. If the memory is full, the oldest results go and are read again later, so a
  * stalled client delays nobody. Only the thread of the watches uses this class.
  */
 public final class WatchReads {
@@ -28,12 +33,31 @@ public final class WatchReads {
   private static final long READ_BYTES_MIN = 32 << 10;
   private static final long READ_BYTES_MAX = 1 << 20;
 
+  /** The most watches of a connection that one read serves. */
+  private static final int SCANS_MAX = 128;
+
   private final Executor disk;
   private final long bytesMax;
-  private final SequencedMap<Buffer, LongFunction<List<Step>>> waiting = new LinkedHashMap<>();
+  private final ClientQueue<Buffer> waiting = new ClientQueue<>();
+  private final Map<ClientId, Connection> connections = new HashMap<>();
   private final SequencedSet<Buffer> filled = new LinkedHashSet<>();
   private long bytes;
   private int running;
+  private long arrivals;
+
+  /** The watches of one connection that are behind. */
+  private static final class Connection {
+    private final NavigableMap<Place, Buffer> scans = new TreeMap<>(Place.ORDER);
+    private int buffers;
+  }
+
+  /** A waiting scan, with the number of its watch in the queue. */
+  private record Place(BlockScan scan, long arrival) {
+    static final Comparator<Place> ORDER =
+        Comparator.<Place>comparingLong(place -> place.scan.start().revision())
+            .thenComparingInt(place -> place.scan.start().offset())
+            .thenComparingLong(Place::arrival);
+  }
 
   public WatchReads(Executor disk) {
     this(disk, BYTES_MAX);
@@ -49,27 +73,31 @@ public final class WatchReads {
     return bytes;
   }
 
-  /** Returns the size of a read, of which each watch can hold two. */
-  private long share() {
+  /** Returns the size of a read, of which each watch can hold two. Connections get equal shares. */
+  private long share(Connection of) {
     return Math.clamp(
-        bytesMax / 2 / (1 + filled.size() + waiting.size()), READ_BYTES_MIN, READ_BYTES_MAX);
+        bytesMax / 2 / connections.size() / of.buffers, READ_BYTES_MIN, READ_BYTES_MAX);
   }
 
   private void startReads() {
     while (running < READS_MAX && !waiting.isEmpty()) {
-      var next = waiting.pollFirstEntry();
-      next.getKey().start(next.getValue(), share());
+      waiting.next().takeTurn();
     }
   }
 
   /** The steps that were read for one watch. */
   final class Buffer {
+    private final ClientId client;
+    private final Connection connection;
     private final Executor loop;
     private final Runnable resume;
     private Deque<Step> steps = new ArrayDeque<>(0);
     private @Nullable Throwable failure;
+    private @Nullable LongFunction<List<Step>> queuedRead;
+    private @Nullable Place queuedScan;
+    private long arrival; // 0 unless the buffer is in the queue
     private long ownBytes;
-    private long generation;
+    private boolean isWanted; // whether the result of the read under way still counts
     private boolean isReading;
     private boolean hasEnded;
 
@@ -79,7 +107,10 @@ public final class WatchReads {
      * @param loop runs a task on the thread of the watches, later
      * @param resume runs after each read
      */
-    Buffer(Executor loop, Runnable resume) {
+    Buffer(ClientId client, Executor loop, Runnable resume) {
+      connection = connections.computeIfAbsent(client, _ -> new Connection());
+      connection.buffers++;
+      this.client = client;
       this.loop = loop;
       this.resume = resume;
     }
@@ -99,35 +130,87 @@ public final class WatchReads {
 
     /** Returns the step after which to read ahead; null if no such read is due. */
     @Nullable Step lastIfLow() {
-      return isReading || hasEnded || !waiting.isEmpty() || ownBytes > share()
+      return isReading || hasEnded || !waiting.isEmpty() || ownBytes > share(connection)
           ? null
           : steps.peekLast();
     }
 
     /** Queues a read, which gets the size that its result should have. */
     void read(LongFunction<List<Step>> read) {
-      isReading = true;
-      waiting.put(this, read);
+      enqueue();
+      queuedRead = read;
       startReads();
     }
 
-    private void start(LongFunction<List<Step>> read, long size) {
-      long started = generation;
+    /** Queues a scan. It may also run in the turn of another watch. */
+    void read(BlockScan scan) {
+      enqueue();
+      queuedScan = new Place(scan, arrival);
+      connection.scans.put(queuedScan, this);
+      startReads();
+    }
+
+    private void enqueue() {
+      isReading = true;
+      if (arrival == 0) {
+        arrival = ++arrivals;
+        waiting.add(client, this, READ_BYTES_MAX); // even a small result may need many blocks
+      }
+    }
+
+    /** Drops the waiting read, and returns whether there was one. The place in the queue stays. */
+    private boolean withdraw() {
+      boolean waits =
+          queuedRead != null || (queuedScan != null && connection.scans.remove(queuedScan, this));
+      queuedRead = null;
+      queuedScan = null;
+      return waits;
+    }
+
+    private void takeTurn() {
+      arrival = 0;
+      LongFunction<List<Step>> read = queuedRead;
+      Place own = queuedScan;
+      if (read != null) {
+        start(List.of(this), size -> List.of(read.apply(size)));
+      } else if (own != null) {
+        var near =
+            connection.scans.tailMap(own).entrySet().stream()
+                .limit(SCANS_MAX)
+                .filter(other -> own.scan().sharesHistory(other.getKey().scan()))
+                .toList();
+        List<BlockScan> scans = near.stream().map(one -> one.getKey().scan()).toList();
+        long together = Math.min(READ_BYTES_MAX, bytesMax / 2);
+        start(
+            near.stream().map(Map.Entry::getValue).toList(),
+            size -> BlockScan.read(scans, size, together));
+      }
+    }
+
+    private void start(List<Buffer> group, LongFunction<List<List<Step>>> read) {
+      long size = share(connection);
+      for (Buffer one : group) {
+        one.isWanted = one.withdraw();
+      }
       var _ =
           CompletableFuture.supplyAsync(() -> read.apply(size), disk)
-              .whenComplete((found, error) -> loop.execute(() -> finish(started, found, error)));
+              .whenComplete((found, error) -> loop.execute(() -> finish(group, found, error)));
       running++;
     }
 
-    private void finish(long started, @Nullable List<Step> found, @Nullable Throwable error) {
-      running--;
-      isReading = false;
-      if (started == generation) {
-        failure = error == null ? null : error.getCause();
-        add(found == null ? List.of() : found);
+    private void finish(
+        List<Buffer> group, @Nullable List<List<Step>> found, @Nullable Throwable error) {
+      for (int i = 0; i < group.size(); i++) {
+        Buffer one = group.get(i);
+        one.isReading = false;
+        if (one.isWanted && (found != null || i == 0)) { // the others may not need a damaged block
+          one.failure = error == null ? null : error.getCause();
+          one.add(found == null ? List.of() : found.get(i));
+        }
+        one.resume.run();
       }
+      running--; // only now, so that the group can stay together
       startReads();
-      resume.run();
       while (bytes > bytesMax && filled.size() > 1) {
         filled.getFirst().clear();
       }
@@ -153,6 +236,14 @@ public final class WatchReads {
       return steps.peek();
     }
 
+    void close() {
+      var _ = withdraw();
+      clear();
+      if (--connection.buffers == 0) {
+        connections.remove(client);
+      }
+    }
+
     void remove() {
       count(-steps.remove().bytes());
     }
@@ -161,11 +252,11 @@ public final class WatchReads {
      * Drops the steps, and the result of a read under way. The watch still resumes after that read.
      */
     void clear() {
-      generation++;
+      isWanted = false;
       steps.clear();
       count(-ownBytes);
       hasEnded = false;
-      if (waiting.remove(this) != null) {
+      if (withdraw()) {
         isReading = false;
         loop.execute(resume);
       }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.fairness.ClientId;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.history.HistoryRecord;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -136,7 +138,7 @@ final class WatchBlocksTest extends WatchLoopTestCase {
     Map<Recorder, Subscription> stalled = new LinkedHashMap<>();
     for (int i = 0; i < 400; i++) {
       Recorder one = new Recorder();
-      stalled.put(one, begin(query("", 1, false), one));
+      stalled.put(one, begin(query("", 1, false), WatchPermit.full(new ClientId("ann", i)), one));
       one.ready = false;
     }
     assertEquals(written, watchFrom("", 1).changes());
@@ -214,5 +216,78 @@ final class WatchBlocksTest extends WatchLoopTestCase {
     }
     seen.addAll(watcher.changes());
     assertEquals(written, seen);
+  }
+
+  private Recorder beginAs(String user, int port, String prefix, long revision) {
+    Recorder recorder = new Recorder();
+    begin(query(prefix, revision, false), WatchPermit.full(new ClientId(user, port)), recorder);
+    return recorder;
+  }
+
+  @Test
+  void aQuietClientsReadsPassThoseOfAFlood() {
+    writeAll();
+    for (int port = 0; port < 500; port++) {
+      var _ = beginAs("greedy", port, "", 1);
+    }
+    Recorder quiet = beginAs("quiet", 0, "k0007", 1);
+    for (int i = 0; i < WatchReads.READS_MAX + 2; i++) {
+      disk.remove().run();
+      run();
+    }
+    assertEquals(List.of("8 PUT k0007"), quiet.changes());
+  }
+
+  @Test
+  void theReadsOfCancelledWatchesAreDropped() {
+    writeAll();
+    Stream.generate(() -> begin(query("", 1, false), watcher))
+        .limit(500)
+        .toList()
+        .forEach(loop::cancel);
+    for (int i = 0; i < WatchReads.READS_MAX; i++) {
+      disk.remove().run();
+      run();
+    }
+    assertTrue(disk.isEmpty());
+    assertEquals(0, reads.bytes());
+  }
+
+  @Test
+  void watchesOfAConnectionShareBlocksAndEachGetsItsOwnChanges() {
+    writeAll();
+    deleteAll();
+    writeAll();
+    Map<Recorder, List<String>> expected = new LinkedHashMap<>();
+    int alone = 0;
+    for (boolean isAlone : List.of(true, false)) {
+      alone = blocks.reads;
+      for (int i = 0; i < 200; i++) {
+        String prefix = "k%03d".formatted(i * 7 % 300);
+        int skipped = i * 131 % KEYS;
+        expected.put(
+            beginAs("ann", isAlone ? i : 0, prefix, skipped + 1L),
+            written.stream().skip(skipped).filter(one -> one.contains(prefix)).toList());
+      }
+      finishReads();
+    }
+    expected.forEach((recorder, changes) -> assertEquals(changes, recorder.changes()));
+    assertTrue(blocks.reads - alone < alone, blocks.reads + " reads, of them alone " + alone);
+  }
+
+  @Test
+  void damageInASharedReadEndsOnlyTheWatchesThatNeedTheBlock() {
+    writeAll();
+    blocks.damagedRevision = 1_000;
+    Map<Recorder, Recorder> pairs = new LinkedHashMap<>();
+    for (int i = 0; i < 10; i++) {
+      pairs.put(beginAs("ann", 0, "k2", 1_000), beginAs("ann", 0, "", 1_000));
+    }
+    finishReads();
+    pairs.forEach(
+        (narrow, all) -> {
+          assertEquals(written.subList(2_000, KEYS), narrow.changes());
+          assertInstanceOf(WatchSignal.Damaged.class, all.last());
+        });
   }
 }

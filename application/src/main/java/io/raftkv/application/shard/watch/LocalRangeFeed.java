@@ -6,6 +6,7 @@ import io.raftkv.application.api.watch.Watch;
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.api.watch.Watcher;
+import io.raftkv.application.fairness.ClientId;
 import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.ShardLocator;
 import io.raftkv.application.shard.rpc.FeedResponse.FeedEvent;
@@ -238,6 +239,11 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
       cancel();
       reader.take(new FeedEvent.Signal(why));
     }
+  }
+
+  @Override
+  public ClientId client() {
+    return permit.client();
   }
 
   @Override

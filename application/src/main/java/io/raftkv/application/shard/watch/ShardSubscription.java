@@ -113,7 +113,7 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
 
   @Override
   public void tryLocal(LocalShard replica) {
-    WatchPermit permit = group == 0 ? watch.authFilter.permit() : WatchPermit.FULL;
+    WatchPermit permit = watch.authFilter.permit(group);
     LocalRangeFeed localFeed =
         new LocalRangeFeed(replica, watch, query(), isUnproven, permit, this);
     feed = localFeed;

@@ -31,9 +31,9 @@ final class WatchAuthFilter {
     this.end = end;
   }
 
-  /** Returns a permit for the first group, whose hub authorizes by itself. */
-  WatchPermit permit() {
-    return permit.another();
+  /** Returns a permit for a group's hub. Only that of the first group authorizes by itself. */
+  WatchPermit permit(long group) {
+    return group == 0 ? permit.another() : WatchPermit.full(permit.client());
   }
 
   /** Authorizes the caller anew, and ends the watch if the caller may not go on. */

@@ -41,6 +41,9 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
    */
   private static final int OPEN_REQUESTS_MAX = 1024;
 
+  /** The same for requests without a response alone. Other clients wait behind them for threads. */
+  private static final int UNANSWERED_MAX = 32;
+
   /**
    * The number of watches from which a stream may send ahead of its client. One write fills the
    * transport of such a stream, and to resume a watch costs more than to send its event.
@@ -174,7 +177,9 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   }
 
   private void readRequest() {
-    if (wantsRequest && replies.size() + unreadReplies < OPEN_REQUESTS_MAX) {
+    if (wantsRequest
+        && replies.size() < UNANSWERED_MAX
+        && replies.size() + unreadReplies < OPEN_REQUESTS_MAX) {
       wantsRequest = false;
       client.request(1);
     }

@@ -24,7 +24,6 @@ import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.application.budget.WatchBuffer;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Denial;
-import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
@@ -191,14 +190,21 @@ final class KeyWatch implements Watcher {
 
   /** Returns whether the watch can begin at its start revision. If not, it has ended. */
   private CompletableFuture<Boolean> checkStart(WatchQuery query) {
-    Key any = ReadYourWrites.anyKey(range);
     // The first header needs the current revision.
     return first
         .tryCatchUp()
         .thenCompose(
             _ -> first.current(caller, range, ReadConsistency.STALE)) // even without a quorum
         .thenCompose(_ -> first.current(caller, range, ReadConsistency.LINEARIZABLE))
-        .thenCompose(_ -> store.getAt(any, query.startRevision() - 1, ReadConsistency.STALE))
+        .thenCompose(_ -> checkRevisionBefore(query));
+  }
+
+  private CompletableFuture<Boolean> checkRevisionBefore(WatchQuery query) {
+    if (!request.getPrevKv() && request.getStartRevision() != RangeReads.EMPTY) {
+      return CompletableFuture.completedFuture(true); // a read of the past may need the disk
+    }
+    return store
+        .getAt(ReadYourWrites.anyKey(range), query.startRevision() - 1, ReadConsistency.STALE)
         .thenApply(
             before -> {
               if (before instanceof ReadFailure.Compacted(long oldest, _)) { // as in etcd
