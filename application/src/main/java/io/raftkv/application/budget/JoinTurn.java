@@ -1,17 +1,21 @@
 package io.raftkv.application.budget;
 
+import io.raftkv.application.fairness.ClientId;
+
 /**
  * A watch's turn to join the parts of a large revision into one message. The size of that message
  * is unknown until its end, so a node makes one at a time. Thread-safe.
  */
 final class JoinTurn extends MemoryPool.Holder implements MemoryPool.Waiter {
   private final MemoryPool pool;
+  private final ClientId client;
   private final Runnable resume;
   private final Runnable disconnect;
   private volatile boolean isWanted;
   private boolean isClosed; // guarded by the lock of the pool
 
-  JoinTurn(MemoryPool pool, Runnable resume, Runnable disconnect) {
+  JoinTurn(MemoryPool pool, ClientId client, Runnable resume, Runnable disconnect) {
+    this.client = client;
     this.pool = pool;
     this.resume = resume;
     this.disconnect = disconnect;
@@ -28,6 +32,11 @@ final class JoinTurn extends MemoryPool.Holder implements MemoryPool.Waiter {
       pool.startSending(this); // only a watch that stalls loses its turn
       return bytes > 0;
     }
+  }
+
+  @Override
+  public ClientId client() {
+    return client;
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.raftkv.application.budget;
 
+import io.raftkv.application.fairness.ClientId;
+import io.raftkv.application.fairness.ClientQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Memory that is held until clients have read it. The pool counts the bytes of its holders, lets
- * waiters take turns in the order of their arrival, and evicts slow holders while memory is scarce.
+ * waiters take turns by client and then in the order of their arrival, and evicts slow holders
+ * while memory is scarce.
  *
  * <p>Callers hold the pool's lock, or all run on the thread of its checks. The pool calls holders
  * and waiters under that lock, so they must not block.
@@ -33,6 +36,8 @@ public final class MemoryPool {
   private final Set<Holder> holders = new LinkedHashSet<>();
   private final SequencedMap<Waiter, Long> urgent = new LinkedHashMap<>(); // with their bytes
   private final SequencedMap<Waiter, Long> waiting = new LinkedHashMap<>();
+  private final ClientQueue<Waiter> turns = new ClientQueue<>(); // may have ones that have left
+  private @Nullable Waiter next; // has left the queue, and is the first of those waiting
   private long taken;
   private long urgentBytes;
   private boolean isCheckDue;
@@ -72,6 +77,11 @@ public final class MemoryPool {
   public interface Waiter {
     /** Says that these bytes are free. The waiter takes them now, or asks for them again. */
     void granted(long bytes);
+
+    /** Returns the client whose turns the waiter uses. */
+    default ClientId client() {
+      return ClientId.INTERNAL;
+    }
 
     /** Ends the wait and returns true, if the memory is no longer wanted. */
     default boolean givesUp() {
@@ -143,13 +153,16 @@ public final class MemoryPool {
   /** Queues the waiter. Urgent waiters come before all others. */
   public void await(Waiter waiter, long bytes, boolean isUrgent) {
     if (!urgent.containsKey(waiter)) { // a waiter that asks again keeps its place
-      (isUrgent ? urgent : waiting).put(waiter, bytes);
+      if ((isUrgent ? urgent : waiting).put(waiter, bytes) == null && !isUrgent) {
+        turns.add(waiter.client(), waiter, bytes);
+      }
       urgentBytes += isUrgent ? bytes : 0;
     }
   }
 
   public void stopWaiting(Waiter waiter) {
     waiting.remove(waiter);
+    next = waiter.equals(next) ? null : next;
     Long bytes = urgent.remove(waiter);
     urgentBytes -= bytes == null ? 0 : bytes;
   }
@@ -173,7 +186,14 @@ public final class MemoryPool {
   }
 
   private Map.@Nullable Entry<Waiter, Long> first() {
-    return (urgent.isEmpty() ? waiting : urgent).firstEntry();
+    while (next == null || !waiting.containsKey(next)) {
+      if (turns.isEmpty()) {
+        next = null;
+        return urgent.firstEntry();
+      }
+      next = turns.next();
+    }
+    return urgent.isEmpty() ? Map.entry(next, waiting.getOrDefault(next, 0L)) : urgent.firstEntry();
   }
 
   /** Looks for slow holders soon, and then grants memory. */

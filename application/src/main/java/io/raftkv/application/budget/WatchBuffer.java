@@ -1,5 +1,6 @@
 package io.raftkv.application.budget;
 
+import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.watch.PartWatcher;
 import io.raftkv.application.api.watch.ResumeToken;
 import io.raftkv.application.api.watch.Watch;
@@ -7,6 +8,7 @@ import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.application.api.watch.Watches;
+import io.raftkv.application.fairness.ClientId;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeyEntry;
@@ -66,6 +68,7 @@ public final class WatchBuffer extends MemoryPool.Holder {
   /** The size of the events that wait for the disk. They count although the client has read all. */
   private final AtomicLong unloadedBytes = new AtomicLong();
 
+  private volatile ClientId client = ClientId.INTERNAL;
   private boolean isClosed; // guarded by the lock of the pool
 
   WatchBuffer(
@@ -79,6 +82,12 @@ public final class WatchBuffer extends MemoryPool.Holder {
     this.pool = pool;
     this.isRead = isRead;
     this.disconnect = disconnect;
+  }
+
+  /** Names the caller in whose turns the stream waits for memory, and returns this buffer. */
+  public WatchBuffer usedBy(Caller caller) {
+    client = ClientId.of(caller);
+    return this;
   }
 
   /**
@@ -253,7 +262,8 @@ public final class WatchBuffer extends MemoryPool.Holder {
     private final Watcher watcher;
     private final long previousBytes;
     private final CompletableFuture<Watch> watch = new CompletableFuture<>();
-    private final JoinTurn joinTurn = new JoinTurn(responses.joins, this::ready, disconnect);
+    private final JoinTurn joinTurn =
+        new JoinTurn(responses.joins, client, this::ready, disconnect);
     private volatile boolean hasTurn;
     // Only used by the thread of the signals.
     private final Deque<Held> held = new ArrayDeque<>(1);
@@ -526,6 +536,11 @@ public final class WatchBuffer extends MemoryPool.Holder {
         hasTaken = false;
         startSending();
       }
+    }
+
+    @Override
+    public ClientId client() {
+      return client;
     }
 
     @Override

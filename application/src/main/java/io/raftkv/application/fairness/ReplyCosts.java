@@ -8,7 +8,6 @@ import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.api.kv.TxnReply;
-import io.raftkv.application.budget.ResponseSizes;
 import io.raftkv.application.load.Cost;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -20,7 +19,7 @@ final class ReplyCosts {
 
   static Cost of(KvRequest<?> request, Object reply) {
     return switch (reply) {
-      case ReadReply read -> Cost.of(ResponseSizes.of(read), 0);
+      case ReadReply.Found found -> Cost.of(found.versioned().value().size(), 0);
       case OrderedTxnReply.Done done -> of(done.chosen());
       case PageReply.Page page when request instanceof KvRequest.Scan(PageQuery query) ->
           of(page.entries(), query.valueBytes() < Long.MAX_VALUE);

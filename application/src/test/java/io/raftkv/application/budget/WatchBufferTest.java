@@ -13,6 +13,8 @@ import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.watch.Watch;
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
@@ -160,6 +162,19 @@ final class WatchBufferTest {
     third.source.pause();
     assertEquals(List.of(large, new WatchSignal.Progress(1)), third.delivered);
     assertFalse(first.getLast().isDisconnected);
+  }
+
+  @Test
+  void clientsTakeTurnsAtTheMemory() {
+    WatchSignal large = change(1, LARGE);
+    List<Client> flood = clients(100, large);
+    Client quiet = new Client();
+    var _ = quiet.buffer.usedBy(new Caller.Unchecked(Origin.of("quiet", false, "r")));
+    var _ = quiet.deliver(large);
+    flood.forEach(one -> one.hasRead = true);
+    run();
+    assertEquals(List.of(large), quiet.delivered);
+    assertEquals(List.of(), flood.getLast().delivered);
   }
 
   @Test

@@ -76,6 +76,7 @@ public final class WatchStream<R> implements Watcher {
         CallMemory.RESERVATION
             .get()
             .forWatches(client::isReady)
+            .usedBy(AuthInterceptor.ADMISSION.get().caller())
             .open(watches, query, messages.previousBytes(), stream));
   }
 

@@ -60,7 +60,8 @@ final class EventStream implements Watcher {
     }
     EventStream stream = new EventStream(call, events);
     call.whenEnded(() -> stream.then(Watch::cancel));
-    WatchBuffer buffer = call.reservation().forWatches(stream::isReady);
+    WatchBuffer buffer =
+        call.reservation().forWatches(stream::isReady).usedBy(call.admission().caller());
     stream.exchange.dispatch(
         SameThreadExecutor.INSTANCE,
         () ->

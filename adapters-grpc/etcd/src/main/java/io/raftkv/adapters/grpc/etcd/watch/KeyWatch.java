@@ -178,7 +178,9 @@ final class KeyWatch implements Watcher {
                 mayOpen -> {
                   if (mayOpen) {
                     handle.complete(
-                        buffer.open(caller.watches(), query, request.getPrevKv(), this));
+                        buffer
+                            .usedBy(caller.caller())
+                            .open(caller.watches(), query, request.getPrevKv(), this));
                   }
                 })
             .exceptionally(
