@@ -36,7 +36,7 @@ final class EveryOperationTest {
   void grpcServesEveryRequest() {
     // A batch is a transaction there. Only HTTP has the others.
     assertEquals(
-        Set.of("Batch", "BumpRevision", "CompactAll", "History", "ListChanges"),
+        Set.of("Batch", "BumpRevision", "CompactAll", "History", "ListChanges", "ListSizes"),
         requestsNotMadeIn(House.classes("adapters-grpc")));
   }
 

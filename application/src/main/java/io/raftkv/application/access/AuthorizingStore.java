@@ -71,7 +71,8 @@ final class AuthorizingStore implements KeyValueStore {
     return switch (request) {
       case KvRequest.Get get -> denial(caller, Action.READ_KEYS, get.key());
       case KvRequest.History history -> denial(caller, Action.READ_KEYS, history.key());
-      case KvRequest.Scan _, KvRequest.ListChanges _ -> roleDenial(Action.READ_KEYS);
+      case KvRequest.Scan _, KvRequest.ListChanges _, KvRequest.ListSizes _ ->
+          roleDenial(Action.READ_KEYS);
       case KvRequest.Put put -> changeDenial(put.put().key(), put.put().precondition());
       case KvRequest.Delete delete -> changeDenial(delete.key(), delete.precondition());
       case KvRequest.Batch batch -> batchDenial(batch.changes());
@@ -98,6 +99,12 @@ final class AuthorizingStore implements KeyValueStore {
                   .thenApply(reply -> rechecked(history, history.key(), named(reply))));
       case KvRequest.Scan scan -> request.futureOf(scan, scanReadable(scan.query()));
       case KvRequest.ListChanges list -> request.futureOf(list, listReadable(list));
+      case KvRequest.ListSizes list ->
+          request.futureOf(
+              list,
+              store
+                  .execute(list.withRanges(parts(caller.rights().readable(), list.ranges())))
+                  .thenCompose(reply -> rechecked(list, reply)));
       case KvRequest.Put put -> request.futureOf(put, forwardPut(put));
       case KvRequest.Delete delete ->
           request.futureOf(delete, audited(delete, delete.key(), store.execute(delete)));

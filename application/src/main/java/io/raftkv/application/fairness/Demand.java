@@ -81,6 +81,10 @@ final class Demand {
         list.ranges().forEach(range -> add(range, 0));
         scannedKeys = fairness.options.fewKeys() + 1L; // it may read much of the history
       }
+      case KvRequest.ListSizes list -> {
+        list.ranges().forEach(range -> add(range, 0));
+        scannedKeys = list.limit();
+      }
       case KvRequest.Compact _, KvRequest.CompactAll _, KvRequest.BumpRevision _ -> {}
     }
   }

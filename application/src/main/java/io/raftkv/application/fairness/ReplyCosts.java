@@ -7,6 +7,7 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.application.budget.ResponseSizes;
 import io.raftkv.application.load.Cost;
@@ -29,6 +30,7 @@ final class ReplyCosts {
       case RangeDeletionReply.Done done -> Cost.of(of(done.previous(), true).bytes(), done.keys());
       case RangeDeletionReply.Stopped stopped -> Cost.of(0, stopped.keys());
       case HistoryReply.Events history -> Cost.of(0, history.events().size());
+      case SizesReply page -> Cost.of(0, page.sizes().size());
       default -> Cost.NONE;
     };
   }

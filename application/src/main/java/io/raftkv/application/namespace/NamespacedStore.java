@@ -85,6 +85,12 @@ final class NamespacedStore implements KeyValueStore {
           CompletableFuture.completedFuture(request.refused(Refusal.TOO_LARGE));
       case KvRequest.Scan scan -> request.futureOf(scan, forward(scan));
       case KvRequest.ListChanges list -> request.futureOf(list, forward(list));
+      case KvRequest.ListSizes list ->
+          request.futureOf(
+              list,
+              store
+                  .execute(list.withRanges(namespace.toStore(list.ranges())))
+                  .thenApply(reply -> reply.withKeys(namespace::toCaller)));
       case KvRequest.DeleteRange delete -> request.futureOf(delete, forward(delete));
       case KvRequest.Maintenance _ -> store.execute(request);
     };

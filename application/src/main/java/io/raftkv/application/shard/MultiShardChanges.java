@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One page of the recent changes of all groups, merged by time. Any group may once have had the
@@ -36,15 +37,16 @@ record MultiShardChanges(
         all =
             all.thenCombine(
                 read(shard.id()),
-                (known, next) -> hasNeverServed(shard, next) ? known : merged(known, next));
+                (known, next) ->
+                    hasNeverServed(shard, request.refusal(next)) ? known : merged(known, next));
       }
     }
     return all;
   }
 
   /** The group of a split that is new, or was cancelled early, may not exist. */
-  private boolean hasNeverServed(Shard shard, ChangesReply reply) {
-    return request.refusal(reply) == Refusal.MOVED
+  static boolean hasNeverServed(Shard shard, @Nullable Refusal why) {
+    return why == Refusal.MOVED
         && (shard.stage() == Shard.Stage.FILLING
             || (shard.stage() != Shard.Stage.SERVING && shard.epoch() == 0));
   }

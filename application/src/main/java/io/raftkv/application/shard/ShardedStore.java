@@ -64,6 +64,8 @@ final class ShardedStore implements KeyValueStore {
           request.futureOf(delete, new MultiShardDelete(router, delete).run());
       case KvRequest.ListChanges list ->
           request.futureOf(list, new MultiShardChanges(groups, context, list).run());
+      case KvRequest.ListSizes list ->
+          request.futureOf(list, new MultiShardSizes(groups, context, list).run());
       case KvRequest.Compact compact ->
           request.futureOf(compact, new ShardedCompaction(groups, caller).run(compact));
       case KvRequest.CompactAll all ->

@@ -20,6 +20,7 @@ import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.lease.LeaseRenewalBatcher;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.ReadGate;
@@ -359,6 +360,7 @@ public final class ReplicatedStore implements KeyValueStore {
       case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan.query()));
       case KvRequest.History history -> request.futureOf(history, readHistory(history));
       case KvRequest.ListChanges list -> request.futureOf(list, listChanges(list));
+      case KvRequest.ListSizes list -> request.futureOf(list, listSizes(list));
       case KvRequest.Put put -> {
         counts.puts.increment();
         yield request.futureOf(put, submit(put.put(), put.id()));
@@ -596,6 +598,22 @@ public final class ReplicatedStore implements KeyValueStore {
     return PageScan.isLong(stateMachine, query)
         ? CompletableFuture.completedFuture(query).thenComposeAsync(_ -> scan.get(), pool())
         : scan.get();
+  }
+
+  private CompletableFuture<SizesReply> listSizes(KvRequest.ListSizes request) {
+    SizesReply.Place from = request.history();
+    if (from == null) {
+      return readPage(request.query(Long.MAX_VALUE)).thenApply(SizesReply::of);
+    }
+    return after(
+        whenReadable(request.consistency()),
+        request,
+        () -> {
+          PastReads reads = pastReads(true);
+          return reads.fromHistory(
+              () -> PastSizes.page(reads, request, from),
+              _ -> SizesReply.Past.none(SizesReply.Gap.UNREADABLE));
+        });
   }
 
   private CompletableFuture<ChangesReply> listChanges(KvRequest.ListChanges request) {

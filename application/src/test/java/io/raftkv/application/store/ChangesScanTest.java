@@ -2,10 +2,12 @@ package io.raftkv.application.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.watch.CountedBlocks;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
@@ -25,7 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The list of recent changes over a history in blocks. */
+/** The lists of recent changes and of sizes over a history in blocks. */
 final class ChangesScanTest {
   private static final long NO_LIMIT = 1L << 40;
 
@@ -88,5 +90,29 @@ final class ChangesScanTest {
 
     assertEquals(List.of(9L, 8L), revisions(page(ChangesReply.Position.after(9), false)));
     assertEquals(9, revisions(page(ChangesReply.Position.after(9), true)).size());
+  }
+
+  private int oldVersions(int pageLimit, long changes, boolean isAdmin) {
+    var request =
+        new KvRequest.ListSizes(List.of(KeyRange.ALL), pageLimit, ReadConsistency.STALE, null);
+    int versions = 0;
+    for (SizesReply.Place next = SizesReply.Place.first(changes, 0); next != null; ) {
+      SizesReply.Past page =
+          PastSizes.page(new PastReads(state, Runnable::run, isAdmin), request, next);
+      assertTrue(page.sizes().size() <= pageLimit);
+      versions += page.sizes().size();
+      next = page.next();
+    }
+    return versions;
+  }
+
+  @Test
+  void pagesOfSizesEndWithinRevisionsAndObeyCompactions() {
+    assertEquals(250, oldVersions(7, 250, true));
+    apply(10, new Command.Compact(7));
+    for (int limit : List.of(1, 33, 100, 5_000)) {
+      assertEquals(800, oldVersions(limit, Long.MAX_VALUE, true));
+      assertEquals(200, oldVersions(limit, Long.MAX_VALUE, false));
+    }
   }
 }

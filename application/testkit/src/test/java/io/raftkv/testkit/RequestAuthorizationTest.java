@@ -11,6 +11,7 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.Transaction;
 import io.raftkv.application.undo.Obstacle;
 import io.raftkv.application.undo.Revert;
@@ -48,6 +49,9 @@ final class RequestAuthorizationTest {
           1,
           9,
           ReadConsistency.STALE);
+
+  private static final KvRequest.ListSizes SIZES =
+      new KvRequest.ListSizes(List.of(KeyRange.ALL), 9, ReadConsistency.STALE, null);
 
   private static final KvRequest.History HISTORY =
       new KvRequest.History(KEY, Long.MAX_VALUE, 9, ReadConsistency.LINEARIZABLE);
@@ -141,6 +145,20 @@ final class RequestAuthorizationTest {
     assertEquals(List.of("k +0 -1 tenant", "k +1 -0 null"), changes(tenant));
   }
 
+  @Test
+  void sizesAreOnlyThoseOfReadableKeys() {
+    KeyValueStore tenant = callers.store("tenant", Role.READ, Scope.rootedAt(Key.of("other/")));
+    for (String key : List.of("other/k", "own/k", "other/k", "own/k")) {
+      var _ = live.store().put(Key.of(key), Value.of(key), null, Precondition.NONE, null).join();
+    }
+    for (KvRequest.ListSizes list : List.of(SIZES, SIZES.at(SizesReply.Place.first(99, 0)))) {
+      assertEquals(
+          List.of(new SizesReply.Size(Key.of("own/k"), 5)), reader.execute(list).join().sizes());
+      assertEquals(
+          List.of(new SizesReply.Size(Key.of("k"), 7)), tenant.execute(list).join().sizes());
+    }
+  }
+
   private static List<String> changes(KeyValueStore store) {
     return ((ChangesReply.Rows) store.execute(CHANGES).join())
         .rows().stream()
@@ -182,7 +200,7 @@ final class RequestAuthorizationTest {
   }
 
   static Stream<KvRequest<?>> requests() {
-    return Stream.concat(DENIED.keySet().stream(), Stream.of(SCAN, HISTORY, CHANGES));
+    return Stream.concat(DENIED.keySet().stream(), Stream.of(SCAN, HISTORY, CHANGES, SIZES));
   }
 
   private static Stream<Class<?>> records(Class<?> type) {

@@ -12,6 +12,7 @@ import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.Transaction;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.application.api.watch.WatchSignal;
@@ -224,6 +225,10 @@ final class WireNames {
           entry(KvRequest.ListChanges.class, "ListChanges"),
           entry(ChangesReply.Rows.class, "Rows"),
           entry(ShardResponse.ChangesListed.class, "ChangesListed"),
+          entry(KvRequest.ListSizes.class, "ListSizes"),
+          entry(SizesReply.Current.class, "CurrentSizes"),
+          entry(SizesReply.Past.class, "PastSizes"),
+          entry(ShardResponse.SizesListed.class, "SizesListed"),
           entry(KvRequest.BumpRevision.class, "LeapAhead"),
           entry(KvRequest.Put.class, "Put"),
           entry(KvRequest.Txn.class, "Run"),

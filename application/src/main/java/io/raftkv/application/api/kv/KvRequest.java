@@ -243,6 +243,46 @@ public sealed interface KvRequest<R> {
     }
   }
 
+  /**
+   * Lists a page of sizes, without reading or sending the values.
+   *
+   * @param limit the most keys or changes to examine, at least 1
+   * @param history the place from which to list old versions; null for the existing keys
+   */
+  record ListSizes(
+      List<KeyRange> ranges,
+      int limit,
+      ReadConsistency consistency,
+      SizesReply.@Nullable Place history)
+      implements Read<SizesReply> {
+    public ListSizes {
+      ranges = List.copyOf(ranges);
+    }
+
+    public ListSizes withRanges(List<KeyRange> others) {
+      return new ListSizes(others, limit, consistency, history);
+    }
+
+    public ListSizes at(SizesReply.Place place) {
+      return new ListSizes(ranges, limit, consistency, place);
+    }
+
+    /** Returns the scan of the same existing keys. */
+    public PageQuery query(long valueBytes) {
+      return new PageQuery(ranges, 0, false, limit, valueBytes, consistency);
+    }
+
+    @Override
+    public ListSizes linearizable() {
+      return new ListSizes(ranges, limit, ReadConsistency.LINEARIZABLE, history);
+    }
+
+    @Override
+    public SizesReply failed(ReadFailure why) {
+      return why;
+    }
+  }
+
   /** Writes a key. */
   record Put(Command.Put put, @Nullable RequestId id) implements PlainWrite {
     @Override

@@ -67,7 +67,7 @@ record RemoteShard(LocalReplicas groups, Shard shard) implements ShardHandle {
                       when request.atMillis() != 0 ->
                       // Only a node that does not see the time looks at the revision.
                       new ReadResult<>(request.refused(Refusal.UPGRADING), 0);
-                  case ShardResponse.Listed _ when request instanceof KvRequest.ListChanges ->
+                  case ShardResponse.Listed _ when !(request instanceof KvRequest.Scan) ->
                       new ReadResult<>(request.refused(Refusal.UPGRADING), 0);
                   case ShardResponse.OfRead read ->
                       new ReadResult<>(response.replyTo(request), read.authRevision());

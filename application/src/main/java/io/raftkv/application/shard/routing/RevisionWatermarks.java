@@ -12,6 +12,7 @@ import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.rpc.ShardRequest;
@@ -80,6 +81,9 @@ public final class RevisionWatermarks {
     if (handle.id() == 0) {
       return handle.read(
           context, request); // always this node's own replica, whose barrier sees to it
+    }
+    if (request instanceof KvRequest.ListSizes) {
+      return handle.read(context, request); // a stale diagnosis must never need a quorum
     }
     Watermark watermark = of(handle.id());
     // The barrier of a replica on this node covers the time before the start by itself.
@@ -205,7 +209,12 @@ public final class RevisionWatermarks {
       case TxnReply.Done done -> done.revision();
       case OrderedTxnReply.Done done -> done.revision();
       case RangeDeletionReply.Done done -> done.revision();
-      case ReadFailure _, ChangesReply _, TxnReply _, OrderedTxnReply _, RangeDeletionReply _ ->
+      case ReadFailure _,
+          ChangesReply _,
+          SizesReply _,
+          TxnReply _,
+          OrderedTxnReply _,
+          RangeDeletionReply _ ->
           NONE;
     };
   }

@@ -222,7 +222,7 @@ public final class ShardClient {
 
     private boolean writes() {
       return request instanceof ShardRequest.Propose
-          || request instanceof ShardRequest.Execute(_, KvRequest.Write<?> _, _, _);
+          || request instanceof ShardRequest.Execute(_, KvRequest.Write<?> _, _, _, _);
     }
   }
 }

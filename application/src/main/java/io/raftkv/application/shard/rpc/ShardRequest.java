@@ -39,18 +39,20 @@ public record ShardRequest(long shard, Body body) {
    * @param nextEpoch the first transfer epoch that the sender's shard map does not know. A group
    *     that has taken part in it refuses a write with an id. 0 if the sender sends none
    * @param changes takes the place of the request, on a node that knows this component
+   * @param sizes does the same
    */
   public record Execute(
       RequestContext context,
       KvRequest<?> request,
       long nextEpoch,
-      KvRequest.@Nullable ListChanges changes)
+      KvRequest.@Nullable ListChanges changes,
+      KvRequest.@Nullable ListSizes sizes)
       implements Body {
     private static final KvRequest.Scan NO_KEYS =
         new KvRequest.Scan(new PageQuery(List.of(), 0, false, 1, 0, ReadConsistency.STALE));
 
     public Execute(RequestContext context, KvRequest<?> request, long nextEpoch) {
-      this(context, request, nextEpoch, null);
+      this(context, request, nextEpoch, null, null);
     }
 
     /** Creates a request that does not depend on the sender's shard map. */
@@ -58,15 +60,20 @@ public record ShardRequest(long shard, Body body) {
       this(context, request, 0);
     }
 
-    /** Wraps a read. To an older node, a list of changes looks like a scan of no keys. */
+    /** Wraps a read. To an older node, a list of changes or sizes looks like a scan of no keys. */
     public static Execute reading(RequestContext context, KvRequest.Read<?> read) {
-      return read instanceof KvRequest.ListChanges list
-          ? new Execute(context, NO_KEYS, 0, list)
-          : new Execute(context, read);
+      return switch (read) {
+        case KvRequest.ListChanges list -> new Execute(context, NO_KEYS, 0, list, null);
+        case KvRequest.ListSizes list -> new Execute(context, NO_KEYS, 0, null, list);
+        default -> new Execute(context, read);
+      };
     }
 
     /** Returns the request to execute. */
     public KvRequest<?> wanted() {
+      if (sizes != null) {
+        return sizes;
+      }
       return changes == null ? request : changes;
     }
   }

@@ -11,6 +11,7 @@ import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Outcome;
@@ -53,6 +54,7 @@ public sealed interface ShardResponse
       case KvRequest.Get _ -> new Found((ReadReply) reply, authRevision);
       case KvRequest.History _ -> new History((HistoryReply) reply, authRevision);
       case KvRequest.ListChanges _ -> new ChangesListed((ChangesReply) reply, authRevision);
+      case KvRequest.ListSizes _ -> new SizesListed((SizesReply) reply, authRevision);
       case KvRequest.Scan _ -> new Listed((PageReply) reply, authRevision);
     };
   }
@@ -63,6 +65,7 @@ public sealed interface ShardResponse
       case KvRequest.Get get -> request.replyOf(get, ((Found) this).reply());
       case KvRequest.History history -> request.replyOf(history, ((History) this).reply());
       case KvRequest.ListChanges list -> request.replyOf(list, ((ChangesListed) this).reply());
+      case KvRequest.ListSizes list -> request.replyOf(list, ((SizesListed) this).reply());
       case KvRequest.Scan scan -> request.replyOf(scan, ((Listed) this).reply());
       case KvRequest.PlainWrite write -> request.replyOf(write, ((Written) this).reply());
       case KvRequest.Txn txn -> request.replyOf(txn, ((Ran) this).reply());
@@ -123,6 +126,9 @@ public sealed interface ShardResponse
 
   /** Answers the list of recent changes. */
   record ChangesListed(ChangesReply reply, long authRevision) implements OfRead {}
+
+  /** Answers the list of sizes. */
+  record SizesListed(SizesReply reply, long authRevision) implements OfRead {}
 
   /** Says whether the group serves the keys; or why it cannot say it now. */
   record Ownership(boolean all, @Nullable Refusal refusal) implements ShardResponse {}
