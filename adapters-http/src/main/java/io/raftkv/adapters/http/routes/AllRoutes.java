@@ -14,6 +14,7 @@ import io.raftkv.adapters.http.routes.admin.StandbyFeedRoutes;
 import io.raftkv.adapters.http.routes.admin.StandbyRoutes;
 import io.raftkv.adapters.http.routes.admin.StoredBackupRoutes;
 import io.raftkv.adapters.http.routes.auth.AuthRoutes;
+import io.raftkv.adapters.http.routes.diagnosis.UsageRoute;
 import io.raftkv.adapters.http.routes.kv.BatchRoute;
 import io.raftkv.adapters.http.routes.kv.CopyRoutes;
 import io.raftkv.adapters.http.routes.kv.ImportRoutes;
@@ -49,6 +50,7 @@ public final class AllRoutes {
     new ImportRoutes(useCases).addTo(routes);
     UndoRoutes.addTo(routes, useCases.standbyFeed().changes()::storeId);
     CopyRoutes.addTo(routes);
+    routes.add(UsageRoute.route());
     addLeases(routes);
     addLocks(routes);
     addNode(routes, options, useCases, new NodeRoutes(useCases, metrics));

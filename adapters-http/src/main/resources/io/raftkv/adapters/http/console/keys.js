@@ -55,6 +55,7 @@ export function keysPage(main, parameters, signal) {
     prefix !== '' && trail(parent(prefix)),
     el('div', { class: 'head' }, el('h1', {}, prefix === '' ? 'Keys' : keyText(lastStep(prefix))),
       exporting,
+      el('a', { class: 'button', href: linkTo('usage', { prefix }) }, 'Sizes'),
       el('a', { class: 'button', href: linkTo('undo', { prefix }) }, 'Changes…'),
       may('write') && el('a', { class: 'button', href: linkTo('import', { prefix }) }, 'Import…'),
       prefix.endsWith('/') && may('write')
@@ -73,7 +74,7 @@ export function keysPage(main, parameters, signal) {
 }
 
 /** Returns the folder that contains a key or folder, or an empty text. */
-function parent(path) {
+export function parent(path) {
   return path.replace(/[^/]*\/?$/, '');
 }
 
@@ -107,11 +108,11 @@ export function lastStep(path) {
 }
 
 /** Returns links to the folders that contain a key. */
-export function trail(prefix) {
-  const steps = [el('a', { href: linkTo('keys') }, 'All keys')];
+export function trail(prefix, page = 'keys') {
+  const steps = [el('a', { href: linkTo(page) }, 'All keys')];
   for (let slash = prefix.indexOf('/'); slash >= 0; slash = prefix.indexOf('/', slash + 1)) {
     const from = prefix.lastIndexOf('/', slash - 1) + 1;
-    steps.push(el('a', { href: linkTo('keys', { prefix: prefix.slice(0, slash + 1) }) },
+    steps.push(el('a', { href: linkTo(page, { prefix: prefix.slice(0, slash + 1) }) },
       keyText(prefix.slice(slash === 0 ? 0 : from, slash + 1))));
   }
   return el('nav', { class: 'trail', 'aria-label': 'Folders' }, steps);

@@ -18,6 +18,7 @@ import { current, forget, resume, signOut } from './session.js';
 import { signInAgain, signInPage } from './sign-in.js';
 import { undoPage } from './undo.js';
 import { isUnsaved, mayLeave } from './unsaved.js';
+import { usagePage } from './usage.js';
 import { watchPage } from './watch.js';
 
 /**
@@ -30,6 +31,7 @@ const PAGES = {
   'new-key': { make: newKeyPage, under: 'keys' },
   import: { make: importPage, under: 'keys' },
   undo: { make: undoPage, under: 'keys' },
+  usage: { make: usagePage, under: 'keys' },
   leases: { make: leasesPage, under: 'leases' },
   lease: { make: leasePage, under: 'leases' },
   locks: { make: locksPage, under: 'locks' },

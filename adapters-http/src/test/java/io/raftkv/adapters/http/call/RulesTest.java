@@ -47,6 +47,7 @@ final class RulesTest extends LockedTestCase {
       WRITE  GET /import
       WRITE  POST /import
       READ   GET /changes
+      READ   GET /usage
       READ   GET /history/{key}
       READ   GET /diff
       READ   GET /revert

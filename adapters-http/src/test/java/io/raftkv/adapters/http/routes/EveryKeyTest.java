@@ -93,6 +93,7 @@ final class EveryKeyTest extends HttpTestCase {
     assertEquals(3, json(get("/history/" + name + "?" + encoding)).path("events").size());
     assertLists(key, json(get("/keys" + prefix + "&delimiter=/&start=" + name + "&end=" + name)));
     assertNames(key, json(get("/changes" + prefix)).at("/changes/0"));
+    assertNames(key, json(get("/usage" + prefix)).at("/largest_keys/0"));
     assertNames(key, json(get("/diff" + prefix + "&revision=1")).at("/changes/0"));
     String range = "{'ordered':true,'then':[{'op':'range','prefix_base64':'" + base64(key) + "'}]}";
     assertNames(key, json(send("/txn", range)).at("/results/0/entries/0"));

@@ -106,6 +106,22 @@ final class ConsolePagesIT {
   }
 
   @Test
+  void sizesLeadFromFolderToFolder() throws IOException {
+    user.put("du/large/" + MARKUP, "v".repeat(4_000));
+    user.put("du/gone/k", "v".repeat(991));
+    call("DELETE", "/keys/du/gone/k", "");
+    signIn("admin");
+    user.openPage("keys?prefix=du/");
+    browser.press("Sizes");
+    browser.awaitText("1 key with 3.94 KiB, and 1 old version with 1,000 bytes.");
+    assertShownInOrder("large/", "gone/", "Folders and keys", "gone/", "Largest keys", MARKUP);
+    assertReadable();
+    browser.press("large/");
+    browser.awaitText("0 old versions");
+    assertShownInOrder("Sizes in du/large/", MARKUP, "Folders and keys");
+  }
+
+  @Test
   void aNamedRoleIsCreatedGivenEditedAndDeleted() throws IOException {
     String ann = "/auth/users/" + addUser("ann", "'role':'none'");
     signIn("admin");
