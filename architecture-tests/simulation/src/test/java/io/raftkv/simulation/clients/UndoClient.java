@@ -6,6 +6,9 @@ import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.folder.SpaceUsage;
+import io.raftkv.application.folder.UsageCounter;
+import io.raftkv.application.folder.UsageWalk;
 import io.raftkv.application.undo.Diff;
 import io.raftkv.application.undo.Revert;
 import io.raftkv.domain.access.Action;
@@ -44,6 +47,7 @@ record UndoClient(Workload workload) implements Client {
             .toList();
     long millis = workload.simulator.millis() - workload.random.between(100, 5_000);
     listChanges(user, keys.getFirst());
+    countUsage(user, keys);
     UndoRules rules = workload.judge.undo(user);
     List<Diff.Difference> plan =
         diff(user, new KeyRange(keys.getFirst(), true, keys.getLast(), true), millis);
@@ -56,6 +60,33 @@ record UndoClient(Workload workload) implements Client {
     for (int attempts = workload.random.between(1, 2); attempts > 0; attempts--) {
       workload.think(1, 1_000);
       revert(user, changes, rules);
+    }
+  }
+
+  /** Pages may come from different groups while the keys move, but none may repeat a key. */
+  private void countUsage(SimulatedUser user, List<Key> keys) {
+    KeyRange range = new KeyRange(keys.getFirst(), true, keys.getLast(), true);
+    var request = new KvRequest.ListSizes(List.of(range), 4, ReadConsistency.STALE, null);
+    Optional<UsageWalk.Reply> reply =
+        workload.call(
+            user,
+            Action.READ_KEYS,
+            "a count of the usage",
+            (server, caller) ->
+                new UsageWalk(
+                        caller.store(),
+                        request,
+                        8,
+                        new UsageCounter(new byte[0], "", UsageCounter.LIMIT_MAX),
+                        server.process().pool(),
+                        () -> CompletableFuture.completedFuture(true))
+                    .run());
+    if (reply.orElse(null) instanceof UsageWalk.Counted(SpaceUsage usage, _)) {
+      List<Key> counted = usage.largestKeys().stream().map(SpaceUsage.Entry::name).toList();
+      workload.simulator.check(
+          counted.stream().distinct().count() == counted.size()
+              && usage.entries().stream().allMatch(entry -> range.contains(entry.name())),
+          () -> "the usage has a key twice, or one outside of its range: " + usage);
     }
   }
 
