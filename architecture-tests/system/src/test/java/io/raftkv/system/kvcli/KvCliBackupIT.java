@@ -69,6 +69,8 @@ final class KvCliBackupIT {
           backup);
       assertFalse(Files.exists(part));
       assertEquals(Map.of("a", "one", "b", "two"), savedState("check").values());
+      Ended usage = cli(address, "du", "b", "--json", "--from", file.toString());
+      assertTrue(usage.out().startsWith("{\"total\":{\"keys\":1,\"bytes\":4}"), usage::toString);
 
       byte[] before = Files.readAllBytes(file);
       assertEquals(0, cli(address, "put", "a", "other").code());

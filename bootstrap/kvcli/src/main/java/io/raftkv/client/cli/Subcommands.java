@@ -13,6 +13,7 @@ import io.raftkv.client.cli.command.data.BackupCommand;
 import io.raftkv.client.cli.command.data.ExportCommand;
 import io.raftkv.client.cli.command.data.ImportCommand;
 import io.raftkv.client.cli.command.data.RestoreCommand;
+import io.raftkv.client.cli.command.diagnosis.DuCommand;
 import io.raftkv.client.cli.command.kv.CasAndTtlCommands;
 import io.raftkv.client.cli.command.kv.ChangesCommand;
 import io.raftkv.client.cli.command.kv.CopyCommand;
@@ -60,6 +61,7 @@ final class Subcommands {
           command("changes", ChangesCommand::new),
           command("diff", DiffCommand::new),
           command("revert", RevertCommand::new),
+          command("du", DuCommand::new),
           command("stats", NodeCommands.Stats::new),
           command("health", NodeCommands.Health::new),
           command("ready", NodeCommands.Ready::new),

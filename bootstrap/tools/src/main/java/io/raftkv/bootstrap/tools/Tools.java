@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.bootstrap.config.NodeVersion;
+import io.raftkv.bootstrap.tools.backup.BackupUsageCommand;
 import io.raftkv.bootstrap.tools.backup.BackupsCommand;
 import io.raftkv.bootstrap.tools.backup.DrillCommand;
 import io.raftkv.bootstrap.tools.backup.ExportCommand;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class Tools {
   private static final Set<String> COMMANDS =
       Set.of(
-          "verify", "restore", "backups", "export", "drill", "dump", "migrate", "recover",
+          "verify", "restore", "backups", "export", "du", "drill", "dump", "migrate", "recover",
           "convert", "doctor", "init");
   private static final int WIDTH = 100;
 
@@ -83,6 +84,7 @@ public final class Tools {
             .addSubcommand(new RestoreCommand(context))
             .addSubcommand(BackupsCommand.line(context))
             .addSubcommand(new ExportCommand(context, InstantSource.system()))
+            .addSubcommand(new BackupUsageCommand(context))
             .addSubcommand(new DrillCommand(context, servers))
             .addSubcommand(new DumpCommand(context))
             .addSubcommand(new MigrateCommand(context))

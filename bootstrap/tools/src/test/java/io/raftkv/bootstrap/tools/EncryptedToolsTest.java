@@ -95,6 +95,9 @@ final class EncryptedToolsTest {
     assertTrue(output("dump", "--from", segment, key).contains("\"after\""));
     assertTrue(output("dump", "--from", backup, "--values", key).contains(VALUE));
     assertTrue(output("export", "--from", backup, key).contains(VALUE));
+    long keys = output("export", "--from", backup, key).lines().count();
+    assertTrue(
+        output("du", "--from", backup, key).startsWith("{\"total\":{\"keys\":" + keys + ","));
   }
 
   @Test
@@ -107,6 +110,7 @@ final class EncryptedToolsTest {
             List.of("dump", "--data-dir", standalone),
             List.of("dump", "--from", backup),
             List.of("export", "--from", backup),
+            List.of("du", "--from", backup),
             List.of("drill", "--from", backup),
             List.of("restore", "--from", backup, "--data-dir", folder.resolve("new")),
             List.of("migrate", standalone),

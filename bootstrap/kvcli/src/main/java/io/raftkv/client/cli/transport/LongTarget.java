@@ -20,7 +20,7 @@ record LongTarget(String method, String path, String query) {
 
   private static final Pattern PARTS =
       Pattern.compile(
-          "(?<route>/keys|/history|/changes|/diff|/watch)(?:/(?<key>[^/?]+))?(?<ending>/ttl|)(?:\\?(?<query>.*))?");
+          "(?<route>/keys|/history|/changes|/diff|/usage|/watch)(?:/(?<key>[^/?]+))?(?<ending>/ttl|)(?:\\?(?<query>.*))?");
 
   /** Returns null if the target is short, or if the request cannot be sent in this way. */
   static @Nullable LongTarget of(String method, String target) {

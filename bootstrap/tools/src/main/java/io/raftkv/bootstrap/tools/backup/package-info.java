@@ -1,3 +1,3 @@
-/** The commands backups, restore, export and drill, which read backups. */
+/** The commands backups, restore, export, du and drill, which read backups. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.bootstrap.tools.backup;
