@@ -32,7 +32,11 @@ public record Cost(long requests, long bytes, long keys, long events) {
         requests + other.requests, bytes + other.bytes, keys + other.keys, events + other.events);
   }
 
-  Cost times(int factor) {
-    return new Cost(requests * factor, bytes * factor, keys * factor, events * factor);
+  Cost times(double factor) {
+    return new Cost(
+        Math.round(requests * factor),
+        Math.round(bytes * factor),
+        Math.round(keys * factor),
+        Math.round(events * factor));
   }
 }
