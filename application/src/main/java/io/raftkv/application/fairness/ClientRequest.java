@@ -2,6 +2,7 @@ package io.raftkv.application.fairness;
 
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.batching.EventLoops;
+import io.raftkv.application.load.RequestTimer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ public final class ClientRequest {
   private final Connection connection;
   private final boolean isVital;
   private final Executor loop = EventLoops.current();
+  private final RequestTimer timer = new RequestTimer();
 
   // Guarded by this.
   private @Nullable CompletableFuture<Boolean> answer; // while the request has a turn for bulk work
@@ -73,6 +75,10 @@ public final class ClientRequest {
 
   public Connection connection() {
     return connection;
+  }
+
+  public RequestTimer timer() {
+    return timer;
   }
 
   Executor loop() {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record FairLeases(Leases leases, Turns turns) implements Leases {
   @Override
   public CompletableFuture<LeaseReply<Held>> renew(long id) {
-    return leases.renew(id);
+    return turns.timed(null, () -> leases.renew(id));
   }
 
   @Override

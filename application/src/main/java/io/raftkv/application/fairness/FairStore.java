@@ -7,6 +7,7 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.load.Cost;
+import io.raftkv.application.load.RequestTimer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,7 @@ record FairStore(KeyValueStore store, Turns turns) implements KeyValueStore {
   public <R> CompletableFuture<R> execute(KvRequest<R> request) {
     Demand demand = turns.newDemand();
     demand.add(request);
-    StoreCall<R> call = new StoreCall<>(store, request);
+    StoreCall<R> call = new StoreCall<>(store, request, turns.request().timer());
     // Such a read takes less time than a place in a queue, and must not wait for a quorum.
     boolean isInstant =
         request instanceof KvRequest.Get get
@@ -31,16 +32,22 @@ record FairStore(KeyValueStore store, Turns turns) implements KeyValueStore {
     if (demand.isBulk()) {
       return WorkClass.BULK;
     }
-    return request instanceof KvRequest.Read<?>
-            || (request instanceof KvRequest.OrderedTxn txn && txn.transaction().onlyReads())
-        ? WorkClass.READ
-        : WorkClass.WRITE;
+    return onlyReads(request) ? WorkClass.READ : WorkClass.WRITE;
   }
 
-  private record StoreCall<R>(KeyValueStore store, KvRequest<R> request) implements Turns.Call<R> {
+  private static boolean onlyReads(KvRequest<?> request) {
+    return request instanceof KvRequest.Read<?>
+        || (request instanceof KvRequest.OrderedTxn txn && txn.transaction().onlyReads());
+  }
+
+  private record StoreCall<R>(KeyValueStore store, KvRequest<R> request, RequestTimer timer)
+      implements Turns.Call<R> {
     @Override
     public CompletableFuture<R> run() {
-      return store.execute(request);
+      boolean isPoint = request instanceof KvRequest.Get get && get.revision() == KvRequest.Get.NOW;
+      return !isPoint && onlyReads(request)
+          ? timer.scan(() -> store.execute(request))
+          : store.execute(request);
     }
 
     @Override

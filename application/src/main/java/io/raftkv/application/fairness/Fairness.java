@@ -37,10 +37,20 @@ public final class Fairness {
       ToLongFunction<KeyRange> keysIn,
       BooleanSupplier isBusy,
       Scheduler scheduler) {
+    this(options, keysIn, isBusy, scheduler, new LoadAccount(scheduler::nanoTime));
+  }
+
+  /** Creates empty queues that count in the given account. */
+  public Fairness(
+      FairnessOptions options,
+      ToLongFunction<KeyRange> keysIn,
+      BooleanSupplier isBusy,
+      Scheduler scheduler,
+      LoadAccount account) {
     this.options = options;
     this.keysIn = keysIn;
     this.scheduler = scheduler;
-    account = new LoadAccount(scheduler::nanoTime);
+    this.account = account;
     long bytes = options.waitingBytes();
     long least = options.underWayBytes();
     long scans = options.scans() * LONG_SCAN;

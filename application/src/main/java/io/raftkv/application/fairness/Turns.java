@@ -3,8 +3,10 @@ package io.raftkv.application.fairness;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.batching.EventLoops;
 import io.raftkv.application.load.Cost;
+import io.raftkv.application.load.Subject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,7 @@ record Turns(Fairness fairness, Caller caller, ClientRequest request) {
     if (of == WorkClass.BULK && request.hasTurn()) {
       return skip(demand, call); // the request may hold memory for which the next turn waits
     }
+    request.timer().queued(fairness.account().log(), demand.subject());
     Turn<R> turn = new Turn<>(of, demand, call);
     fairness.queue(of).submit(turn);
     return turn.result;
@@ -37,12 +40,18 @@ record Turns(Fairness fairness, Caller caller, ClientRequest request) {
 
   /** Makes the call at once. */
   <R> CompletableFuture<R> skip(Demand demand, Call<R> call) {
-    return call.run()
+    return timed(demand.subject(), call::run)
         .thenApply(
             reply -> {
               account(demand, call.shown(reply));
               return reply;
             });
+  }
+
+  /** Measures a call that needs no turn. */
+  <R> CompletableFuture<R> timed(@Nullable Subject subject, Supplier<CompletableFuture<R>> call) {
+    request.timer().queued(fairness.account().log(), subject);
+    return request.timer().time(call);
   }
 
   private void account(Demand demand, @Nullable Cost shown) {
@@ -128,7 +137,7 @@ record Turns(Fairness fairness, Caller caller, ClientRequest request) {
       CompletableFuture<?> answered = of == WorkClass.BULK ? request.beginTurn() : null;
       CompletableFuture<R> reply;
       try {
-        reply = call.run();
+        reply = request.timer().time(call::run);
       } catch (RuntimeException error) {
         reply = CompletableFuture.failedFuture(error);
       }

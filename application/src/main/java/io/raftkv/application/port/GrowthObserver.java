@@ -14,6 +14,6 @@ public interface GrowthObserver {
   /** Notes that an entry of the log is applied. */
   default void applying() {}
 
-  /** Notes that the entry has been applied. */
+  /** Notes that the entry has been applied, or has failed. */
   default void applied() {}
 }

@@ -21,6 +21,7 @@ import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.lease.LeaseRenewalBatcher;
+import io.raftkv.application.load.RequestTimer;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.Environment;
@@ -317,7 +318,9 @@ public final class ReplicatedStore implements KeyValueStore {
 
   CompletableFuture<ReadBarrier.Reached> whenReadable(ReadConsistency consistency) {
     CompletableFuture<ReadBarrier.Reached> barrier =
-        isReadable() ? readGate.whenReadable(consistency) : RECOVERING;
+        isReadable()
+            ? RequestTimer.afterBarrier(() -> readGate.whenReadable(consistency))
+            : RECOVERING;
     // A standby may begin a copy while the read waits.
     return stateMachine.role().state() == null
         ? barrier

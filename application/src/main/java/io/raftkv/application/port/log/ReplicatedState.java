@@ -85,9 +85,11 @@ public interface ReplicatedState {
       @Override
       public synchronized List<Outcome> apply(LogEntry entry) {
         growth.applying();
-        List<Outcome> outcomes = machine.apply(entry);
-        growth.applied();
-        return outcomes;
+        try {
+          return machine.apply(entry);
+        } finally {
+          growth.applied();
+        }
       }
 
       @Override
