@@ -43,6 +43,13 @@ final class RequestLog {
     long own = body == null ? nanos : nanos - body.awaitedNanos(); // without waiting for the client
     long out = exchange.getResponseBytesSent();
     observer.request(method, call.route().template(), status, nanos, in, out);
+    if (slow.keeps(own) && !call.route().isLongLived()) {
+      slow.keep(
+          call.origin().request(),
+          method + " " + call.route().template(),
+          Integer.toString(status),
+          own);
+    }
     long leftOut = call.route().isLongLived() ? SlowRequests.SILENT : slow.leftOut(own);
     if (leftOut != SlowRequests.SILENT || LOG.isDebugEnabled()) {
       new Line(method, call.route().template(), status, nanos, in, out)

@@ -5,6 +5,7 @@ import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.routes.AllRoutes;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.ClusterLoad;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.UseCases;
@@ -21,6 +22,7 @@ import io.raftkv.application.budget.ResponseLimits;
 import io.raftkv.application.log.LogSnapshots;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.port.log.ReadBarrier;
+import io.raftkv.application.shard.rpc.ShardTransport;
 import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.application.store.TtlSweeper;
 import io.raftkv.domain.command.Command;
@@ -198,9 +200,11 @@ public final class ServedStore implements AutoCloseable {
             setup.edge,
             setup.tls,
             setup.etcdBytesMax);
+    AdmissionControl admission =
+        new AdmissionControl(useCases.access(), setup.limiter, RealTime.SCHEDULER);
     served =
         new UseCases(
-            new AdmissionControl(useCases.access(), setup.limiter, RealTime.SCHEDULER),
+            admission,
             useCases.sessions(),
             useCases.accounts(),
             useCases.roles(),
@@ -212,6 +216,12 @@ public final class ServedStore implements AutoCloseable {
             shards,
             new Deadlines(clock),
             SlowRequests.NONE,
+            new ClusterLoad(
+                "n1",
+                admission.fairness().account(),
+                SlowRequests.NONE,
+                List::of,
+                ShardTransport.NONE),
             responses,
             new ByteBudget(8L * setup.requestBytesMax),
             NoStandby.ROLE,

@@ -148,7 +148,13 @@ public sealed interface Admission {
 
     /** Returns the watches, limited to the keys that the caller may see. */
     public Watches watches() {
-      return admissionControl.access().watches(caller);
+      return admissionControl
+          .fairness()
+          .account()
+          .around(
+              admissionControl.access().watches(caller),
+              caller,
+              ClientRequest.of(caller.origin()).connection()::port);
     }
 
     /** Returns the locks and elections as the caller may use them. */

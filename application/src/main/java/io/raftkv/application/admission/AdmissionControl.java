@@ -118,6 +118,7 @@ public final class AdmissionControl {
   /** Counts a request by its user, or by the client's address if there is no user. */
   private @Nullable Problem count(Caller caller, boolean isIdentified) {
     ClientRequest request = ClientRequest.of(caller.origin());
+    request.timer().sentBy(caller);
     fairness.account().addRequest(caller, request.connection()::port);
     if (limiter.equals(RateLimiter.NONE) || (isIdentified && request.isVital())) {
       return null;
@@ -139,7 +140,7 @@ public final class AdmissionControl {
    */
   public Admission admit(Credentials credentials, Origin origin, Action action, String name) {
     return decide(
-        action.least() == Role.ADMIN
+        action.needsQuorum()
             ? access.authenticateFresh(credentials, origin)
             : access.authenticate(credentials, origin),
         origin,

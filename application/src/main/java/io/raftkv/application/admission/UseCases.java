@@ -40,6 +40,7 @@ public record UseCases(
     Shards shards,
     Deadlines deadlines,
     SlowRequests slow,
+    ClusterLoad load,
     ResponseBudget responseBudget,
     ByteBudget requestBudget,
     Standby standby,

@@ -21,11 +21,14 @@ import io.raftkv.adapters.storage.offline.inspect.IncompleteFolder;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
+import io.raftkv.application.admission.ClusterLoad;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.batching.WriteTurns;
 import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.load.LoadAccount;
+import io.raftkv.application.load.LogActivity;
 import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.PointReadCache;
@@ -36,7 +39,10 @@ import io.raftkv.application.shard.ShardServer;
 import io.raftkv.application.shard.host.HostOptions;
 import io.raftkv.application.shard.host.ReplicaFactory;
 import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.application.shard.rpc.ShardTransport;
+import io.raftkv.application.shard.rpc.StatsRequest;
 import io.raftkv.application.shard.watch.RangeFeedServer;
 import io.raftkv.application.standalone.StandaloneCluster;
 import io.raftkv.application.standalone.StandaloneReplication;
@@ -77,9 +83,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -113,6 +121,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final MeterRegistry registry;
   private final WalMeters log;
   private final EtcdMeters etcdMeters;
+  private final LogActivity activity;
+  private final Lazy<ClusterLoad> load;
   private final ConnectionMonitor connections;
   private final NodeCertificates tls;
   private final Lazy<MemberSecurity> security;
@@ -140,6 +150,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
       MeterRegistry registry,
       WalMeters log,
       EtcdMeters etcdMeters,
+      LoadAccount account,
+      Lazy<ClusterLoad> load,
       ConnectionMonitor connections,
       NodeCertificates tls,
       Lazy<MemberSecurity> security,
@@ -158,6 +170,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.registry = registry;
     this.log = log;
     this.etcdMeters = etcdMeters;
+    this.activity = account.log();
+    this.load = load;
     this.connections = connections;
     this.tls = tls;
     this.security = security;
@@ -232,11 +246,22 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
       // Encoding a response reads its values, on the thread that completes it.
       Executor disk = environment.scheduler().disk();
       peers.receive(
-          nodeValues.hasFiles()
-              ? request -> server.respond(request).thenApplyAsync(response -> response, disk)
-              : server::respond);
+          withLoad(
+              nodeValues.hasFiles()
+                  ? request -> server.respond(request).thenApplyAsync(response -> response, disk)
+                  : server::respond));
     }
     return host;
+  }
+
+  /** Adds the report of the load, which a node gives even if its groups do not serve. */
+  private Function<ShardRequest, CompletableFuture<ShardResponse>> withLoad(
+      Function<ShardRequest, CompletableFuture<ShardResponse>> others) {
+    return request ->
+        request.body() instanceof StatsRequest.Describe(boolean wantsLoad) && wantsLoad
+            ? CompletableFuture.supplyAsync(
+                () -> load.get().local(), environment.scheduler().pool())
+            : others.apply(request);
   }
 
   private static ReplicaHost.Threads hostThreads() {
@@ -277,7 +302,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
 
   private void prepare(Group group) {
     group.store().limitResponseKeys(heap.responses().keys());
-    group.observe(etcdMeters.entries(guard));
+    group.observe(etcdMeters.entries(activity.entries(guard)));
     group.leaseExpirer().checkpointEvery(configuration.value(Settings.LEASE_CHECKPOINT_INTERVAL));
     if (adapters.replaces(InstantSource.class)) {
       group.leaseExpirer().follow(environment.clock());

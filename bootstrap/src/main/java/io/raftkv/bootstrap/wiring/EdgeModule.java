@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.fairness.FairnessOptions;
+import io.raftkv.application.load.LoadAccount;
 import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.shard.host.ReplicaHost;
@@ -57,6 +58,7 @@ interface EdgeModule {
       HeapBudget heap,
       ReplicaHost groups,
       GroupFactory factory,
+      LoadAccount account,
       MeterRegistry registry) {
     Fairness fairness =
         new Fairness(
@@ -66,7 +68,8 @@ interface EdgeModule {
                 configuration.value(Settings.WRITE_TIMEOUT).dividedBy(2)),
             range -> ShardSpan.estimateKeys(range, groups),
             factory::isBusy,
-            groups.environment().scheduler());
+            groups.environment().scheduler(),
+            account);
     AdmissionMeters.bind(registry, fairness);
     return fairness;
   }

@@ -11,6 +11,7 @@ import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.ClusterLoad;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.StandbyFeed;
@@ -28,8 +29,11 @@ import io.raftkv.application.api.auth.Sessions;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.fairness.Fairness;
+import io.raftkv.application.load.LoadAccount;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.auth.RateLimiter;
+import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.shard.routing.ShardClient;
 import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.ConnectionBudget;
@@ -94,6 +98,8 @@ interface EndpointModule {
       AccessControl access,
       RateLimiter limiter,
       Fairness fairness,
+      SlowRequests slow,
+      ClusterLoad load,
       MemberSecurity members,
       Sessions sessions,
       Accounts accounts,
@@ -123,7 +129,8 @@ interface EndpointModule {
         cluster,
         shards,
         new Deadlines(clock),
-        new SlowRequests(SLOW, System::nanoTime),
+        slow,
+        load,
         responseBudget,
         new ByteBudget(heap.requestBytes()),
         standby,
@@ -137,6 +144,24 @@ interface EndpointModule {
     ResponseBudget budget = new ResponseBudget(heap.responses(), environment.scheduler());
     ResponseMeters.bind(registry, budget);
     return budget;
+  }
+
+  @Provides
+  @Singleton
+  static SlowRequests slowRequests() {
+    return new SlowRequests(SLOW, System::nanoTime);
+  }
+
+  @Provides
+  @Singleton
+  static LoadAccount loadAccount() {
+    return new LoadAccount(System::nanoTime);
+  }
+
+  @Provides
+  static ClusterLoad clusterLoad(LoadAccount account, SlowRequests slow, ReplicaHost groups) {
+    ShardClient peers = groups.shardClient();
+    return new ClusterLoad(peers.nodeId(), account, slow, groups::members, peers.transport());
   }
 
   @Provides

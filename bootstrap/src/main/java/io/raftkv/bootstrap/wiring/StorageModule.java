@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.storage.cache.CaffeinePointReadCache;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.application.load.LoadAccount;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
@@ -41,8 +42,9 @@ final class StorageModule {
   /** Provides the metrics of log and snapshots. In a cluster the log is that of Ratis. */
   @Provides
   @Singleton
-  static WalMeters meters(MeterRegistry registry, DiskLatency disk, EtcdMeters etcd) {
-    return new WalMeters(registry, etcd.syncs(disk));
+  static WalMeters meters(
+      MeterRegistry registry, DiskLatency disk, EtcdMeters etcd, LoadAccount account) {
+    return new WalMeters(registry, etcd.syncs(account.log().syncs(disk)));
   }
 
   @Provides

@@ -12,6 +12,8 @@ public enum Action {
   READ_METRICS(Role.READ),
   /** Use the caller's own account: its user, password and API keys. */
   OWN_ACCOUNT(Role.READ),
+  /** See which clients and keys cause the load, as the console does every two seconds. */
+  READ_LOAD(Role.ADMIN),
   /** Manage other users and their API keys. */
   MANAGE_ACCESS(Role.ADMIN),
   /** Change the members and the leader of the cluster. */
@@ -33,8 +35,13 @@ public enum Action {
     return least;
   }
 
+  /** Returns whether a quorum must confirm that the caller still has the right. */
+  public boolean needsQuorum() {
+    return least == Role.ADMIN && this != READ_LOAD;
+  }
+
   /** Returns whether the audit log records each such action that is allowed. */
   public boolean isAudited() {
-    return least == Role.ADMIN && this != READ_CHANGES;
+    return least == Role.ADMIN && this != READ_CHANGES && this != READ_LOAD;
   }
 }

@@ -37,6 +37,7 @@ final class AccessPolicyTest {
     "READ_STATUS, READ",
     "READ_METRICS, READ",
     "OWN_ACCOUNT, READ",
+    "READ_LOAD, ADMIN",
     "MANAGE_ACCESS, ADMIN",
     "MANAGE_CLUSTER, ADMIN",
     "COPY_STATE, ADMIN",
@@ -56,7 +57,7 @@ final class AccessPolicyTest {
   /** Fails for a new action that has no row in the table above. */
   @Test
   void theTableListsAllActions() {
-    assertEquals(10, Action.values().length);
+    assertEquals(11, Action.values().length);
   }
 
   @Test

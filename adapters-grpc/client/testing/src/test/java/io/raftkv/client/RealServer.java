@@ -3,6 +3,7 @@ package io.raftkv.client;
 import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.ClusterLoad;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.UseCases;
@@ -103,6 +104,7 @@ final class RealServer implements AutoCloseable {
             shards,
             new Deadlines(clock),
             SlowRequests.NONE,
+            ClusterLoad.none(),
             new ResponseBudget(
                 new ResponseLimits(64 << 20, 32 << 20, 64 << 20, 64 << 20, 500_000),
                 RealTime.SCHEDULER),

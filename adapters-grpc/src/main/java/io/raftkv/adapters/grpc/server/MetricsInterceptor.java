@@ -103,6 +103,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
       @Override
       public void onCancel() {
         ending.report(Status.Code.CANCELLED);
+        ending.keepIfSlow();
         super.onCancel();
       }
 
@@ -110,6 +111,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
       public void onComplete() {
         // Only a failed BatchedCall closes a call without an earlier report.
         ending.report(Status.Code.INTERNAL);
+        ending.keepIfSlow();
         super.onComplete();
       }
     };
@@ -127,6 +129,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
     private final RequestTrace trace;
     private final long began = System.nanoTime();
     private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile Status.Code outcome = Status.Code.UNKNOWN;
 
     Ending(ServerCall<?, ?> call, RequestTrace trace) {
       this.call = call;
@@ -142,12 +145,21 @@ public final class MetricsInterceptor implements ServerInterceptor {
       if (!ended.compareAndSet(false, true)) {
         return;
       }
+      outcome = code;
       request.ended();
       long nanos = System.nanoTime() - began;
       observer.call(name, code.name(), nanos);
       long leftOut = isLongLived() ? SlowRequests.SILENT : slow.leftOut(nanos);
       if (leftOut != SlowRequests.SILENT || LOG.isDebugEnabled()) {
         log(name, code, nanos, leftOut);
+      }
+    }
+
+    /** Takes the time once the response has left, which may be long after the report. */
+    void keepIfSlow() {
+      long nanos = System.nanoTime() - began;
+      if (slow.keeps(nanos) && !isLongLived()) {
+        slow.keep(request, name, outcome.name(), nanos);
       }
     }
 

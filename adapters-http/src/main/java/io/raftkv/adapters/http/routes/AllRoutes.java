@@ -14,6 +14,7 @@ import io.raftkv.adapters.http.routes.admin.StandbyFeedRoutes;
 import io.raftkv.adapters.http.routes.admin.StandbyRoutes;
 import io.raftkv.adapters.http.routes.admin.StoredBackupRoutes;
 import io.raftkv.adapters.http.routes.auth.AuthRoutes;
+import io.raftkv.adapters.http.routes.diagnosis.TopRoute;
 import io.raftkv.adapters.http.routes.kv.BatchRoute;
 import io.raftkv.adapters.http.routes.kv.CopyRoutes;
 import io.raftkv.adapters.http.routes.kv.ImportRoutes;
@@ -58,6 +59,7 @@ public final class AllRoutes {
     addAdmin(routes, new AdminRoutes(useCases.snapshots(), useCases.storedValues()));
     addStoredBackups(routes, new StoredBackupRoutes(useCases.backups()));
     addCluster(routes, useCases.cluster(), useCases.node());
+    new TopRoute(useCases.load()).addTo(routes);
     new ShardRoutes(useCases.shards()).addTo(routes);
     new StandbyRoutes(useCases.standby()).addTo(routes);
     new StandbyFeedRoutes(useCases).addTo(routes);

@@ -64,6 +64,7 @@ final class RulesTest extends LockedTestCase {
       WRITE  PUT /locks/{name}
       WRITE  DELETE /locks/{name}
       READ   GET /watch
+      ADMIN  GET /admin/top
       ADMIN  POST /admin/snapshot
       ADMIN  GET /admin/backup
       ADMIN  POST /admin/compact

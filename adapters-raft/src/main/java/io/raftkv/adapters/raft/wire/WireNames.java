@@ -230,6 +230,7 @@ final class WireNames {
           entry(KvRequest.OrderedTxn.class, "RunOrdered"),
           entry(KvRequest.Scan.class, "Scan"),
           entry(KvRequest.SetTimeToLive.class, "SetTimeToLive"),
+          entry(StatsResponse.NodeLoad.class, "NodeLoad"),
           entry(StatsResponse.SplitPoint.class, "Half"),
           entry(StatsResponse.Report.class, "Report"),
           entry(StatsRequest.Describe.class, "Describe"),

@@ -64,7 +64,7 @@ public final class ShardClient {
     return nodeId;
   }
 
-  ShardTransport transport() {
+  public ShardTransport transport() {
     return transport;
   }
 

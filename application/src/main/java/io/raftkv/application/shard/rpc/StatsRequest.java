@@ -2,8 +2,17 @@ package io.raftkv.application.shard.rpc;
 
 /** A request between nodes about the size and the state of a group. */
 public sealed interface StatsRequest extends ShardRequest.Body {
-  /** Asks a node about itself and all its groups. */
-  record Describe() implements StatsRequest {}
+  /**
+   * Asks a node about itself and all its groups.
+   *
+   * @param wantsLoad asks for a {@link StatsResponse.NodeLoad} instead. An older node ignores this
+   *     component, whereas it would log an unknown request as an error
+   */
+  record Describe(boolean wantsLoad) implements StatsRequest {
+    public Describe() {
+      this(false);
+    }
+  }
 
   /**
    * Asks for the range that would take half of the group to a new shard.

@@ -1,5 +1,7 @@
 package io.raftkv.application.shard.rpc;
 
+import io.raftkv.application.load.Load;
+import io.raftkv.application.load.SlowRequest;
 import io.raftkv.domain.key.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -84,4 +86,7 @@ public sealed interface StatsResponse extends ShardResponse {
           id, keys, bytes, revision, term, leader, members, allReads, allWrites, merges);
     }
   }
+
+  /** The load that clients cause at a node, and its slow requests. */
+  record NodeLoad(Load load, List<SlowRequest.Seen> slow) implements StatsResponse {}
 }

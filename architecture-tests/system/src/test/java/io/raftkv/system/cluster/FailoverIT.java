@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,6 +129,7 @@ final class FailoverIT {
         ClusterProcesses.AGREEMENT,
         left + " has it",
         () -> left.client().readStale("before").status() == 200);
+    awaitInTop(leader, "\"missing\":\\[]");
     for (ClusterNode node : cluster.without(left)) {
       node.kill();
     }
@@ -135,6 +137,7 @@ final class FailoverIT {
     NodeResponse put = refusedWithin(most, left, "PUT", "/keys/refused-0");
     refusedWithin(most, left, "GET", "/keys/before");
     refusedWithin(most, left, "GET", "/keys?prefix=before");
+    awaitInTop(left, "did not answer.*\"prefix\":\"before\"[^}]*\"quorum_ms\":\\d{3}");
     assertEquals("x", left.client().readStale("before").body());
     assertEquals(200, left.client().get("/keys?consistency=stale").status());
     assertEquals(200, left.client().get("/health").status());
@@ -213,5 +216,12 @@ final class FailoverIT {
       writer.verifyAt(node);
     }
     cluster.awaitSameContent(cluster.nodes());
+  }
+
+  private static void awaitInTop(ClusterNode node, String pattern) {
+    Await.until(
+        ClusterProcesses.AGREEMENT,
+        node + " shows " + pattern,
+        () -> Pattern.compile(pattern).matcher(node.client().get("/admin/top").body()).find());
   }
 }
