@@ -13,6 +13,7 @@ import io.raftkv.client.cli.command.data.BackupCommand;
 import io.raftkv.client.cli.command.data.ExportCommand;
 import io.raftkv.client.cli.command.data.ImportCommand;
 import io.raftkv.client.cli.command.data.RestoreCommand;
+import io.raftkv.client.cli.command.diagnosis.TopCommand;
 import io.raftkv.client.cli.command.kv.CasAndTtlCommands;
 import io.raftkv.client.cli.command.kv.ChangesCommand;
 import io.raftkv.client.cli.command.kv.CopyCommand;
@@ -61,6 +62,7 @@ final class Subcommands {
           command("diff", DiffCommand::new),
           command("revert", RevertCommand::new),
           command("stats", NodeCommands.Stats::new),
+          command("top", TopCommand::new),
           command("health", NodeCommands.Health::new),
           command("ready", NodeCommands.Ready::new),
           command("snapshot", NodeCommands.TakeSnapshot::new),

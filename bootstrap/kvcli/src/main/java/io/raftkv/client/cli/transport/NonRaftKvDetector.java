@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 /** Recognizes from a response that the server is not a RaftKV server. */
 final class NonRaftKvDetector {
   private static final int NO_CONTENT = 204;
+  private static final int GRPC_NOT_FOUND = 5;
   private static final int WORDS_MAX = 60;
   private static final Pattern TITLE =
       Pattern.compile("<title[^>]*>([^<]+)</title>", Pattern.CASE_INSENSITIVE);
@@ -51,6 +52,12 @@ final class NonRaftKvDetector {
           + " is not a RaftKV server: it redirects to "
           + shortened(location)
           + "; check --server";
+    }
+    if (reply.status() == 404 && reply.json().path("code").asInt() == GRPC_NOT_FOUND) {
+      return server
+          + " seems to be the port for etcd's clients, but kvcli needs RaftKV's HTTP port; start"
+          + " the node with RAFTKV_SERVER__ENABLE_HTTP=true and"
+          + " RAFTKV_SERVER__HTTP_ADDR=127.0.0.1:8080, and give that address to --server";
     }
     String software = headers.firstValue("Server").map(NonRaftKvDetector::shortened).orElse("");
     Matcher title = TITLE.matcher(new String(reply.body().bytes(), StandardCharsets.UTF_8));
