@@ -16,6 +16,7 @@ import { overviewPage } from './overview.js';
 import { wait } from './poll.js';
 import { current, forget, resume, signOut } from './session.js';
 import { signInAgain, signInPage } from './sign-in.js';
+import { topPage } from './top.js';
 import { undoPage } from './undo.js';
 import { isUnsaved, mayLeave } from './unsaved.js';
 import { watchPage } from './watch.js';
@@ -34,13 +35,14 @@ const PAGES = {
   lease: { make: leasePage, under: 'leases' },
   locks: { make: locksPage, under: 'locks' },
   watch: { make: watchPage, under: 'watch' },
+  top: { make: topPage, under: 'top' },
   access: { make: accessPage, under: 'access' },
   account: { make: accountPage, under: 'account' },
 };
 
 const MENU = [
   ['overview', 'Overview'], ['keys', 'Keys'], ['leases', 'Leases'], ['locks', 'Locks'],
-  ['watch', 'Watch'], ['access', 'Access'],
+  ['watch', 'Watch'], ['top', 'Load'], ['access', 'Access'],
 ];
 const THEMES = ['light', 'dark'];
 const RETRY_MILLIS = 2_000;

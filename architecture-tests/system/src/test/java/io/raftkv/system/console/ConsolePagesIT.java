@@ -106,6 +106,20 @@ final class ConsolePagesIT {
   }
 
   @Test
+  void theLoadPageNamesTheCostliestKeyAsText() throws IOException {
+    signIn("admin");
+    call("PUT", "/keys/hot%2F" + MARKUP_IN_PATH, "v".repeat(VALUE_BYTES_MAX));
+    user.openPage("top");
+    browser.awaitText("hot/" + MARKUP);
+    browser.tick("Pause");
+    assertShownInOrder("Clients", "admin@", "Prefixes", "hot/", MARKUP, "Slow requests");
+    assertReadable();
+    browser.press("Watch events");
+    browser.awaitAddressEndsWith("sort=events");
+    call("DELETE", "/keys/hot%2F" + MARKUP_IN_PATH, "");
+  }
+
+  @Test
   void aNamedRoleIsCreatedGivenEditedAndDeleted() throws IOException {
     String ann = "/auth/users/" + addUser("ann", "'role':'none'");
     signIn("admin");
