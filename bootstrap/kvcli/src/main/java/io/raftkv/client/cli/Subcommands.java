@@ -14,6 +14,7 @@ import io.raftkv.client.cli.command.data.ExportCommand;
 import io.raftkv.client.cli.command.data.ImportCommand;
 import io.raftkv.client.cli.command.data.RestoreCommand;
 import io.raftkv.client.cli.command.diagnosis.DuCommand;
+import io.raftkv.client.cli.command.diagnosis.TopCommand;
 import io.raftkv.client.cli.command.kv.CasAndTtlCommands;
 import io.raftkv.client.cli.command.kv.ChangesCommand;
 import io.raftkv.client.cli.command.kv.CopyCommand;
@@ -63,6 +64,7 @@ final class Subcommands {
           command("revert", RevertCommand::new),
           command("du", DuCommand::new),
           command("stats", NodeCommands.Stats::new),
+          command("top", TopCommand::new),
           command("health", NodeCommands.Health::new),
           command("ready", NodeCommands.Ready::new),
           command("snapshot", NodeCommands.TakeSnapshot::new),
