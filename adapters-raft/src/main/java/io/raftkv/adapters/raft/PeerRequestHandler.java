@@ -12,6 +12,7 @@ import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.membership.MembershipChanger;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.network.PeerDebugTransport;
 import io.raftkv.adapters.raft.network.PeerShardTransport;
 import io.raftkv.adapters.raft.peer.SnapshotTransfers;
 import io.raftkv.adapters.raft.read.LeaderConfirmation;
@@ -41,6 +42,7 @@ final class PeerRequestHandler implements PeerHandler {
   private final LeaderConfirmation confirmation;
   private final LeaseRenewalForwarder leases;
   private final ValueExchange values;
+  private final PeerDebugTransport debug;
   private final StatusGossip gossip;
   private final MembershipChanger membership;
   private final JoinHandler joinHandler;
@@ -59,6 +61,7 @@ final class PeerRequestHandler implements PeerHandler {
       LeaderConfirmation confirmation,
       LeaseRenewalForwarder leases,
       ValueExchange values,
+      PeerDebugTransport debug,
       StatusGossip gossip,
       MembershipChanger membership,
       JoinHandler joinHandler,
@@ -75,6 +78,7 @@ final class PeerRequestHandler implements PeerHandler {
     this.confirmation = confirmation;
     this.leases = leases;
     this.values = values;
+    this.debug = debug;
     this.gossip = gossip;
     this.membership = membership;
     this.joinHandler = joinHandler;
@@ -143,6 +147,8 @@ final class PeerRequestHandler implements PeerHandler {
           isOurCluster(clusterId)
               ? leases.handle(leaseRequest)
               : completed(new PeerMessage.NotLeader());
+      case PeerMessage.FetchDebugFiles(UUID clusterId, int seconds) when isOurCluster(clusterId) ->
+          debug.handle(seconds).thenApply(PeerMessage.DebugFiles::new);
       case PeerMessage.FetchValue fetch when isOurCluster(fetch.clusterId()) ->
           inBackground(() -> values.handle(fetch));
       case PeerMessage.ShardCall(PeerMessage.Bytes shardRequest) ->

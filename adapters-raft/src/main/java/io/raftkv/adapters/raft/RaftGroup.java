@@ -269,6 +269,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
                 confirmation,
                 leases,
                 values,
+                network.debugTransport(),
                 gossip,
                 membership,
                 new JoinHandler(identity, joinState, current, supervisor),

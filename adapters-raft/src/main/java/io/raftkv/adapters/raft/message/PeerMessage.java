@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.message;
 
 import io.raftkv.adapters.raft.member.Timeline;
+import io.raftkv.adapters.raft.options.DebugFile;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.port.MalformedBytesException;
@@ -181,6 +182,16 @@ public sealed interface PeerMessage {
 
   /** Carries a fetched value. It is empty if the node has no sound copy; no value on disk is. */
   record FetchedValue(Bytes value) implements FetchMessage {}
+
+  /** Asks for the receiver's files of a bug report. Nodes of earlier versions refuse that. */
+  record FetchDebugFiles(UUID clusterId, int recordingSeconds) implements FetchMessage {}
+
+  /** Carries a node's files of a bug report. */
+  record DebugFiles(List<DebugFile> files) implements FetchMessage {
+    public DebugFiles {
+      files = List.copyOf(files);
+    }
+  }
 
   /** Carries an encoded request for a shard of which the sender has no replica. */
   record ShardCall(Bytes request) implements NodeMessage {}

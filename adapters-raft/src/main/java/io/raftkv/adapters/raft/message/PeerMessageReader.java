@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.message;
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.member.Timeline;
+import io.raftkv.adapters.raft.options.DebugFile;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
@@ -100,6 +101,9 @@ final class PeerMessageReader {
       case PeerMessageWriter.FETCH_VALUE ->
           new PeerMessage.FetchValue(uuid(), in.getLong(), rest());
       case PeerMessageWriter.FETCHED_VALUE -> new PeerMessage.FetchedValue(rest());
+      case PeerMessageWriter.FETCH_DEBUG_FILES ->
+          new PeerMessage.FetchDebugFiles(uuid(), in.getInt());
+      case PeerMessageWriter.DEBUG_FILES -> new PeerMessage.DebugFiles(debugFiles());
       case PeerMessageWriter.LEASE_REQUEST ->
           new PeerMessage.LeaseRequest(
               uuid(), new LeaseRenewer.Request(in.getLong(), numbers(), numbers()));
@@ -229,6 +233,17 @@ final class PeerMessageReader {
         text(),
         alarms(),
         texts());
+  }
+
+  private List<DebugFile> debugFiles() throws MalformedBytesException {
+    List<DebugFile> files = new ArrayList<>();
+    for (int left = count(3 * Integer.BYTES); left > 0; left--) {
+      String name = text();
+      byte[] gzip = new byte[count(1)];
+      in.get(gzip);
+      files.add(new DebugFile(name, ByteBuffer.wrap(gzip), text()));
+    }
+    return files;
   }
 
   private List<Alarm> alarms() throws MalformedBytesException {

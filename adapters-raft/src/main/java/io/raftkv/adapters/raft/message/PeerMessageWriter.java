@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.message;
 
 import io.raftkv.adapters.raft.member.Timeline;
+import io.raftkv.adapters.raft.options.DebugFile;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.NodeCondition;
@@ -49,6 +50,8 @@ final class PeerMessageWriter {
   static final int FETCHED_VALUE = 27;
   static final int TRANSFER_SNAPSHOT = 28;
   static final int INTRODUCTION = 29;
+  static final int FETCH_DEBUG_FILES = 35;
+  static final int DEBUG_FILES = 36;
   static final int CHANGE_DONE = 1;
   static final int CHANGE_NOT_MEMBER = 2;
   static final int CHANGE_REFUSED = 3;
@@ -233,6 +236,21 @@ final class PeerMessageWriter {
       case PeerMessage.FetchedValue(PeerMessage.Bytes value) -> {
         out.writeByte(FETCHED_VALUE);
         rest(value);
+      }
+      case PeerMessage.FetchDebugFiles(UUID clusterId, int seconds) -> {
+        out.writeByte(FETCH_DEBUG_FILES);
+        uuid(clusterId);
+        out.writeInt(seconds);
+      }
+      case PeerMessage.DebugFiles(var files) -> {
+        out.writeByte(DEBUG_FILES);
+        out.writeInt(files.size());
+        for (DebugFile file : files) {
+          text(file.name());
+          out.writeInt(file.gzip().remaining());
+          rest(new PeerMessage.Bytes(file.gzip()));
+          text(file.problem());
+        }
       }
       case PeerMessage.TransferSnapshot(var fetch, UUID transfer, long offset) -> {
         out.writeByte(TRANSFER_SNAPSHOT);

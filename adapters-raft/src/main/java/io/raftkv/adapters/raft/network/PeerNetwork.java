@@ -44,6 +44,7 @@ public final class PeerNetwork implements AutoCloseable {
   private final PeerGroups groups;
   private final TimelineCheck timelines = new TimelineCheck();
   private final PeerChannels connections;
+  private final PeerDebugTransport debugTransport;
   private final PeerEndpoint endpoint;
   private final PeerShardTransport shardTransport;
   private final Supplier<@Nullable NodeCondition> condition;
@@ -74,6 +75,7 @@ public final class PeerNetwork implements AutoCloseable {
         new PeerChannels(security, threads, timelines, memory.unsentBytes(), groups::peerLost);
     shardTransport = new PeerShardTransport(connections);
     endpoint = new PeerEndpoint(groups, timelines, security, threads);
+    debugTransport = new PeerDebugTransport(connections);
   }
 
   /** Sets what returns the observer for each node's name. */
@@ -139,6 +141,11 @@ public final class PeerNetwork implements AutoCloseable {
       timelines.use(identity);
     }
     return identity;
+  }
+
+  /** Returns the transport for the files of bug reports. */
+  public PeerDebugTransport debugTransport() {
+    return debugTransport;
   }
 
   /** Returns a check of whether a group goes on without this node. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.member.Timeline;
+import io.raftkv.adapters.raft.options.DebugFile;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
@@ -132,6 +133,10 @@ final class PeerMessageTest {
           new PeerMessage.FetchSnapshot(ID, 12, true),
           new PeerMessage.TransferSnapshot(new PeerMessage.FetchSnapshot(ID, 12, true), ID, 7),
           new PeerMessage.FetchValue(ID, 12, bytes(1, 2)),
+          new PeerMessage.FetchDebugFiles(new UUID(1, 2), 5),
+          new PeerMessage.DebugFiles(
+              List.of(
+                  new DebugFile("a.txt", bytes(3).buffer(), ""), DebugFile.missing("b", "why"))),
           new PeerMessage.FetchedValue(bytes(3)));
 
   private static PeerMessage.Bytes bytes(int... values) {
