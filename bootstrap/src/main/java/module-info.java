@@ -13,12 +13,14 @@ module io.raftkv.bootstrap {
   requires io.raftkv.bootstrap.config;
   requires io.raftkv.bootstrap.tools;
   requires HdrHistogram;
+  requires com.fasterxml.jackson.databind;
   requires dagger;
   requires io.prometheus.metrics.model;
   requires jakarta.inject;
   requires java.logging;
   requires java.management;
   requires static java.compiler; // named by Dagger's generated code
+  requires jdk.jfr;
   requires jdk.management;
   requires micrometer.core;
   requires micrometer.registry.prometheus;

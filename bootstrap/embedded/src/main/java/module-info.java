@@ -15,6 +15,7 @@ module io.raftkv.embedded {
   requires java.scripting;
   requires java.security.sasl;
   requires java.sql;
+  requires jdk.jfr;
   requires jdk.management;
   requires jdk.net;
   requires jdk.unsupported;

@@ -28,6 +28,8 @@ module io.raftkv.client.cli {
       info.picocli;
   opens io.raftkv.client.cli.command.data to
       info.picocli;
+  opens io.raftkv.client.cli.command.diagnosis to
+      info.picocli;
   opens io.raftkv.client.cli.command.kv to
       info.picocli;
   opens io.raftkv.client.cli.command.lock to

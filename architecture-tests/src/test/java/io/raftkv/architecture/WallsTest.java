@@ -372,6 +372,7 @@ final class WallsTest {
             "io.raftkv.client.cli.migrate.raftkv.RaftKvChanges",
             "io.raftkv.bootstrap.access.BcryptPasswords",
             "io.raftkv.bootstrap.http.NodeRequest", // ends with its request
+            "io.raftkv.bootstrap.debug.FileJob", // end with their files
             "io.raftkv.bootstrap.TcpGateway", // end with their connections
             "io.raftkv.bootstrap.health.G1Sizer", // ends with its marking
             "io.raftkv.bootstrap.Main",

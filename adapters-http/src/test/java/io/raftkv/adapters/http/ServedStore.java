@@ -9,7 +9,9 @@ import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
+import io.raftkv.application.api.admin.DebugArchives;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.NodeStatusProvider;
@@ -38,6 +40,7 @@ import io.raftkv.testkit.time.RealTime;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -89,8 +92,11 @@ public final class ServedStore implements AutoCloseable {
   private final TestStore live;
   private final UseCases served;
   public volatile String metrics = "# EOF\n";
+  public volatile DebugArchives debugArchives =
+      _ -> CompletableFuture.completedFuture(ByteBuffer.allocate(1));
   public volatile @Nullable NodeCondition condition;
   public volatile boolean hasCaughtUp = true;
+  public volatile @Nullable Refusal whyNotCaughtUp;
   public volatile CompletableFuture<Boolean> readable = CompletableFuture.completedFuture(true);
   public volatile NodeStatus status =
       new NodeStatus("standalone", "standalone", "127.0.0.1:8080", null);
@@ -207,6 +213,7 @@ public final class ServedStore implements AutoCloseable {
             new LogSnapshots(log, ReadBarrier.ALONE),
             StoredValues.NONE,
             backups,
+            seconds -> debugArchives.create(seconds),
             new Node(store),
             cluster,
             shards,
@@ -279,6 +286,11 @@ public final class ServedStore implements AutoCloseable {
     @Override
     public CompletableFuture<Boolean> whenReadable() {
       return readable;
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Refusal> whenCaughtUp() {
+      return CompletableFuture.<@Nullable Refusal>completedFuture(whyNotCaughtUp);
     }
 
     @Override

@@ -32,7 +32,6 @@ import io.raftkv.domain.access.Credential;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
-import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -238,7 +237,7 @@ public final class UserAuth implements AccessControl {
 
   @Override
   public AuthReply confirm(Caller caller, Action action) {
-    boolean fresh = action.least() == Role.ADMIN;
+    boolean fresh = action.needsQuorum();
     return switch (caller) {
       case Caller.Peer _ -> new AuthReply.Admitted(caller);
       case Caller.Unchecked(Origin origin, long _) ->

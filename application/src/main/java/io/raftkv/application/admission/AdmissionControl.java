@@ -139,7 +139,7 @@ public final class AdmissionControl {
    */
   public Admission admit(Credentials credentials, Origin origin, Action action, String name) {
     return decide(
-        action.least() == Role.ADMIN
+        action.needsQuorum()
             ? access.authenticateFresh(credentials, origin)
             : access.authenticate(credentials, origin),
         origin,

@@ -3,6 +3,7 @@ package io.raftkv.application.admission;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.DebugArchives;
 import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Snapshots;
@@ -35,6 +36,7 @@ public record UseCases(
     Snapshots snapshots,
     StoredValues storedValues,
     Backups backups,
+    DebugArchives debugArchives,
     NodeStatusProvider node,
     Cluster cluster,
     Shards shards,

@@ -141,6 +141,12 @@ final class AdmissionControlTest {
   }
 
   @Test
+  void aBugReportNeedsNoQuorum() {
+    assertInstanceOf(Admission.Granted.class, admit(Action.DEBUG));
+    assertSteps("identify", "count user:" + USER, "judge GET /");
+  }
+
+  @Test
   void authorizesACompleteRequestOnce() {
     Admission.Granted identified =
         assertInstanceOf(

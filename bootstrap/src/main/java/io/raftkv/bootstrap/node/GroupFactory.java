@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.node;
 import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.raft.RaftGroup;
+import io.raftkv.adapters.raft.network.PeerDebugTransport;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.network.PeerShardTransport;
 import io.raftkv.adapters.raft.options.BatchLimits;
@@ -478,6 +479,11 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                 () -> security.get().checksAddresses(), () -> security.get().hosts())),
         TransitionSettings.allowsPlainPeers(configuration),
         binds ? new InetSocketAddress(address.host(), 0).getAddress() : null);
+  }
+
+  /** Returns the transport for the files of bug reports; null if the node runs alone. */
+  public @Nullable PeerDebugTransport debugTransport() {
+    return inCluster ? network().debugTransport() : null;
   }
 
   private PeerNetwork network() {

@@ -10,6 +10,7 @@ import io.raftkv.adapters.grpc.etcd.options.EtcdOptions.Protocols;
 import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
+import io.raftkv.adapters.raft.network.PeerDebugTransport;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
@@ -18,6 +19,7 @@ import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.DebugArchives;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.api.admin.Standby;
@@ -41,12 +43,16 @@ import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
+import io.raftkv.bootstrap.debug.ClusterArchives;
+import io.raftkv.bootstrap.debug.NodeReport;
+import io.raftkv.bootstrap.debug.StatusFile;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.metrics.EtcdMeters;
 import io.raftkv.bootstrap.metrics.MeteredStore;
 import io.raftkv.bootstrap.metrics.MetricsRegistry;
 import io.raftkv.bootstrap.metrics.ResponseMeters;
 import io.raftkv.bootstrap.node.AdvertisedHosts;
+import io.raftkv.bootstrap.node.GroupFactory;
 import io.raftkv.bootstrap.node.MemberSecurity;
 import io.raftkv.bootstrap.node.NodeState;
 import io.raftkv.bootstrap.node.NodeValues;
@@ -101,6 +107,7 @@ interface EndpointModule {
       Snapshots snapshots,
       NodeValues values,
       Backups backups,
+      DebugArchives debugArchives,
       NodeState node,
       Cluster cluster,
       Shards shards,
@@ -119,6 +126,7 @@ interface EndpointModule {
         snapshots,
         values,
         backups,
+        debugArchives,
         node,
         cluster,
         shards,
@@ -137,6 +145,24 @@ interface EndpointModule {
     ResponseBudget budget = new ResponseBudget(heap.responses(), environment.scheduler());
     ResponseMeters.bind(registry, budget);
     return budget;
+  }
+
+  @Provides
+  @Singleton
+  static DebugArchives debugArchives(
+      Configuration configuration,
+      NodeState node,
+      Cluster cluster,
+      Shards shards,
+      PrometheusMeterRegistry prometheus,
+      GroupFactory groups) {
+    NodeReport own =
+        new NodeReport(configuration, new StatusFile(node, cluster, shards), prometheus);
+    PeerDebugTransport peers = groups.debugTransport();
+    if (peers != null) {
+      peers.serve(own::collect);
+    }
+    return new ClusterArchives(configuration.value(Settings.NODE_ID), cluster, own, peers);
   }
 
   @Provides

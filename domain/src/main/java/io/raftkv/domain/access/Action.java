@@ -20,6 +20,8 @@ public enum Action {
   COPY_STATE(Role.ADMIN),
   /** Read the change log, as a standby cluster does many times a second. */
   READ_CHANGES(Role.ADMIN),
+  /** Download the archive for a bug report. */
+  DEBUG(Role.ADMIN),
   /** Drop the history before a revision. */
   COMPACT(Role.ADMIN);
 
@@ -31,6 +33,11 @@ public enum Action {
 
   public Role least() {
     return least;
+  }
+
+  /** Returns whether a quorum must confirm that the caller still has the right. */
+  public boolean needsQuorum() {
+    return least == Role.ADMIN && this != DEBUG;
   }
 
   /** Returns whether the audit log records each such action that is allowed. */

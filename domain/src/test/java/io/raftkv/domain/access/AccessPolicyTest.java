@@ -41,6 +41,7 @@ final class AccessPolicyTest {
     "MANAGE_CLUSTER, ADMIN",
     "COPY_STATE, ADMIN",
     "READ_CHANGES, ADMIN",
+    "DEBUG, ADMIN",
     "COMPACT, ADMIN"
   })
   void eachActionHasItsLeastRole(Action action, Role least) {
@@ -56,7 +57,7 @@ final class AccessPolicyTest {
   /** Fails for a new action that has no row in the table above. */
   @Test
   void theTableListsAllActions() {
-    assertEquals(10, Action.values().length);
+    assertEquals(11, Action.values().length);
   }
 
   @Test

@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,7 @@ final class RealServer implements AutoCloseable {
             new LogSnapshots(log, ReadBarrier.ALONE),
             StoredValues.NONE,
             Backups.NONE,
+            _ -> new CompletableFuture<>(),
             new Node(),
             cluster,
             shards,

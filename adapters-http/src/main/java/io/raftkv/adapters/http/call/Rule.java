@@ -18,6 +18,7 @@ public enum Rule {
   MANAGE_CLUSTER(Action.MANAGE_CLUSTER),
   COPY_STATE(Action.COPY_STATE),
   READ_CHANGES(Action.READ_CHANGES),
+  DEBUG(Action.DEBUG),
   COMPACT(Action.COMPACT);
 
   private final @Nullable Action action;

@@ -14,6 +14,7 @@ import io.raftkv.adapters.http.routes.admin.StandbyFeedRoutes;
 import io.raftkv.adapters.http.routes.admin.StandbyRoutes;
 import io.raftkv.adapters.http.routes.admin.StoredBackupRoutes;
 import io.raftkv.adapters.http.routes.auth.AuthRoutes;
+import io.raftkv.adapters.http.routes.diagnosis.DebugRoute;
 import io.raftkv.adapters.http.routes.kv.BatchRoute;
 import io.raftkv.adapters.http.routes.kv.CopyRoutes;
 import io.raftkv.adapters.http.routes.kv.ImportRoutes;
@@ -57,6 +58,7 @@ public final class AllRoutes {
     }
     addAdmin(routes, new AdminRoutes(useCases.snapshots(), useCases.storedValues()));
     addStoredBackups(routes, new StoredBackupRoutes(useCases.backups()));
+    new DebugRoute(useCases).addTo(routes);
     addCluster(routes, useCases.cluster(), useCases.node());
     new ShardRoutes(useCases.shards()).addTo(routes);
     new StandbyRoutes(useCases.standby()).addTo(routes);

@@ -102,7 +102,7 @@ class Facts {
   }
 }
 
-/** Returns the admins' buttons for snapshots and backups. */
+/** Returns the admins' buttons for snapshots, backups and bug reports. */
 function copies() {
   const snapshot = button('Take a snapshot', () => busy(snapshot, async () => {
     const taken = await json('POST', 'admin/snapshot', { patient: true });
@@ -113,5 +113,10 @@ function copies() {
     const [, name] = /filename="([^"]+)"/.exec(response.headers.get('Content-Disposition'));
     save(name, await response.blob());
   }));
-  return el('div', { class: 'actions' }, snapshot, backup);
+  const debug = button('Download a debug archive', () => busy(debug, async () => {
+    tell('The nodes record for five seconds. In the archive, report.json names those that are missing.');
+    const response = await ask('POST', 'admin/debug', { patient: true });
+    save('raftkv-debug.zip', await response.blob());
+  }));
+  return el('div', { class: 'actions' }, snapshot, backup, debug);
 }

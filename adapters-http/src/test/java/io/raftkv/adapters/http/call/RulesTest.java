@@ -67,6 +67,7 @@ final class RulesTest extends LockedTestCase {
       ADMIN  POST /admin/snapshot
       ADMIN  GET /admin/backup
       ADMIN  POST /admin/compact
+      ADMIN  POST /admin/debug
       ADMIN  POST /admin/erase
       ADMIN  POST /admin/revision
       ADMIN  GET /admin/backups

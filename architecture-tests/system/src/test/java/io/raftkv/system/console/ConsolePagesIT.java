@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -239,6 +240,17 @@ final class ConsolePagesIT {
     browser.awaitText("in its name. The search looks at names only, not at values.");
     Path all = browser.download("Export", folder.resolve("all-keys.jsonl"));
     assertEquals(List.of(line("in/a", "sound")), Files.readAllLines(all));
+  }
+
+  @Test
+  void anAdminDownloadsADebugArchive() throws IOException {
+    signIn("admin");
+    user.openPage("overview");
+    Path file = browser.download("Download a debug archive", folder.resolve("raftkv-debug.zip"));
+    assertReadable();
+    try (ZipFile zip = new ZipFile(file.toFile())) {
+      assertEquals(6, zip.size()); // the report, and five files of the node
+    }
   }
 
   @Test

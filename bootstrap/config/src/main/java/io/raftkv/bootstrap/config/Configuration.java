@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /** The merged values of all settings. Immutable. */
 public final class Configuration {
@@ -156,6 +157,23 @@ public final class Configuration {
 
   /** Returns all values in effect, as YAML that can be read back. Secrets are redacted. */
   public String print() {
+    return print((_, text) -> text);
+  }
+
+  /** Works as {@link #print()}, but also redacts what may hide a secret, such as some URLs. */
+  public String printForStrangers() {
+    return print(Configuration::forStrangers);
+  }
+
+  private static String forStrangers(Setting<?> setting, String text) {
+    // The cluster's name is a token to users of etcd.
+    boolean isSensitive =
+        setting.equals(EncryptionSettings.KEY) || setting.equals(MemberSettings.CLUSTER_NAME);
+    boolean hasUserOrQuery = text.contains("@") || text.contains("?") || text.contains("#");
+    return hasUserOrQuery || (isSensitive && !text.isEmpty()) ? "REDACTED" : text;
+  }
+
+  private String print(BiFunction<Setting<?>, String, String> shown) {
     StringBuilder out = new StringBuilder();
     String section = "";
     for (Setting<?> setting : Settings.all()) {
@@ -166,7 +184,7 @@ public final class Configuration {
       }
       Assigned assigned = inEffect(setting);
       boolean hidden = setting.isSecret() && !assigned.text().isEmpty();
-      String text = hidden ? "REDACTED" : assigned.text();
+      String text = hidden ? "REDACTED" : shown.apply(setting, assigned.text());
       out.append("  ").append(setting.name().substring(dot + 1)).append(": ");
       out.append('"').append(text.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
       if (!assigned.isDefault()) {

@@ -13,6 +13,7 @@ import io.raftkv.client.cli.command.data.BackupCommand;
 import io.raftkv.client.cli.command.data.ExportCommand;
 import io.raftkv.client.cli.command.data.ImportCommand;
 import io.raftkv.client.cli.command.data.RestoreCommand;
+import io.raftkv.client.cli.command.diagnosis.DebugCommand;
 import io.raftkv.client.cli.command.kv.CasAndTtlCommands;
 import io.raftkv.client.cli.command.kv.ChangesCommand;
 import io.raftkv.client.cli.command.kv.CopyCommand;
@@ -63,6 +64,7 @@ final class Subcommands {
           command("stats", NodeCommands.Stats::new),
           command("health", NodeCommands.Health::new),
           command("ready", NodeCommands.Ready::new),
+          command("debug", DebugCommand::new),
           command("snapshot", NodeCommands.TakeSnapshot::new),
           command("backup", BackupCommand::new),
           command("restore", _ -> new RestoreCommand()),

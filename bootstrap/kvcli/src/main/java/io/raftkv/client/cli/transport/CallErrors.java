@@ -97,6 +97,7 @@ public final class CallErrors {
     return method.equals("GET")
         || method.equals("HEAD")
         || target.equals("/auth/login")
+        || target.startsWith("/admin/debug")
         || target.startsWith("/leases")
         || target.startsWith("/locks/");
   }

@@ -36,6 +36,11 @@ public record HttpReply(int status, HttpHeaders headers, Body body) {
     return new HttpReply(response.statusCode(), response.headers(), new Body(response.body()));
   }
 
+  /** Returns the body, which the caller must not change. */
+  public byte[] bytes() {
+    return body.bytes();
+  }
+
   /** Returns the body as JSON, or a missing node if the body is not JSON. */
   public JsonNode json() {
     return PlainJson.read(body.bytes());

@@ -218,6 +218,11 @@ public final class HttpTransport implements AutoCloseable {
     return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
   }
 
+  /** Returns calls to one of the servers, ready or not. They end with this transport. */
+  public HttpTransport only(URI server) {
+    return new HttpTransport(List.of(server), timeout, headers, stale, clients, () -> {});
+  }
+
   /** Returns the longest time to wait for a response. */
   public Duration timeout() {
     return timeout;
