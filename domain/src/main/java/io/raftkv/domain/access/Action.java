@@ -22,6 +22,8 @@ public enum Action {
   COPY_STATE(Role.ADMIN),
   /** Read the change log, as a standby cluster does many times a second. */
   READ_CHANGES(Role.ADMIN),
+  /** Download the archive for a bug report. */
+  DEBUG(Role.ADMIN),
   /** Drop the history before a revision. */
   COMPACT(Role.ADMIN);
 
@@ -37,7 +39,7 @@ public enum Action {
 
   /** Returns whether a quorum must confirm that the caller still has the right. */
   public boolean needsQuorum() {
-    return least == Role.ADMIN && this != READ_LOAD;
+    return least == Role.ADMIN && this != READ_LOAD && this != DEBUG;
   }
 
   /** Returns whether the audit log records each such action that is allowed. */

@@ -42,6 +42,7 @@ final class AccessPolicyTest {
     "MANAGE_CLUSTER, ADMIN",
     "COPY_STATE, ADMIN",
     "READ_CHANGES, ADMIN",
+    "DEBUG, ADMIN",
     "COMPACT, ADMIN"
   })
   void eachActionHasItsLeastRole(Action action, Role least) {
@@ -57,7 +58,7 @@ final class AccessPolicyTest {
   /** Fails for a new action that has no row in the table above. */
   @Test
   void theTableListsAllActions() {
-    assertEquals(11, Action.values().length);
+    assertEquals(12, Action.values().length);
   }
 
   @Test

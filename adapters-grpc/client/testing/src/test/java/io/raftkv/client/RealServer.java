@@ -34,6 +34,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,7 @@ final class RealServer implements AutoCloseable {
             new LogSnapshots(log, ReadBarrier.ALONE),
             StoredValues.NONE,
             Backups.NONE,
+            _ -> new CompletableFuture<>(),
             new Node(),
             cluster,
             shards,

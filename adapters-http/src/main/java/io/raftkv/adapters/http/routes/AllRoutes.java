@@ -14,8 +14,9 @@ import io.raftkv.adapters.http.routes.admin.StandbyFeedRoutes;
 import io.raftkv.adapters.http.routes.admin.StandbyRoutes;
 import io.raftkv.adapters.http.routes.admin.StoredBackupRoutes;
 import io.raftkv.adapters.http.routes.auth.AuthRoutes;
-import io.raftkv.adapters.http.routes.diagnosis.UsageRoute;
+import io.raftkv.adapters.http.routes.diagnosis.DebugRoute;
 import io.raftkv.adapters.http.routes.diagnosis.TopRoute;
+import io.raftkv.adapters.http.routes.diagnosis.UsageRoute;
 import io.raftkv.adapters.http.routes.kv.BatchRoute;
 import io.raftkv.adapters.http.routes.kv.CopyRoutes;
 import io.raftkv.adapters.http.routes.kv.ImportRoutes;
@@ -60,6 +61,7 @@ public final class AllRoutes {
     }
     addAdmin(routes, new AdminRoutes(useCases.snapshots(), useCases.storedValues()));
     addStoredBackups(routes, new StoredBackupRoutes(useCases.backups()));
+    new DebugRoute(useCases).addTo(routes);
     addCluster(routes, useCases.cluster(), useCases.node());
     new TopRoute(useCases.load()).addTo(routes);
     new ShardRoutes(useCases.shards()).addTo(routes);
