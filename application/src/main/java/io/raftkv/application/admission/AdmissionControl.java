@@ -115,6 +115,14 @@ public final class AdmissionControl {
     return count(new Caller.Unchecked(origin), false);
   }
 
+  /** Works as {@link #count(Origin)} for a login, which costs as much as hundreds of requests. */
+  public @Nullable Problem countLogin(Origin origin) {
+    fairness
+        .account()
+        .addLogin(new Caller.Unchecked(origin), ClientRequest.of(origin).connection()::port);
+    return count(origin);
+  }
+
   /** Counts a request by its user, or by the client's address if there is no user. */
   private @Nullable Problem count(Caller caller, boolean isIdentified) {
     ClientRequest request = ClientRequest.of(caller.origin());

@@ -79,6 +79,11 @@ public final class LoadAccount {
     }
   }
 
+  /** Adds the cost of checking a password to a request. */
+  public void addLogin(Caller caller, IntSupplier port) {
+    add(caller, port, null, Cost.LOGIN, Cost.NONE, 1);
+  }
+
   /** Returns the caller's watches, with their events counted here. */
   public Watches around(Watches watches, Caller caller, IntSupplier port) {
     return new AccountedWatches(watches, this, caller, port);

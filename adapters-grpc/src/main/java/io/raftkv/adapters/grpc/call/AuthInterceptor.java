@@ -45,7 +45,7 @@ public final class AuthInterceptor implements ServerInterceptor {
     CallOrigin origin = CallOrigin.of(call, headers, MetricsInterceptor.TRACE.get());
     String method = call.getMethodDescriptor().getFullMethodName();
     if (MethodRules.TABLE.isOpen(method)) {
-      Problem excess = admissionControl.count(origin);
+      Problem excess = admissionControl.countLogin(origin);
       return excess == null
           ? Contexts.interceptCall(Context.current().withValue(ORIGIN, origin), call, headers, next)
           : refuse(call, excess);

@@ -55,7 +55,8 @@ public final class AuthHandler {
     AdmissionControl used = call.route().isForMonitoring() ? unlimited : admissionControl;
     Action action = rule.action();
     if (action == null) {
-      Problem excess = used.count(call.origin());
+      Problem excess =
+          call.route().isForLogins() ? used.countLogin(call.origin()) : used.count(call.origin());
       if (excess != null) {
         throw RequestException.of(excess);
       }

@@ -94,6 +94,10 @@ public final class Route {
     return this;
   }
 
+  boolean isForLogins() {
+    return template.equals("/auth/login");
+  }
+
   boolean isVital() {
     return vital;
   }

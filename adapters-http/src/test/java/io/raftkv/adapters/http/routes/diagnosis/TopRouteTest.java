@@ -19,9 +19,9 @@ final class TopRouteTest extends LockedTestCase {
         401, send("POST", "/auth/login", "{\"username\":\"x\",\"password\":\"y\"}").status());
     assertEquals(201, send("PUT", "/keys/_y9h?key_encoding=base64url", "value", AS_ADMIN).status());
     JsonNode top = json(send("GET", "/admin/top", "", AS_ADMIN));
-    assertEquals("admin", top.at("/clients/0/user").asText());
-    assertFalse(top.at("/clients/1").has("user"));
-    assertEquals("127.0.0.1", top.at("/clients/1/address").asText());
+    assertEquals("admin", top.at("/clients/1/user").asText());
+    assertFalse(top.at("/clients/0").has("user"));
+    assertEquals("127.0.0.1", top.at("/clients/0/address").asText());
     assertTrue(top.at("/connections/0/port").asInt() > 0);
     assertEquals("/y9h", top.at("/keys/0/key_base64").asText());
     assertEquals("/y8=", top.at("/prefixes/0/prefix_base64").asText());

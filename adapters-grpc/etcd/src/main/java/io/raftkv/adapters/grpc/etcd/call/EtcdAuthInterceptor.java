@@ -133,7 +133,10 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
         new CallContext(
             admissionControl, credentials(call, headers), origin, action, name, needsLeader, null);
     if (open) {
-      Problem excess = admissionControl.count(origin);
+      Problem excess =
+          EtcdMethodRules.TABLE.isOpen(name)
+              ? admissionControl.countLogin(origin)
+              : admissionControl.count(origin);
       return excess == null
           ? start(callContext, call, headers, next)
           : refuse(call, EtcdErrors.TOO_MANY_REQUESTS);
