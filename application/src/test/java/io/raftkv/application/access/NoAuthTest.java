@@ -28,7 +28,8 @@ final class NoAuthTest {
     for (Action action : Action.values()) {
       assertEquals(Decision.ALLOWED, access.permit(anyone, action, "x"));
     }
-    for (String action : List.of("manage_access", "manage_cluster", "copy_state", "compact")) {
+    for (String action :
+        List.of("manage_access", "manage_cluster", "copy_state", "debug", "compact")) {
       verify(audit)
           .record(
               new AuditEvent(

@@ -55,7 +55,7 @@ final class NonRaftKvDetector {
     }
     if (reply.status() == 404 && reply.json().path("code").asInt() == GRPC_NOT_FOUND) {
       return server
-          + " seems to be the port for etcd's clients, but kvcli needs RaftKV's HTTP port; start"
+          + " seems to be the port for etcd's clients, but this command needs RaftKV's HTTP port; start"
           + " the node with RAFTKV_SERVER__ENABLE_HTTP=true and"
           + " RAFTKV_SERVER__HTTP_ADDR=127.0.0.1:8080, and give that address to --server";
     }

@@ -186,7 +186,7 @@ public final class DuCommand implements Runnable {
       return PlainJson.read(output);
     } catch (IOException e) {
       throw new CliException(
-          CliException.REFUSED, "--from needs the program raftkv beside kvcli: " + e.getMessage());
+          CliException.REFUSED, "--from needs the offline tools (bin/raftkv): " + e.getMessage());
     }
   }
 
