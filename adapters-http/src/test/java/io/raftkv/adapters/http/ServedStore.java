@@ -190,22 +190,7 @@ public final class ServedStore implements AutoCloseable {
     ReplicatedStore store = live.store();
     useCases = live.access(setup.locked);
     expiry = new TtlSweeper(live.machine(), live.groupCommit(), clock, () -> true);
-    options =
-        new HttpOptions(
-            "127.0.0.1",
-            0,
-            setup.requestBytesMax,
-            4096,
-            setup.connectionsMax,
-            setup.readTimeout,
-            setup.writeTimeout,
-            "1.2.3",
-            true,
-            setup.locked && !setup.openMetrics,
-            setup.clusterToken,
-            setup.edge,
-            setup.tls,
-            setup.etcdBytesMax);
+    options = optionsOf(setup);
     AdmissionControl admission =
         new AdmissionControl(useCases.access(), setup.limiter, RealTime.SCHEDULER);
     served =
@@ -240,6 +225,24 @@ public final class ServedStore implements AutoCloseable {
             () -> metrics,
             (method, template, code, nanos, received, sent) ->
                 observed.add(method + " " + template + " " + code + " " + received + " " + sent));
+  }
+
+  private static HttpOptions optionsOf(Setup setup) {
+    return new HttpOptions(
+        "127.0.0.1",
+        0,
+        setup.requestBytesMax,
+        4096,
+        setup.connectionsMax,
+        setup.readTimeout,
+        setup.writeTimeout,
+        "1.2.3",
+        true,
+        setup.locked && !setup.openMetrics,
+        setup.clusterToken,
+        setup.edge,
+        setup.tls,
+        setup.etcdBytesMax);
   }
 
   /** Adds a shard to the shard map, against which callers are authorized. */

@@ -93,8 +93,7 @@ final class ChangesScanTest {
   }
 
   private int oldVersions(int pageLimit, long changes, boolean isAdmin) {
-    var request =
-        new KvRequest.ListSizes(List.of(KeyRange.ALL), pageLimit, ReadConsistency.STALE, null);
+    var request = new KvRequest.ListSizes(List.of(KeyRange.ALL), pageLimit, ReadConsistency.STALE);
     int versions = 0;
     for (SizesReply.Place next = SizesReply.Place.first(changes, 0); next != null; ) {
       SizesReply.Past page =

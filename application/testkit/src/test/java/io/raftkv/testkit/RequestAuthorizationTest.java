@@ -51,7 +51,7 @@ final class RequestAuthorizationTest {
           ReadConsistency.STALE);
 
   private static final KvRequest.ListSizes SIZES =
-      new KvRequest.ListSizes(List.of(KeyRange.ALL), 9, ReadConsistency.STALE, null);
+      new KvRequest.ListSizes(List.of(KeyRange.ALL), 9, ReadConsistency.STALE);
 
   private static final KvRequest.History HISTORY =
       new KvRequest.History(KEY, Long.MAX_VALUE, 9, ReadConsistency.LINEARIZABLE);

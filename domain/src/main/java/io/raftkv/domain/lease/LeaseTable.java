@@ -83,11 +83,11 @@ public final class LeaseTable {
 
   private Stream<Key> keysFrom(long id, @Nullable Key from) {
     KeySpace keys = authority;
-    return candidates(id, from)
-        .filter(
-            key ->
-                keys == null
-                    || (keys.newest(key) instanceof VersionedValue now && now.lease() == id));
+    return candidates(id, from).filter(key -> keys == null || hasLease(keys.newest(key), id));
+  }
+
+  private static boolean hasLease(@Nullable VersionedValue version, long id) {
+    return version != null && version.lease() == id;
   }
 
   /** Returns the keys of the lease, and those that a bulk removal has left in this table. */

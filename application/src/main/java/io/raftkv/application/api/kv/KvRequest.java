@@ -259,6 +259,11 @@ public sealed interface KvRequest<R> {
       ranges = List.copyOf(ranges);
     }
 
+    /** Creates a request for the existing keys. */
+    public ListSizes(List<KeyRange> ranges, int limit, ReadConsistency consistency) {
+      this(ranges, limit, consistency, null);
+    }
+
     public ListSizes withRanges(List<KeyRange> others) {
       return new ListSizes(others, limit, consistency, history);
     }

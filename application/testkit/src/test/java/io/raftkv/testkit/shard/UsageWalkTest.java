@@ -34,8 +34,7 @@ final class UsageWalkTest extends ShardsTestCase {
   private static UsageWalk.Reply walk(KeyValueStore store, int pageKeys, BooleanSupplier goesOn) {
     return new UsageWalk(
             store,
-            new KvRequest.ListSizes(
-                List.of(KeyRange.ALL), pageKeys, ReadConsistency.LINEARIZABLE, null),
+            new KvRequest.ListSizes(List.of(KeyRange.ALL), pageKeys, ReadConsistency.LINEARIZABLE),
             Long.MAX_VALUE,
             new UsageCounter(new byte[0], "/", 2),
             ForkJoinPool.commonPool(),

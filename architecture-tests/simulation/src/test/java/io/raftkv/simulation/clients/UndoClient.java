@@ -66,7 +66,7 @@ record UndoClient(Workload workload) implements Client {
   /** Pages may come from different groups while the keys move, but none may repeat a key. */
   private void countUsage(SimulatedUser user, List<Key> keys) {
     KeyRange range = new KeyRange(keys.getFirst(), true, keys.getLast(), true);
-    var request = new KvRequest.ListSizes(List.of(range), 4, ReadConsistency.STALE, null);
+    var request = new KvRequest.ListSizes(List.of(range), 4, ReadConsistency.STALE);
     Optional<UsageWalk.Reply> reply =
         workload.call(
             user,

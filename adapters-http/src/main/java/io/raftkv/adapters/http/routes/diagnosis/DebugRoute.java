@@ -12,6 +12,7 @@ import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.undertow.util.Headers;
 import io.undertow.util.Methods;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +51,11 @@ public final class DebugRoute {
    */
   private void confirm(HttpCall call) {
     call.await(
-        node.whenCaughtUp(),
+        node.whenCaughtUp().thenApply(Optional::ofNullable),
         refusal -> {
-          if (refusal != null
+          if (refusal.isPresent()
               && (call.options().etcdRequestBytes() > 0 || !call.origin().isLocal())) {
-            call.refuse(refusal);
+            call.refuse(refusal.get());
           } else if (call.admission().confirmLocally() instanceof Admission.Refused(var why)) {
             call.fail(RequestException.of(why));
           } else {

@@ -70,10 +70,7 @@ public final class UsageRoute {
         new UsageWalk(
             call.store(),
             new KvRequest.ListSizes(
-                List.of(KeyRange.prefix(prefix)),
-                PAGE_KEYS,
-                RequestParser.consistency(query),
-                null),
+                List.of(KeyRange.prefix(prefix)), PAGE_KEYS, RequestParser.consistency(query)),
             changes(query.text("history")),
             new UsageCounter(
                 prefix, Objects.requireNonNullElse(query.get("delimiter"), "/"), limit(query)),
