@@ -91,10 +91,14 @@ public final class Dispatcher implements HttpHandler {
   }
 
   private void handle(HttpServerExchange exchange, boolean beyondLimit) {
-    long start = System.nanoTime();
-    if (exchange.isInIoThread()) {
-      EventLoops.register(exchange.getIoThread());
+    if (!exchange.isInIoThread()) {
+      // Undertow starts a pipelined request on a worker if the one before has ended there. Routes
+      // expect the I/O thread: otherwise Undertow responds with 200 while they wait for the store.
+      exchange.dispatch(exchange.getIoThread(), same -> handle(same, beyondLimit));
+      return;
     }
+    long start = System.nanoTime();
+    EventLoops.register(exchange.getIoThread());
     underWay.incrementAndGet();
     lastArrival = start;
     if (leaving || beyondLimit) {

@@ -291,4 +291,17 @@ final class ListRouteTest extends HttpTestCase {
     assertEquals("eA==", page.at("/entries/1/value_base64").asText());
     assertEquals("2 4", page.path("count") + " " + page.path("total"));
   }
+
+  @Test
+  void aRequestThatIsPipelinedBehindAListGetsItsOwnResponse() throws IOException {
+    String head = " HTTP/1.1\r\nHost: t\r\n";
+    String list = "GET /keys" + head + "\r\n";
+    String put = "PUT /keys/a" + head + "If-Match: \"9\"\r\nContent-Length: 1\r\n\r\nx";
+    for (int i = 0; i < 20; i++) {
+      http.send(list + put + list + "GET /keys/a" + head + "\r\n");
+      for (int status : List.of(200, 412, 200, 404)) {
+        assertEquals(status, http.read(false).status());
+      }
+    }
+  }
 }
