@@ -121,10 +121,14 @@ final class Flow<T> {
     }
   }
 
-  /** Removes the overdue work at the head of each flow. */
+  /** Removes the overdue work, also behind work with a later deadline. */
   void removeOverdue(Predicate<T> isOverdue, List<T> removed) {
-    while (!entries.isEmpty() && isOverdue.test(entries.element().work())) {
-      removed.add(remove());
+    for (int left = entries.size(); left > 0; left--) {
+      if (isOverdue.test(entries.element().work())) {
+        removed.add(remove());
+      } else {
+        entries.add(entries.remove());
+      }
     }
     List.copyOf(backlog).forEach(child -> child.removeOverdue(isOverdue, removed));
   }

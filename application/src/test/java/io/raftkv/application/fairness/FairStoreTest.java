@@ -125,6 +125,7 @@ final class FairStoreTest {
   @Test
   void aRequestWaitsForHalfOfItsDeadlineAtMost() {
     var _ = put();
+    var _ = put(); // waits with a later deadline
     nanosLeft = 100_000_000;
     CompletableFuture<WriteReply> late = put();
     time.advance(50);
