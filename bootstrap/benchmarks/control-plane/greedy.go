@@ -166,43 +166,35 @@ var transactions = sync.OnceValue(func() (all [100][]byte) {
 	return all
 })
 
-// transact sends a transaction whose response is of use for one second.
-func transact(w int, due time.Time) error {
-	within, cancel := context.WithDeadline(ctx, due.Add(time.Second))
+func transact(w int) error {
+	within, cancel := context.WithTimeout(ctx, usefulFor)
 	defer cancel()
 	return call(within, w, "KV/Txn", transactions()[rand.IntN(100)])
 }
 
-// peakRate returns the most transactions a second of clients that wait for each response.
-func peakRate() (peak float64) {
-	for _, clients := range []int{32, 8, 128, 32} {
-		var done atomic.Int64
-		start := time.Now()
-		each(clients, func(w int) {
-			for time.Since(start).Seconds() < *seconds/4 {
-				if transact(w, time.Now()) == nil {
-					done.Add(1)
-				}
+// closedRate returns the transactions a second of clients that wait for each response.
+func closedRate(clients int, length time.Duration) float64 {
+	var done atomic.Int64
+	start := time.Now()
+	each(clients, func(w int) {
+		for time.Since(start) < length {
+			if transact(w) == nil {
+				done.Add(1)
 			}
-		})
-		peak = max(peak, float64(done.Load())/time.Since(start).Seconds())
-	}
-	return peak
+		}
+	})
+	return float64(done.Load()) / time.Since(start).Seconds()
 }
 
-// offerTransactions sends -rate transactions a second, whether or not responses come.
-func offerTransactions() {
-	start := time.Now()
-	for n := 0; ; n++ {
-		due := start.Add(time.Duration(n) * time.Second / time.Duration(*rate))
-		time.Sleep(time.Until(due))
-		go func() {
-			if time.Since(due) < time.Second/2 {
-				sent.Add(1)
-			}
-			count(1, transact(n, due))
-		}()
+// peakRate finds the best number of clients. It measures them for as long as the overload, so that both include snapshots.
+func peakRate() float64 {
+	best, peak := 32, 0.0
+	for _, clients := range []int{32, 8, 128, 32} {
+		if got := closedRate(clients, duration()/12); got > peak {
+			best, peak = clients, got
+		}
 	}
+	return closedRate(best, duration()*3/4)
 }
 
 // greedy runs a case and prints its progress. It ends with the case, or when nobody reads that output.

@@ -149,7 +149,7 @@ public final class OverloadGoals {
         load(
             servers,
             "overload",
-            effort.choose(8, 2),
+            effort.choose(greedy == Case.TENFOLD ? 24 : 8, 2),
             "-case=" + greedy,
             "-top=" + (isOurs ? servers.clientUri(0) : ""),
             "-pids="
