@@ -41,6 +41,7 @@ final class EtcdLoad implements AutoCloseable {
   private static final int WATCHES = 100; // enough for batched deliveries
   private static final int PUTS_TOGETHER = 50;
   private static final int CALLS_UNDER_WAY = 8;
+  private static final int BURST = 400; // so many puts wait for their turns
 
   /** The key that has many watches. */
   private static final ByteString WATCHED = ByteString.copyFromUtf8("/training/watched");
@@ -111,6 +112,11 @@ final class EtcdLoad implements AutoCloseable {
       calls.add(kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(randomKey()).build()));
       calls.add(kv.txn(newKeys()));
       calls.add(MaintenanceGrpc.newFutureStub(channel).status(StatusRequest.getDefaultInstance()));
+    }
+    for (int call = 0; number % 20 == 1 && call < BURST; call++) {
+      calls.add(
+          kv.withDeadlineAfter(1, TimeUnit.MINUTES)
+              .put(PutRequest.newBuilder().setKey(randomKey()).setValue(PREFIX).build()));
     }
     for (Future<?> call : calls) {
       call.get(1, TimeUnit.MINUTES);

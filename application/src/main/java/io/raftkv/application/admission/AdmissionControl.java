@@ -222,6 +222,9 @@ public final class AdmissionControl {
     if (excess != null) {
       return new Admission.Refused(excess);
     }
+    if (fairness.sheds(caller, name)) {
+      return new Admission.Refused(Problems.of(Refusal.OVERLOADED));
+    }
     Admission.Granted granted = new Admission.Granted(this, caller, action, name, authorizes);
     return authorizes ? authorize(granted) : granted;
   }

@@ -14,9 +14,13 @@ public record ClientId(Object user, Object connection) {
   public static final ClientId INTERNAL = new ClientId("", "");
 
   public static ClientId of(Caller caller) {
+    return of(caller, ClientRequest.of(caller.origin()));
+  }
+
+  static ClientId of(Caller caller, ClientRequest request) {
     Origin origin = caller.origin();
     return new ClientId(
         caller instanceof Caller.Known known ? known.principal().userId() : origin.network(),
-        List.of(origin.address(), ClientRequest.of(origin).connection().port()));
+        List.of(origin.address(), request.connection().port()));
   }
 }

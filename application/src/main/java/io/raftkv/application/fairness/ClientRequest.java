@@ -19,6 +19,7 @@ public final class ClientRequest {
   private final boolean isVital;
   private final Executor loop = EventLoops.current();
   private final RequestTimer timer = new RequestTimer();
+  private volatile String method = "";
 
   // Guarded by this.
   private @Nullable CompletableFuture<Boolean> answer; // while the request has a turn for bulk work
@@ -84,6 +85,14 @@ public final class ClientRequest {
 
   public RequestTimer timer() {
     return timer;
+  }
+
+  String method() {
+    return method;
+  }
+
+  void method(String name) {
+    method = name;
   }
 
   Executor loop() {

@@ -5,6 +5,7 @@ import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.OrderedTransaction.Operation;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.Transaction;
+import io.raftkv.application.load.Cost;
 import io.raftkv.application.load.Subject;
 import io.raftkv.application.namespace.Namespace;
 import io.raftkv.domain.command.Command;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * thread fills it.
  */
 final class Demand {
+  /** The objects of one parsed operation, in the API's message and in the store's request. */
+  private static final int OPERATION_BYTES = 320;
+
   private final @Nullable Key root;
   private final Fairness fairness;
   private long bytes;
@@ -36,6 +40,11 @@ final class Demand {
 
   long bytes() {
     return bytes;
+  }
+
+  /** Estimates the memory of the request while it waits. */
+  long heapBytes() {
+    return Cost.REQUEST_BYTES + bytes + keys * OPERATION_BYTES;
   }
 
   /** Returns the most keys that the call visits. */

@@ -3,8 +3,11 @@ package io.raftkv.application.fairness;
 import io.raftkv.application.port.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +25,7 @@ final class FairQueue {
   private static final int CONNECTION_FACTOR = 4;
   private static final int USER_FACTOR = 8;
 
-  private final long bytesMax;
+  private final LongSupplier bytesMax;
   private final long stuckNanos;
   private final Scheduler scheduler;
 
@@ -31,6 +34,9 @@ final class FairQueue {
   private final Flow<Work> waiting = new Flow<>(null);
   private final UnderWay regular = new UnderWay();
   private final UnderWay reserve = new UnderWay();
+  private final Map<Flow<Work>, Shedding> shedding = new HashMap<>();
+  private volatile boolean isShedding;
+  private volatile long waitingBytes;
   private long period;
   private long periodBegan;
   private boolean hasTimer;
@@ -44,7 +50,8 @@ final class FairQueue {
     // Guarded by the queue.
     private @Nullable Flow<Work> flow;
     private @Nullable UnderWay counted;
-    private long deadline;
+    private long arrived;
+    private long waitNanos;
     private long began;
     private long period;
     private long round;
@@ -61,9 +68,10 @@ final class FairQueue {
       this.cost = cost;
     }
 
-    abstract Object user();
+    abstract ClientId client();
 
-    abstract Object connection();
+    /** Returns the name of the request's method or route. */
+    abstract String method();
 
     abstract long waitNanosMax();
 
@@ -94,11 +102,11 @@ final class FairQueue {
   /**
    * Creates an empty queue.
    *
-   * @param bytesMax the memory for waiting work
+   * @param bytesMax the memory for waiting work, as far as other queues leave it
    * @param stuck work stops counting after once to twice this time. So a shard without a quorum, or
    *     a client that does not read, stops nobody else
    */
-  FairQueue(ConcurrencyLimit limit, long bytesMax, Duration stuck, Scheduler scheduler) {
+  FairQueue(ConcurrencyLimit limit, LongSupplier bytesMax, Duration stuck, Scheduler scheduler) {
     this.limit = limit;
     this.bytesMax = bytesMax;
     this.stuckNanos = stuck.toNanos();
@@ -122,14 +130,24 @@ final class FairQueue {
 
   private synchronized Decision decide(Work work, long now) {
     age(now);
-    if (waiting.bytes() == 0 && regular.sum() < limit.now()) {
+    boolean hasRoom = waiting.bytes() == 0 && regular.sum() < limit.now();
+    if (hasRoom && !isShedding) {
       count(work, regular, now);
       return Decision.START;
     }
     setTimer();
-    Flow<Work> user = waiting.child(work.user());
-    Flow<Work> connection = user.child(work.connection());
+    ClientId client = work.client();
+    Flow<Work> user = waiting.child(client.user());
+    Flow<Work> connection = user.child(client.connection());
     work.flow = connection;
+    Shedding excess = shedding.get(connection);
+    if (excess != null) {
+      excess.read(work.method());
+    }
+    if (hasRoom) {
+      count(work, regular, now);
+      return Decision.START;
+    }
     // A busy connection leaves some of the reserve to others, and so does a busy user.
     int eighths = 2 + (connection.isIdle() ? 1 : 0) + (user.isIdle() ? 1 : 0);
     long room = limit.least() * eighths / 8 - reserve.sum();
@@ -138,15 +156,50 @@ final class FairQueue {
       count(work, reserve, now);
       return Decision.START;
     }
-    long free = bytesMax - waiting.bytes() - work.bytes;
-    if (waiting.bytes() > 0
-        && (connection.bytes() > CONNECTION_FACTOR * free || user.bytes() > USER_FACTOR * free)) {
+    long free = bytesMax.getAsLong() - waiting.bytes() - work.bytes;
+    boolean isFull =
+        waiting.bytes() > 0
+            && (connection.bytes() > CONNECTION_FACTOR * free || user.bytes() > USER_FACTOR * free);
+    work.arrived = now;
+    work.waitNanos = work.waitNanosMax();
+    if (isFull && connection.bytes() > 0) {
+      beginShedding(work);
+    }
+    if ((excess != null
+            && excess.refuses(work.method(), work.bytes, connection.bytes(), work.waitNanos))
+        || isFull) {
       refused++;
       return Decision.REFUSE;
     }
-    work.deadline = now + work.waitNanosMax();
     connection.add(work, work.bytes, work.cost);
+    waitingBytes = waiting.bytes();
     return Decision.WAIT;
+  }
+
+  private void beginShedding(Work work) {
+    shedding
+        .computeIfAbsent(Objects.requireNonNull(work.flow), _ -> new Shedding())
+        .waitedInVain(work.waitNanos);
+    isShedding = true;
+  }
+
+  /** Returns false if {@link #sheds} would refuse no request. Takes no lock. */
+  boolean isShedding() {
+    return isShedding;
+  }
+
+  /**
+   * Returns whether a request is refused before it is read, like the earlier ones of its method.
+   */
+  synchronized boolean sheds(ClientId client, String method, long waitNanosMax) {
+    if (!isShedding) {
+      return false;
+    }
+    Flow<Work> connection = waiting.child(client.user()).child(client.connection());
+    Shedding excess = shedding.get(connection);
+    boolean sheds = excess != null && excess.refusesHead(method, connection.bytes(), waitNanosMax);
+    refused += sheds ? 1 : 0;
+    return sheds;
   }
 
   private void count(Work work, UnderWay in, long now) {
@@ -158,6 +211,10 @@ final class FairQueue {
     in.recent += work.cost;
     if (work.flow != null) {
       work.flow.addUnderWay(work.cost);
+      Shedding excess = shedding.get(work.flow);
+      if (excess != null) {
+        excess.served(work.bytes);
+      }
     }
   }
 
@@ -204,6 +261,7 @@ final class FairQueue {
         due.add(flow.next());
         count(due.getLast(), regular, now);
       }
+      waitingBytes = waiting.bytes();
     }
     due.forEach(next -> next.start(true));
   }
@@ -230,12 +288,16 @@ final class FairQueue {
     List<Work> overdue = new ArrayList<>();
     List<Work> due;
     synchronized (this) {
-      waiting.removeOverdue(work -> now - work.deadline >= 0, overdue);
+      waiting.removeOverdue(work -> now - work.arrived >= work.waitNanos, overdue);
       refused += overdue.size();
+      shedding.values().removeIf(Shedding::endsAtTick);
+      isShedding = !shedding.isEmpty();
+      overdue.forEach(this::beginShedding);
       due = due(now);
       var _ = waiting.forgetIdle(waiting.bytes() == 0 ? 0 : IDLE_FLOWS_MAX);
+      waitingBytes = waiting.bytes();
       hasTimer = false;
-      if (waiting.bytes() > 0) {
+      if (waiting.bytes() > 0 || isShedding) {
         setTimer();
       }
     }
@@ -243,8 +305,9 @@ final class FairQueue {
     overdue.forEach(Work::refuse);
   }
 
-  synchronized long waitingBytes() {
-    return waiting.bytes();
+  /** Takes no lock, so another queue may ask. */
+  long waitingBytes() {
+    return waitingBytes;
   }
 
   synchronized long refused() {

@@ -54,9 +54,24 @@ public final class Fairness {
     long bytes = options.waitingBytes();
     long least = options.underWayBytes();
     long scans = options.scans() * LONG_SCAN;
-    reads = new FairQueue(new ConcurrencyLimit(least, bytes, isBusy), bytes, STUCK, scheduler);
-    writes = new FairQueue(new ConcurrencyLimit(least, bytes, isBusy), bytes, STUCK, scheduler);
-    bulk = new FairQueue(new ConcurrencyLimit(scans, scans, isBusy), bytes, BULK_STUCK, scheduler);
+    reads =
+        new FairQueue(
+            new ConcurrencyLimit(least, bytes, isBusy),
+            () -> roomFor(WorkClass.READ),
+            STUCK,
+            scheduler);
+    writes =
+        new FairQueue(
+            new ConcurrencyLimit(least, bytes, isBusy),
+            () -> roomFor(WorkClass.WRITE),
+            STUCK,
+            scheduler);
+    bulk =
+        new FairQueue(
+            new ConcurrencyLimit(scans, scans, isBusy),
+            () -> roomFor(WorkClass.BULK),
+            BULK_STUCK,
+            scheduler);
   }
 
   /** Returns the queues of a small machine that knows nothing of its keys. */
@@ -70,8 +85,35 @@ public final class Fairness {
     return new FairStore(store, new Turns(this, caller, request));
   }
 
+  /**
+   * Returns whether a request is refused before its body is read, because its connection sends too
+   * many of its kind. Bulk work is not, since it shares its methods with small requests.
+   *
+   * @param method the name of the method or route
+   */
+  public boolean sheds(Caller caller, String method) {
+    ClientRequest request = ClientRequest.of(caller.origin());
+    request.method(method);
+    if (request.isVital() || !(writes.isShedding() || reads.isShedding())) {
+      return false;
+    }
+    ClientId client = ClientId.of(caller, request);
+    long waitNanos = waitNanosMax(request);
+    return writes.sheds(client, method, waitNanos) || reads.sheds(client, method, waitNanos);
+  }
+
+  /** Leaves half of the client's time for the work, which would be wasted otherwise. */
+  long waitNanosMax(ClientRequest request) {
+    return Math.min(options.waitMax().toNanos(), request.connection().nanosLeft() / 2);
+  }
+
   public LoadAccount account() {
     return account;
+  }
+
+  private long roomFor(WorkClass of) {
+    long all = reads.waitingBytes() + writes.waitingBytes() + bulk.waitingBytes();
+    return options.waitingBytes() - all + waitingBytes(of);
   }
 
   FairQueue queue(WorkClass of) {

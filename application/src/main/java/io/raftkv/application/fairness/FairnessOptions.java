@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param underWayBytes the cost of the reads, and that of the writes, that may always be under way
  * @param fewKeys the most keys that a request may visit without being bulk work
  * @param scans the number of long scans at a time
- * @param waitingBytes the memory for the waiting requests of each class
+ * @param waitingBytes the memory for the waiting requests of all classes
  * @param waitMax the time after which a waiting request is refused
  */
 public record FairnessOptions(

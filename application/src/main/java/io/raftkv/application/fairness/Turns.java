@@ -4,7 +4,6 @@ import io.raftkv.application.api.Caller;
 import io.raftkv.application.batching.EventLoops;
 import io.raftkv.application.load.Cost;
 import io.raftkv.application.load.Subject;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,9 +63,11 @@ record Turns(Fairness fairness, Caller caller, ClientRequest request) {
 
   private static long costOf(WorkClass of, Demand demand) {
     long cost = Cost.of(demand.bytes(), demand.keys()).weight() + Cost.REQUEST_BYTES;
-    return of == WorkClass.BULK
-        ? Math.clamp(cost, Fairness.LONG_SCAN / 4, Fairness.LONG_SCAN)
-        : cost;
+    return switch (of) {
+      case READ -> cost;
+      case WRITE -> cost + Cost.REQUEST_BYTES; // the other nodes have work with it, too
+      case BULK -> Math.clamp(cost, Fairness.LONG_SCAN / 4, Fairness.LONG_SCAN);
+    };
   }
 
   private final class Turn<R> extends FairQueue.Work {
@@ -76,28 +77,25 @@ record Turns(Fairness fairness, Caller caller, ClientRequest request) {
     private final Call<R> call;
 
     Turn(WorkClass of, Demand demand, Call<R> call) {
-      super(Cost.REQUEST_BYTES + demand.bytes(), costOf(of, demand));
+      super(demand.heapBytes(), costOf(of, demand));
       this.of = of;
       this.demand = demand;
       this.call = call;
     }
 
     @Override
-    Object user() {
-      return caller instanceof Caller.Known known
-          ? known.principal().userId()
-          : caller.origin().network();
+    ClientId client() {
+      return ClientId.of(caller, request);
     }
 
     @Override
-    Object connection() {
-      return List.of(caller.origin().address(), request.connection().port());
+    String method() {
+      return request.method();
     }
 
-    /** Leaves half of the client's time for the work, which would be wasted otherwise. */
     @Override
     long waitNanosMax() {
-      return Math.min(fairness.options.waitMax().toNanos(), request.connection().nanosLeft() / 2);
+      return fairness.waitNanosMax(request);
     }
 
     @Override
@@ -136,14 +134,16 @@ record Turns(Fairness fairness, Caller caller, ClientRequest request) {
       // Building a long response costs more than its scan, so the turn lasts until that is done.
       CompletableFuture<?> answered = of == WorkClass.BULK ? request.beginTurn() : null;
       CompletableFuture<R> reply;
+      request.timer().callBegins();
       try {
-        reply = request.timer().time(call::run);
+        reply = call.run();
       } catch (RuntimeException error) {
         reply = CompletableFuture.failedFuture(error);
       }
       var _ =
           reply.whenComplete(
               (value, error) -> {
+                request.timer().callEnded();
                 if (error == null) {
                   replied(value, answered);
                 } else {

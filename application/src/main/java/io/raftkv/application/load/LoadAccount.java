@@ -22,9 +22,9 @@ public final class LoadAccount {
   private static final double MINUTE_NANOS = 60e9;
 
   /** The records of a generation before sampling begins. */
-  private static final int EXACT_RECORDS = 1_000;
+  private static final int EXACT_RECORDS = 400;
 
-  private static final int SAMPLE_BITS = 4;
+  private static final int SAMPLE_BITS = 5;
   private static final int SAMPLE_FACTOR = 1 << SAMPLE_BITS;
   private static final long CHEAP_WEIGHT = (long) SAMPLE_FACTOR * Cost.REQUEST_BYTES;
 
@@ -101,7 +101,7 @@ public final class LoadAccount {
     if (!isSampling || cost.weight() > CHEAP_WEIGHT) {
       return 1;
     }
-    // Taking each 16th record would always miss some clients of a regular load.
+    // Taking each 32nd record would always miss some clients of a regular load.
     int next = random * 1_664_525 + 1_013_904_223;
     random = next;
     return (next >>> (Integer.SIZE - SAMPLE_BITS)) == 0 ? SAMPLE_FACTOR : 0;

@@ -42,8 +42,16 @@ public final class RequestTimer {
 
   /** Makes a call to the store that was {@link #queued}, and measures it. */
   public <R> CompletableFuture<R> time(Supplier<CompletableFuture<R>> call) {
+    callBegins();
+    return call.get().whenComplete((_, _) -> callEnded());
+  }
+
+  public void callBegins() {
     step(1, false);
-    return call.get().whenComplete((_, _) -> step(-1, false));
+  }
+
+  public void callEnded() {
+    step(-1, false);
   }
 
   /** Starts a call that only reads, so that {@link #afterBarrier} finds this timer. */

@@ -1,6 +1,7 @@
 package io.raftkv.application.fairness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -8,6 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs clients against a server that takes a microsecond for each unit of cost. */
 final class FairQueueTest {
@@ -18,7 +21,10 @@ final class FairQueueTest {
   private boolean isBusy = true;
   private final FairQueue queue =
       new FairQueue(
-          new ConcurrencyLimit(LEAST, BYTES, () -> isBusy), BYTES, Duration.ofMillis(250), time);
+          new ConcurrencyLimit(LEAST, BYTES, () -> isBusy),
+          () -> BYTES,
+          Duration.ofMillis(250),
+          time);
   private long freeAt;
 
   /** Keeps a number of requests under way, until one is refused. */
@@ -32,6 +38,8 @@ final class FairQueueTest {
     long served;
     long longestMillis;
     int refused;
+    int refusedUnread;
+    boolean repeats = true;
 
     Client(String user, int cost) {
       this.user = user;
@@ -41,6 +49,20 @@ final class FairQueueTest {
     Client on(IntUnaryOperator connectionOfWorker) {
       connection = connectionOfWorker;
       return this;
+    }
+
+    /** Sends so many requests in each millisecond. Their bodies follow their heads after a lag. */
+    void offer(int requests, int millis, Duration lag) {
+      repeats = false;
+      for (int i = 1; i <= requests * millis; i++) {
+        Job job = new Job(this, 0);
+        if (queue.sheds(job.client(), job.method(), job.waitNanosMax())) {
+          refusedUnread++;
+        } else {
+          time.runAfter(lag, () -> queue.submit(job));
+        }
+        time.advance(i % requests == 0 ? 1 : 0);
+      }
     }
 
     Client run(int workers) {
@@ -61,13 +83,13 @@ final class FairQueueTest {
     }
 
     @Override
-    Object user() {
-      return client.user;
+    ClientId client() {
+      return new ClientId(client.user, client.connection.applyAsInt(worker));
     }
 
     @Override
-    Object connection() {
-      return client.connection.applyAsInt(worker);
+    String method() {
+      return "put";
     }
 
     @Override
@@ -86,7 +108,9 @@ final class FairQueueTest {
             client.longestMillis =
                 Math.max(client.longestMillis, (time.nanoTime() - sent) / 1_000_000);
             queue.end(this, true, client.hiddenCost);
-            queue.submit(new Job(client, worker));
+            if (client.repeats) {
+              queue.submit(new Job(client, worker));
+            }
           });
     }
 
@@ -195,5 +219,48 @@ final class FairQueueTest {
     Client other = new Client("b", 100).run(500);
     time.advance(2_000);
     assertTrue(other.served > 1_800_000, other.served + " served");
+  }
+
+  private Client tenfold(Duration lag) {
+    Client greedy = new Client("a", 1_000);
+    greedy.waitMax = Duration.ofMillis(500);
+    greedy.offer(10, 2_000, lag);
+    return greedy;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void aLastingExcessIsRefusedUnreadAndTheServerStaysBusy(int lagMillis) {
+    Duration lag = Duration.ofMillis(lagMillis);
+    Client greedy = tenfold(lag);
+    greedy.served = 0;
+    greedy.refused = 0;
+    greedy.longestMillis = 0;
+    greedy.offer(10, 2_000, lag);
+    assertEquals(2_000_000, greedy.served);
+    assertTrue(greedy.refused < 200, greedy.refused + " of 18,000 were refused after reading");
+    assertTrue(greedy.longestMillis < 400, greedy.longestMillis + " ms");
+  }
+
+  @Test
+  void anExcessRefusesNoOtherConnectionOrMethodAndNoPatientRequest() {
+    Job job = new Job(tenfold(Duration.ZERO), 0);
+    long brief = job.waitNanosMax() / 10;
+    assertTrue(queue.sheds(job.client(), "put", brief));
+    assertFalse(queue.sheds(job.client(), "get", brief));
+    assertFalse(queue.sheds(new ClientId("a", 1), "put", brief));
+    assertEquals(0, new Client("a", 1_000).run(300).refused);
+  }
+
+  @Test
+  void aBurstAfterAnExcessIsServedWhole() {
+    Client client = tenfold(Duration.ZERO);
+    time.advance(1_000);
+    assertFalse(time.hasTasks());
+    long before = client.served;
+    client.offer(400, 1, Duration.ZERO);
+    time.advance(500);
+    assertEquals(400_000, client.served - before);
+    assertEquals(client.refused + client.refusedUnread, queue.refused());
   }
 }

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -118,6 +119,7 @@ final class FairStoreTest {
     time.advance(200);
     started.getFirst().complete(WRITTEN);
     assertEquals(OVERLOADED, late.getNow(null));
+    time.advance(1_000);
     assertStarted(1);
     assertFalse(time.hasTasks());
   }
@@ -193,5 +195,16 @@ final class FairStoreTest {
     var _ = store(request()).txn(new OrderedTransaction(List.of(), List.of(all), List.of()), null);
     assertStarted(1);
     assertTrue(fairness.waitingBytes(WorkClass.BULK) > 0);
+  }
+
+  @Test
+  void allClassesShareTheMemoryForWaiting() {
+    for (int i = 0; i < 1_000; i++) {
+      var _ = put();
+      list(request(), "many/");
+      list(request(), "few/");
+    }
+    long all = Arrays.stream(WorkClass.values()).mapToLong(fairness::waitingBytes).sum();
+    assertTrue(all > 1 << 19 && all <= 1 << 20, all + " bytes");
   }
 }

@@ -93,7 +93,8 @@ final class ServerSockets {
     builder
         .channelFactory(() -> listening(port))
         .bossEventLoopGroup(accepting)
-        .workerEventLoopGroup(serving);
+        .workerEventLoopGroup(serving)
+        .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadTurns(System::nanoTime));
     if (!port.socket().isEmpty()) { // Netty would warn of this option at each connection
       builder.withChildOption(ChannelOption.SO_KEEPALIVE, null);
     }
