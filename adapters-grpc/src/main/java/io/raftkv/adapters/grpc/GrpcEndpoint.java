@@ -121,8 +121,8 @@ public final class GrpcEndpoint {
       RoutingTable routes,
       HealthStatusManager health) {
     return List.of(
-        new LegacyKvService(useCases, scans, options),
-        new KvService(useCases, scans, options, routes),
+        new LegacyKvService(useCases, options),
+        new KvService(useCases, options, routes),
         new LeaseService(),
         new LockService(new LockMessages(options.maxKeyBytes(), options.maxRequestBytes())),
         new ElectionService(new LockMessages(options.maxKeyBytes(), options.maxRequestBytes())),

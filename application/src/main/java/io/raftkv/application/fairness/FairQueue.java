@@ -34,7 +34,7 @@ final class FairQueue {
   private final Flow<Work> waiting = new Flow<>(null);
   private final UnderWay regular = new UnderWay();
   private final UnderWay reserve = new UnderWay();
-  private final Map<Flow<Work>, Shedding> shedding = new HashMap<>();
+  private final Map<ClientId, Shedding> shedding = new HashMap<>();
   private volatile boolean isShedding;
   private volatile long waitingBytes;
   private long period;
@@ -49,6 +49,7 @@ final class FairQueue {
 
     // Guarded by the queue.
     private @Nullable Flow<Work> flow;
+    private ClientId sender = ClientId.INTERNAL; // set with the flow
     private @Nullable UnderWay counted;
     private long arrived;
     private long waitNanos;
@@ -140,7 +141,8 @@ final class FairQueue {
     Flow<Work> user = waiting.child(client.user());
     Flow<Work> connection = user.child(client.connection());
     work.flow = connection;
-    Shedding excess = shedding.get(connection);
+    work.sender = client;
+    Shedding excess = shedding.get(client);
     if (excess != null) {
       excess.read(work.method());
     }
@@ -177,9 +179,7 @@ final class FairQueue {
   }
 
   private void beginShedding(Work work) {
-    shedding
-        .computeIfAbsent(Objects.requireNonNull(work.flow), _ -> new Shedding())
-        .waitedInVain(work.waitNanos);
+    shedding.computeIfAbsent(work.sender, _ -> new Shedding()).waitedInVain(work.waitNanos);
     isShedding = true;
   }
 
@@ -192,12 +192,12 @@ final class FairQueue {
    * Returns whether a request is refused before it is read, like the earlier ones of its method.
    */
   synchronized boolean sheds(ClientId client, String method, long waitNanosMax) {
-    if (!isShedding) {
+    Shedding excess = shedding.get(client);
+    if (excess == null) {
       return false;
     }
     Flow<Work> connection = waiting.child(client.user()).child(client.connection());
-    Shedding excess = shedding.get(connection);
-    boolean sheds = excess != null && excess.refusesHead(method, connection.bytes(), waitNanosMax);
+    boolean sheds = excess.refusesHead(method, connection.bytes(), waitNanosMax);
     refused += sheds ? 1 : 0;
     return sheds;
   }
@@ -211,7 +211,7 @@ final class FairQueue {
     in.recent += work.cost;
     if (work.flow != null) {
       work.flow.addUnderWay(work.cost);
-      Shedding excess = shedding.get(work.flow);
+      Shedding excess = shedding.get(work.sender);
       if (excess != null) {
         excess.served(work.bytes);
       }

@@ -1,5 +1,6 @@
 package io.raftkv.application.fairness;
 
+import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTxnReply;
@@ -29,6 +30,12 @@ final class ReplyCosts {
       case RangeDeletionReply.Done done -> Cost.of(of(done.previous(), true).bytes(), done.keys());
       case RangeDeletionReply.Stopped stopped -> Cost.of(0, stopped.keys());
       case HistoryReply.Events history -> Cost.of(0, history.events().size());
+      case ChangesReply.Rows page ->
+          Cost.of(
+              0,
+              page.rows().stream()
+                  .mapToLong(row -> (long) row.written() + row.deleted() + row.expired())
+                  .sum());
       case SizesReply page -> Cost.of(0, page.sizes().size());
       default -> Cost.NONE;
     };

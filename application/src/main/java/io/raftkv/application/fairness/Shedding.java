@@ -54,7 +54,7 @@ final class Shedding {
 
   /** Decides on a request that would wait behind so many bytes of its connection. */
   boolean refuses(String method, long bytes, long waitingBytes, long waitNanosMax) {
-    boolean refuses = isExcess(waitingBytes, waitNanosMax);
+    boolean refuses = isExcess(waitingBytes * 2 / 3, waitNanosMax); // heads are refused first
     if (refuses) {
       refusedBytes.put(method, bytes);
     }

@@ -84,6 +84,9 @@ final class DeliveryBatcher {
       sum +=
           change.approximateBytes()
               + (change.now().isTombstone() ? 0 : change.now().value().size());
+      if (sum >= BYTES_MAX) {
+        break; // a deletion may have millions
+      }
     }
     return sum;
   }

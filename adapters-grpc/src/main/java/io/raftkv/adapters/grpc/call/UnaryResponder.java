@@ -98,17 +98,12 @@ public final class UnaryResponder<R> {
             (ended, error) -> completed(ended, error, it -> send(response.apply(it))), executor);
   }
 
-  /** Reads a page on another thread, because that may take long, and sends the response. */
-  public void respond(
-      KeyValueStore store,
-      Executor executor,
-      PageQuery query,
-      Function<PageReply.Page, R> response) {
+  /** Reads a page, and sends the response. */
+  public void respond(KeyValueStore store, PageQuery query, Function<PageReply.Page, R> response) {
     boolean withValues = query.valueBytes() < Long.MAX_VALUE;
     respondGranted(
         reservation.read(
-            () ->
-                CompletableFuture.runAsync(() -> {}, executor).thenCompose(_ -> store.scan(query)),
+            () -> store.scan(query),
             reply ->
                 reply instanceof PageReply.Page page
                     ? ResponseBudget.bytesOf(page.entries(), withValues)

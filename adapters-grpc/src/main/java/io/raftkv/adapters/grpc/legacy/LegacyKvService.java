@@ -62,7 +62,6 @@ import io.raftkv.protocol.kvstore.WatchEvent;
 import io.raftkv.protocol.kvstore.WatchRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -76,14 +75,12 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
   private static final int LIMIT_MAX = 10_000;
 
   private final UseCases useCases;
-  private final Executor scans;
   private final int maxKeyBytes;
   private final int maxValueBytes;
   private final LegacyWatches watches;
 
-  public LegacyKvService(UseCases useCases, Executor scans, GrpcOptions options) {
+  public LegacyKvService(UseCases useCases, GrpcOptions options) {
     this.useCases = useCases;
-    this.scans = scans;
     this.maxKeyBytes = options.maxKeyBytes();
     this.maxValueBytes = options.maxRequestBytes();
     this.watches = new LegacyWatches(maxKeyBytes);
@@ -288,7 +285,7 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
                   Long.MAX_VALUE,
                   ReadConsistency.LINEARIZABLE);
           KeyValueStore store = store();
-          responder.respond(store, scans, query, page -> listResponse(page, request.getReverse()));
+          responder.respond(store, query, page -> listResponse(page, request.getReverse()));
         });
   }
 

@@ -51,14 +51,12 @@ import io.raftkv.protocol.v1.TxnResponse;
 import io.raftkv.protocol.v1.WatchRequest;
 import io.raftkv.protocol.v1.WatchResponse;
 import java.util.List;
-import java.util.concurrent.Executor;
 
 /** The service {@code KV} of {@code raftkv.v1}. Thread-safe. */
 public final class KvService extends KVGrpc.KVImplBase {
   /** The most bytes of keys and values in a page. A page has at least one key, however long. */
   private static final long PAGE_BYTES_MAX = 3L << 20;
 
-  private final Executor scans;
   private final int maxKeyBytes;
   private final int maxValueBytes;
   private final KvMessages messages;
@@ -67,9 +65,8 @@ public final class KvService extends KVGrpc.KVImplBase {
   private final WatchMessages watchMessages;
   private final RoutingTable routes;
 
-  public KvService(UseCases useCases, Executor scans, GrpcOptions options, RoutingTable routes) {
+  public KvService(UseCases useCases, GrpcOptions options, RoutingTable routes) {
     this.routes = routes;
-    this.scans = scans;
     this.maxKeyBytes = options.maxKeyBytes();
     this.maxValueBytes = options.maxRequestBytes();
     this.messages = new KvMessages(maxKeyBytes, useCases.deadlines());
@@ -135,7 +132,7 @@ public final class KvService extends KVGrpc.KVImplBase {
                   KvMessages.consistency(request.getConsistency()),
                   request.getCount(),
                   time(request.getAtMillis(), request.getRevision()));
-          responder.respond(store, scans, query, page -> rangeResponse(page, request));
+          responder.respond(store, query, page -> rangeResponse(page, request));
         });
   }
 

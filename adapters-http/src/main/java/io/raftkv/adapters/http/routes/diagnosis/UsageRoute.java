@@ -95,8 +95,7 @@ public final class UsageRoute {
   private static CompletableFuture<Boolean> endTurn(HttpCall call) {
     ClientRequest request = call.origin().request();
     request.answered();
-    return CompletableFuture.supplyAsync(
-        () -> !request.connection().isGone(), call.exchange().getIoThread());
+    return request.checkGone().thenApply(isGone -> !isGone);
   }
 
   private static int limit(Query query) {

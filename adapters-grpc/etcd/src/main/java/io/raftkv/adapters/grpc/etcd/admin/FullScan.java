@@ -80,8 +80,9 @@ public final class FullScan {
             Integer.MAX_VALUE,
             Long.MAX_VALUE,
             consistency);
-    return CompletableFuture.runAsync(() -> {}, scans)
-        .thenCompose(_ -> caller.store().scan(query))
+    return caller
+        .store()
+        .scan(query)
         .thenApply(
             reply ->
                 switch (reply) {
