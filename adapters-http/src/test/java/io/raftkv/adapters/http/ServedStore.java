@@ -10,7 +10,6 @@ import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.Deadlines;
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.DebugArchives;
 import io.raftkv.application.api.admin.NodeCondition;
@@ -98,7 +97,6 @@ public final class ServedStore implements AutoCloseable {
       _ -> CompletableFuture.completedFuture(ByteBuffer.allocate(1));
   public volatile @Nullable NodeCondition condition;
   public volatile boolean hasCaughtUp = true;
-  public volatile @Nullable Refusal whyNotCaughtUp;
   public volatile CompletableFuture<Boolean> readable = CompletableFuture.completedFuture(true);
   public volatile NodeStatus status =
       new NodeStatus("standalone", "standalone", "127.0.0.1:8080", null);
@@ -299,11 +297,6 @@ public final class ServedStore implements AutoCloseable {
     @Override
     public CompletableFuture<Boolean> whenReadable() {
       return readable;
-    }
-
-    @Override
-    public CompletableFuture<@Nullable Refusal> whenCaughtUp() {
-      return CompletableFuture.<@Nullable Refusal>completedFuture(whyNotCaughtUp);
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.raftkv.adapters.raft.lifecycle.PeerProbe;
 import io.raftkv.adapters.raft.lifecycle.ReplicaEventHandler;
 import io.raftkv.adapters.raft.lifecycle.ReplicaSupervisor;
 import io.raftkv.adapters.raft.lifecycle.VoteRecovery;
+import io.raftkv.adapters.raft.log.BatchReader;
 import io.raftkv.adapters.raft.log.VoteLimit;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.membership.AddressUpdater;
@@ -63,7 +64,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -482,6 +485,17 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   @Override
   public void releaseEntries() {
     releasedIndex = applied.get();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> readUnapplied(Consumer<CommandBatch> reader) {
+    UUID clusterId = identity.clusterId();
+    BatchReader batches =
+        new BatchReader(
+            codec, options.cipher(), applied.get(), entry -> reader.accept(entry.batch()));
+    return CompletableFuture.supplyAsync(
+        () -> clusterId == null || batches.tryRead(options.logFolder(clusterId)),
+        task -> threads.afterAtDisk(Duration.ZERO, task));
   }
 
   @Override

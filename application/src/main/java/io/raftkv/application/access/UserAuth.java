@@ -32,6 +32,7 @@ import io.raftkv.domain.access.Credential;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
+import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -62,6 +63,7 @@ public final class UserAuth implements AccessControl {
   private final StoreProvider stores;
   private final TenantQuotas tenants;
   private final ReadGate readGate;
+  private final UnappliedAuth unapplied;
   private final PermittedWatches hub;
   private final Auditor audit;
   private final AuthObserver observer;
@@ -97,6 +99,7 @@ public final class UserAuth implements AccessControl {
     this.stores = stores;
     this.tenants = tenants;
     this.readGate = readGate;
+    this.unapplied = new UnappliedAuth(readGate);
     this.hub = hub;
     this.audit = new Auditor(audit);
     this.observer = observer;
@@ -157,17 +160,25 @@ public final class UserAuth implements AccessControl {
    * Admits a caller who needs no credentials.
    *
    * @param fresh whether this node must first learn whether another one has acknowledged that
-   *     credentials are required. A node without a leader cannot learn that
+   *     credentials are required. A node without a leader goes by its own log
    * @param otherwise returns the reply if credentials are required
    */
   private AuthReply open(Origin origin, boolean fresh, Supplier<AuthReply> otherwise) {
-    if (!fresh) {
-      return open(origin);
-    }
+    return fresh
+        ? openAfter(readGate.whenReadable(ReadConsistency.LINEARIZABLE), origin, otherwise)
+        : open(origin);
+  }
+
+  private AuthReply openAfter(
+      CompletableFuture<?> barrier, Origin origin, Supplier<AuthReply> otherwise) {
     CompletableFuture<AuthReply> reply =
-        readGate
-            .whenReadable(ReadConsistency.LINEARIZABLE)
-            .thenCompose(_ -> toFuture(isEnabled() ? otherwise.get() : open(origin)));
+        barrier
+            .thenCompose(_ -> unapplied.mayBeEnabled())
+            .thenCompose(
+                mayBe ->
+                    mayBe
+                        ? toFuture(new AuthReply.Unavailable(Refusal.NO_LEADER))
+                        : toFuture(isEnabled() ? otherwise.get() : open(origin)));
     return reply.isDone() && !reply.isCompletedExceptionally()
         ? reply.join()
         : new AuthReply.Later(reply);
@@ -240,6 +251,8 @@ public final class UserAuth implements AccessControl {
     boolean fresh = action.needsQuorum();
     return switch (caller) {
       case Caller.Peer _ -> new AuthReply.Admitted(caller);
+      case Caller.Unchecked(Origin origin, long _) when action.isDiagnosis() ->
+          openAfter(CompletableFuture.completedFuture(true), origin, () -> open(origin));
       case Caller.Unchecked(Origin origin, long _) ->
           open(origin, fresh, () -> rejected(Method.NONE, origin, NO_CREDENTIAL));
       case Caller.Known known ->
@@ -367,6 +380,9 @@ public final class UserAuth implements AccessControl {
   Decision decide(Caller caller, Action action) {
     if (action == Action.READ_METRICS && new CallerShards(caller, shards()).isTenant()) {
       return new Decision.Denied(Denial.SCOPE);
+    }
+    if (action.isDiagnosis() && caller.root() != null && caller.rights().role() == Role.ADMIN) {
+      return new Decision.Denied(Denial.SCOPE); // the named role root makes a tenant an admin
     }
     return action == Action.COMPACT && new CallerShards(caller, shards()).mayCompact()
         ? Decision.ALLOWED

@@ -147,14 +147,14 @@ public final class AdmissionControl {
    * @param name the request's name in the audit log
    */
   public Admission admit(Credentials credentials, Origin origin, Action action, String name) {
-    return decide(
+    AuthReply reply =
         action.needsQuorum()
             ? access.authenticateFresh(credentials, origin)
-            : access.authenticate(credentials, origin),
-        origin,
-        action,
-        name,
-        true);
+            : access.authenticate(credentials, origin);
+    if (action.isDiagnosis() && reply instanceof AuthReply.Admitted(Caller caller)) {
+      reply = access.confirm(caller, action); // which also looks at unapplied entries
+    }
+    return decide(reply, origin, action, name, true);
   }
 
   /** Admits a caller whom the API has identified itself. */

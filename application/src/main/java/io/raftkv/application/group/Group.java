@@ -116,7 +116,7 @@ public final class Group {
     this.replication = replication.apply(stateMachine::view);
     commit =
         new GroupCommit(this.replication.log(), options.commit(), environment.clock(), nanoTime);
-    readGate = new ReadGate(this.replication.barrier());
+    readGate = new ReadGate(this.replication.barrier(), this.replication::readUnapplied);
     recentBarrier = new RecentBarrier(readGate, nanoTime);
     leaseExpirer =
         new LeaseExpirer(stateMachine, this.replication.leaderTerm(), commit::submit, nanoTime);

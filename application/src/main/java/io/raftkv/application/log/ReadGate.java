@@ -3,7 +3,9 @@ package io.raftkv.application.log;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.port.log.ReadBarrier;
+import io.raftkv.domain.command.CommandBatch;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +20,26 @@ public final class ReadGate {
       CompletableFuture.completedFuture(new ReadBarrier.Reached(null));
 
   private final ReadBarrier barrier;
+  private final Function<Consumer<CommandBatch>, CompletableFuture<Boolean>> unapplied;
   private volatile boolean caughtUp;
 
   /** Creates a gate that uses the barrier for linearizable reads. */
   public ReadGate(ReadBarrier barrier) {
+    this(barrier, _ -> CompletableFuture.completedFuture(true));
+  }
+
+  /** Creates the gate of a log that applies its last entries only once it has a quorum. */
+  public ReadGate(
+      ReadBarrier barrier, Function<Consumer<CommandBatch>, CompletableFuture<Boolean>> unapplied) {
     this.barrier = barrier;
+    this.unapplied = unapplied;
+  }
+
+  /**
+   * Reads the stored batches that the state lacks. The result is false if some could not be read.
+   */
+  public CompletableFuture<Boolean> readUnapplied(Consumer<CommandBatch> reader) {
+    return unapplied.apply(reader);
   }
 
   /**

@@ -39,7 +39,12 @@ public enum Action {
 
   /** Returns whether a quorum must confirm that the caller still has the right. */
   public boolean needsQuorum() {
-    return least == Role.ADMIN && this != READ_LOAD && this != DEBUG;
+    return least == Role.ADMIN && !isDiagnosis();
+  }
+
+  /** Returns whether the action shows the condition of the whole cluster, also without a quorum. */
+  public boolean isDiagnosis() {
+    return this == READ_LOAD || this == DEBUG;
   }
 
   /** Returns whether the audit log records each such action that is allowed. */

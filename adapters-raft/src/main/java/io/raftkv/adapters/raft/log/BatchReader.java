@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the batches in Ratis's log while no server uses the log. Changes nothing. For one use. */
+/** Reads the batches in Ratis's log from its files. Changes nothing. For one use. */
 public final class BatchReader {
   private final BatchCodec codec;
   private final BatchCipher cipher;
@@ -46,6 +46,15 @@ public final class BatchReader {
       case UnreadableBytesException unreadable -> throw unreadable;
       default -> new LogScan.Result.Damaged(folder + ": " + error.getMessage());
     };
+  }
+
+  /** Returns whether all batches were read. That may fail while a server writes the log. */
+  public boolean tryRead(Path folder) {
+    try {
+      return !(read(folder) instanceof LogScan.Result.Damaged);
+    } catch (IOException | UnreadableBytesException e) {
+      return false;
+    }
   }
 
   private void take(LogEntryProto entry, Path folder) {

@@ -1,10 +1,13 @@
 package io.raftkv.application.port.log;
 
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,15 @@ public interface Replication {
 
   /** Returns the barrier that makes reads linearizable. */
   ReadBarrier barrier();
+
+  /**
+   * Reads the stored batches that the state has not applied, whether or not they are committed.
+   * Does not block. The result is false if some could not be read. A log that applies all at its
+   * start has none.
+   */
+  default CompletableFuture<Boolean> readUnapplied(Consumer<CommandBatch> reader) {
+    return CompletableFuture.completedFuture(true);
+  }
 
   /** Returns the term in which this node leads. */
   LeaderTerm leaderTerm();

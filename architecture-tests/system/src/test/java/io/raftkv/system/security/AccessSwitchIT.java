@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeAll;
@@ -128,5 +129,43 @@ final class AccessSwitchIT {
 
   private static NodeClient as(ClusterNode node, String token) {
     return node.client().with("Authorization", "Bearer " + token);
+  }
+
+  /** Restarts one node alone, and returns what it answers to anonymous requests for admins. */
+  private static List<Integer> statusesWithoutAQuorum(ClusterNode node) throws IOException {
+    cluster.nodes().forEach(ClusterNode::kill);
+    node.restart();
+    Await.until(ClusterProcesses.START, "it listens", () -> node.client().get("/").status() == 200);
+    List<Integer> statuses =
+        List.of(
+            node.client().get("/admin/backup").status(),
+            node.client().get("/admin/top").status(),
+            node.client().post("/admin/debug?seconds=0", "").status());
+    for (ClusterNode other : cluster.nodes()) {
+      if (!other.equals(node)) {
+        other.restart();
+      }
+    }
+    for (ClusterNode one : cluster.nodes()) {
+      Await.until(
+          ClusterProcesses.START,
+          one + " is ready",
+          () -> one.client().get("/ready").status() == 200);
+    }
+    return statuses;
+  }
+
+  @Test
+  void theSwitchHoldsAfterARestartWithoutAQuorum() throws IOException {
+    ClusterNode node = cluster.nodes().getFirst();
+    var _ = done(etcd(node, "auth/enable", "{}"));
+    String token =
+        done(etcd(node, "auth/authenticate", "{\"name\":\"root\",\"password\":\"r\"}"))
+            .json()
+            .text("token");
+    assertEquals(List.of(503, 503, 503), statusesWithoutAQuorum(node));
+    var _ = done(etcd(node, "auth/disable", "{}", "Authorization", token));
+    var _ = done(node.client().get("/keys"));
+    assertEquals(List.of(200, 200, 200), statusesWithoutAQuorum(node));
   }
 }

@@ -5,14 +5,11 @@ import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Routes;
 import io.raftkv.adapters.http.call.Rule;
 import io.raftkv.adapters.http.message.RequestException;
-import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.admin.DebugArchives;
-import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.undertow.util.Headers;
 import io.undertow.util.Methods;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +19,10 @@ public final class DebugRoute {
   private static final int SECONDS_DEFAULT = 5;
 
   private final DebugArchives archives;
-  private final NodeStatusProvider node;
   private final AtomicBoolean busy = new AtomicBoolean();
 
   public DebugRoute(UseCases useCases) {
     this.archives = useCases.debugArchives();
-    this.node = useCases.node();
   }
 
   public void addTo(Routes routes) {
@@ -40,28 +35,8 @@ public final class DebugRoute {
                 Methods.POST,
                 Rule.DEBUG,
                 "download an archive for a bug report",
-                call -> call.body(_ -> confirm(call)),
+                call -> call.body(_ -> send(call)),
                 "seconds"));
-  }
-
-  /**
-   * Checks the caller again once the node has caught up. Until then, the entry that enables auth
-   * may wait in its log. That is common only with etcd's API, so other nodes still serve their own
-   * machine.
-   */
-  private void confirm(HttpCall call) {
-    call.await(
-        node.whenCaughtUp().thenApply(Optional::ofNullable),
-        refusal -> {
-          if (refusal.isPresent()
-              && (call.options().etcdRequestBytes() > 0 || !call.origin().isLocal())) {
-            call.refuse(refusal.get());
-          } else if (call.admission().confirmLocally() instanceof Admission.Refused(var why)) {
-            call.fail(RequestException.of(why));
-          } else {
-            send(call);
-          }
-        });
   }
 
   private void send(HttpCall call) {

@@ -14,8 +14,6 @@ import io.raftkv.application.load.Cost;
 import io.raftkv.application.load.KeyName;
 import io.raftkv.application.load.LoadOrder;
 import io.raftkv.application.load.SlowRequest;
-import io.raftkv.application.problem.Problems;
-import io.raftkv.domain.access.Denial;
 import io.undertow.util.Methods;
 import java.io.IOException;
 import java.util.Locale;
@@ -49,9 +47,6 @@ public final class TopRoute {
   }
 
   private void get(HttpCall call) {
-    if (call.admission().caller().root() != null) { // the named role root makes a tenant an admin
-      throw RequestException.of(Problems.of(Denial.SCOPE));
-    }
     LoadOrder order = order(call.query().get("sort"));
     int limit = limit(call.query().get("limit"));
     call.await(

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
-import io.raftkv.adapters.http.ServedStore;
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.DebugArchives;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,19 +49,5 @@ final class DebugRouteTest extends HttpTestCase {
     assertError(500, "internal", post("/admin/debug", ""));
     server.debugArchives = working;
     assertEquals(200, post("/admin/debug", "").status());
-  }
-
-  @Test
-  void refusesWhileAnUnappliedEntryMayEnableAuth() throws IOException {
-    server.whyNotCaughtUp = Refusal.NO_LEADER;
-    assertEquals(200, post("/admin/debug", "").status());
-    assertError(
-        503, "no_leader", http.call("POST", "/admin/debug", NO_BODY, "X-Forwarded-For: 192.0.2.1"));
-
-    stopServer();
-    server = new ServedStore(new ServedStore.Setup().with(setup -> setup.etcdBytesMax = 1 << 20));
-    http = server.connect();
-    server.whyNotCaughtUp = Refusal.NO_LEADER;
-    assertError(503, "no_leader", post("/admin/debug", ""));
   }
 }
