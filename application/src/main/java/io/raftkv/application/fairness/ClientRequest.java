@@ -19,7 +19,7 @@ public final class ClientRequest {
   private final boolean isVital;
   private final Executor loop = EventLoops.current();
   private final RequestTimer timer = new RequestTimer();
-  private volatile String method = "";
+  private String method = ""; // set before the request is passed on
 
   // Guarded by this.
   private @Nullable CompletableFuture<Boolean> answer; // while the request has a turn for bulk work

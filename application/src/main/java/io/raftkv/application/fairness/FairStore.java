@@ -5,7 +5,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
-import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.load.Cost;
 import io.raftkv.application.load.RequestTimer;
 import java.util.concurrent.CompletableFuture;
@@ -14,19 +14,17 @@ import org.jspecify.annotations.Nullable;
 /** A caller's store, whose requests wait for their turns. */
 record FairStore(KeyValueStore store, Turns turns) implements KeyValueStore {
   @Override
+  @SuppressWarnings("unchecked") // R is ReadReply for a get
   public <R> CompletableFuture<R> execute(KvRequest<R> request) {
+    CompletableFuture<ReadReply> instant =
+        request instanceof KvRequest.Get get ? InstantGet.tryStart(store, get, turns) : null;
+    if (instant != null) {
+      return (CompletableFuture<R>) instant;
+    }
     Demand demand = turns.newDemand();
     demand.add(request);
-    StoreCall<R> call = new StoreCall<>(store, request, turns.request().timer());
-    // A stale get takes less time than a place in a queue, and must not wait for a quorum.
-    // A renewal may need a get for its header.
-    boolean isInstant =
-        request instanceof KvRequest.Get get
-            && (get.consistency() == ReadConsistency.STALE || turns.request().isVital())
-            && get.revision() == KvRequest.Get.NOW;
-    return isInstant
-        ? turns.skip(demand, call)
-        : turns.take(classOf(request, demand), demand, call);
+    return turns.take(
+        classOf(request, demand), demand, new StoreCall<>(store, request, turns.request().timer()));
   }
 
   private static WorkClass classOf(KvRequest<?> request, Demand demand) {

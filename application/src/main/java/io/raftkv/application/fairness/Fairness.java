@@ -7,6 +7,7 @@ import io.raftkv.application.load.LoadAccount;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.key.KeyRange;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
@@ -25,6 +26,7 @@ public final class Fairness {
   private final FairQueue reads;
   private final FairQueue writes;
   private final FairQueue bulk;
+  private final AtomicLong instantPermits;
 
   /**
    * Creates empty queues.
@@ -53,6 +55,7 @@ public final class Fairness {
     this.account = account;
     long bytes = options.waitingBytes();
     long least = options.underWayBytes();
+    instantPermits = new AtomicLong(least / 2 / Cost.REQUEST_BYTES);
     long scans = options.scans() * LONG_SCAN;
     reads =
         new FairQueue(
@@ -109,6 +112,19 @@ public final class Fairness {
 
   public LoadAccount account() {
     return account;
+  }
+
+  /** Lets some gets pass beside the limit of reads, while no read waits. */
+  boolean tryInstantGet() {
+    if (reads.waitingBytes() > 0 || instantPermits.get() <= 0) {
+      return false;
+    }
+    instantPermits.decrementAndGet(); // a race lets one more pass
+    return true;
+  }
+
+  void endInstantGet() {
+    instantPermits.incrementAndGet();
   }
 
   private long roomFor(WorkClass of) {

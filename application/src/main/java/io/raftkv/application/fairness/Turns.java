@@ -38,7 +38,7 @@ record Turns(Fairness fairness, Caller caller, ClientRequest request) {
   }
 
   /** Makes the call at once. */
-  <R> CompletableFuture<R> skip(Demand demand, Call<R> call) {
+  private <R> CompletableFuture<R> skip(Demand demand, Call<R> call) {
     return timed(demand.subject(), call::run)
         .thenApply(
             reply -> {

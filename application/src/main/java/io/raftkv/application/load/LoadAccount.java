@@ -2,6 +2,7 @@ package io.raftkv.application.load;
 
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.watch.Watches;
+import io.raftkv.domain.key.Key;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,9 +25,9 @@ public final class LoadAccount {
   /** The records of a generation before sampling begins. */
   private static final int EXACT_RECORDS = 400;
 
-  private static final int SAMPLE_BITS = 5;
+  private static final int SAMPLE_BITS = 6;
   private static final int SAMPLE_FACTOR = 1 << SAMPLE_BITS;
-  private static final long CHEAP_WEIGHT = (long) SAMPLE_FACTOR * Cost.REQUEST_BYTES;
+  private static final long CHEAP_WEIGHT = 16L * Cost.REQUEST_BYTES;
 
   private final LongSupplier nanoTime;
   private final long beganNanos;
@@ -61,7 +62,7 @@ public final class LoadAccount {
 
   /** Counts a client's request, or a message of its stream, whether or not it is admitted. */
   public void addRequest(Caller caller, IntSupplier port) {
-    int factor = draw(Cost.REQUEST);
+    int factor = draw(Cost.REQUEST_BYTES);
     if (factor > 0) {
       add(caller, port, null, Cost.REQUEST, Cost.NONE, factor);
     }
@@ -73,9 +74,18 @@ public final class LoadAccount {
    */
   public void addCall(
       Caller caller, IntSupplier port, Supplier<@Nullable Subject> subject, Cost cost) {
-    int factor = draw(cost);
+    int factor = draw(cost.weight());
     if (factor > 0) {
       add(caller, port, subject.get(), cost, cost.plus(Cost.REQUEST), factor);
+    }
+  }
+
+  /** Works as {@link #addCall} for a get, and allocates nothing unless it is counted. */
+  public void addGet(Caller caller, IntSupplier port, Key key, long valueBytes) {
+    int factor = draw(key.size() + valueBytes);
+    if (factor > 0) {
+      Cost cost = Cost.of(key.size() + valueBytes, 0);
+      add(caller, port, Subject.of(key), cost, cost.plus(Cost.REQUEST), factor);
     }
   }
 
@@ -90,18 +100,18 @@ public final class LoadAccount {
   }
 
   void addEvents(Caller caller, IntSupplier port, Supplier<@Nullable Subject> subject, Cost cost) {
-    int factor = draw(cost);
+    int factor = draw(cost.weight());
     if (factor > 0) {
       add(caller, port, subject.get(), cost, cost, factor);
     }
   }
 
   /** Returns for how many records this one stands; 0 if it is left out. */
-  private int draw(Cost cost) {
-    if (!isSampling || cost.weight() > CHEAP_WEIGHT) {
+  private int draw(long weight) {
+    if (!isSampling || weight > CHEAP_WEIGHT) {
       return 1;
     }
-    // Taking each 32nd record would always miss some clients of a regular load.
+    // Taking each 64th record would always miss some clients of a regular load.
     int next = random * 1_664_525 + 1_013_904_223;
     random = next;
     return (next >>> (Integer.SIZE - SAMPLE_BITS)) == 0 ? SAMPLE_FACTOR : 0;

@@ -46,6 +46,12 @@ public final class RequestTimer {
     return call.get().whenComplete((_, _) -> callEnded());
   }
 
+  /** Notes a call that begins without a turn. */
+  public synchronized void callBegins(LogActivity clocks, Subject named) {
+    queued(clocks, named);
+    callBegins();
+  }
+
   public void callBegins() {
     step(1, false);
   }

@@ -207,4 +207,20 @@ final class FairStoreTest {
     long all = Arrays.stream(WorkClass.values()).mapToLong(fairness::waitingBytes).sum();
     assertTrue(all > 1 << 19 && all <= 1 << 20, all + " bytes");
   }
+
+  @Test
+  void onlyAFewGetsPassWithoutATurnEvenAfterFailures() {
+    for (int round = 0; round < 2; round++) {
+      for (int i = 0; i < 20; i++) {
+        var _ = store(request()).get(Key.of("key"), ReadConsistency.LINEARIZABLE);
+      }
+      assertStarted(2 + 5 + 1); // instant, within the limit, and in the reserve
+      var _ = store(request()).get(Key.of("key"), ReadConsistency.STALE);
+      assertStarted(9);
+      while (!started.isEmpty()) {
+        started.removeFirst().completeExceptionally(new IllegalStateException());
+        time.advance(0);
+      }
+    }
+  }
 }
