@@ -7,11 +7,13 @@ import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 
 /** A scheduler whose time and tasks advance only when a test says so. */
-final class ManualTime extends RealTime {
+public final class ManualTime extends RealTime {
   private final PriorityQueue<Task> tasks =
       new PriorityQueue<>(Comparator.comparingLong(Task::due).thenComparingLong(Task::number));
   private long now;
   private long count;
+
+  public ManualTime() {}
 
   private record Task(long due, long number, Runnable step) {}
 
@@ -30,7 +32,7 @@ final class ManualTime extends RealTime {
     return task -> runAfter(Duration.ZERO, task);
   }
 
-  void advance(long millis) {
+  public void advance(long millis) {
     long end = now + millis * 1_000_000;
     while (!tasks.isEmpty() && tasks.element().due() <= end) {
       now = tasks.element().due();
@@ -39,7 +41,7 @@ final class ManualTime extends RealTime {
     now = end;
   }
 
-  boolean hasTasks() {
+  public boolean hasTasks() {
     return !tasks.isEmpty();
   }
 }
