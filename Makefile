@@ -3,7 +3,7 @@ MVN ?= $(if $(shell command -v mvn),mvn,./mvnw) -B -ntp
 REPORT ?= target/benchmarks.md
 DOCS ?=
 # The parts of bench-goals to run.
-SECTIONS ?= machine kubernetes control-plane one-key check-perf shards-goals restart overload
+SECTIONS ?= machine kubernetes control-plane one-key check-perf shards-goals restart
 VERSION = $(shell sed -n 's|.*<version>\(.*\)</version>.*|\1|p' pom.xml | head -1)
 DIST = bootstrap/target/dist/raftkv-$(VERSION)
 
@@ -91,7 +91,7 @@ bench: dist         ## measure one server for ten minutes; each benchmark writes
 	DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-quick: dist   ## the same, but short, only to see that the benchmarks work
 	DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-goals: dist   ## measure the goals beside etcd in 33 minutes; DOCS=docs/benchmarks.md also updates the manual
+bench-goals: dist   ## measure the goals beside etcd in 27 minutes; DOCS=docs/benchmarks.md also updates the manual
 	SECTIONS="$(SECTIONS)" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-goals-quick: dist  ## the same in ten minutes, only to see that the benchmark works
 	SECTIONS="$(SECTIONS)" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)

@@ -9,8 +9,8 @@
 #                         "machine cluster" for three nodes, "machine grpc watchers" for gRPC,
 #                         "machine etcd" for etcd's own benchmark program,
 #                         "machine shards-growth shards-costs shards-nodes" for shards, "bare-grpc" for gRPC alone,
-#                         "machine kubernetes control-plane one-key check-perf shards-goals restart overload" for the goals,
-#                         "machine history history-watch history-cpu" for the history
+#                         "machine kubernetes control-plane one-key check-perf shards-goals restart" for the goals,
+#                         "machine history history-watch history-cpu" for the history, "overload" for fairness
 #              KEYS, FIRST, SECOND  the history's keys, and its two numbers of updates
 #              BASELINE, ROUNDS     the distribution with which history-cpu compares, and its rounds
 #              CASES, SIDES         the cases of overload, and its stores: raftkv, etcd; by default all
