@@ -151,7 +151,7 @@ public final class AdmissionControl {
         action.needsQuorum()
             ? access.authenticateFresh(credentials, origin)
             : access.authenticate(credentials, origin);
-    if (action.isDiagnosis() && reply instanceof AuthReply.Admitted(Caller caller)) {
+    if (action.isDiagnosis() && reply instanceof AuthReply.Admitted(Caller.Unchecked caller)) {
       reply = access.confirm(caller, action); // which also looks at unapplied entries
     }
     return decide(reply, origin, action, name, true);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.raftkv.system.etcd.EtcdNodes;
+import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.ClusterProcesses;
 import io.raftkv.system.harness.Clusters;
@@ -133,7 +134,9 @@ final class AccessSwitchIT {
 
   /** Restarts one node alone, and returns what it answers to anonymous requests for admins. */
   private static List<Integer> statusesWithoutAQuorum(ClusterNode node) throws IOException {
-    cluster.nodes().forEach(ClusterNode::kill);
+    for (ClusterNode one : cluster.nodes()) {
+      one.kill();
+    }
     node.restart();
     Await.until(ClusterProcesses.START, "it listens", () -> node.client().get("/").status() == 200);
     List<Integer> statuses =
