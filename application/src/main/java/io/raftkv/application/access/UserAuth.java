@@ -99,7 +99,7 @@ public final class UserAuth implements AccessControl {
     this.stores = stores;
     this.tenants = tenants;
     this.readGate = readGate;
-    this.unapplied = new UnappliedAuth(readGate);
+    this.unapplied = new UnappliedAuth(readGate, () -> authState.get().hasAdmin());
     this.hub = hub;
     this.audit = new Auditor(audit);
     this.observer = observer;

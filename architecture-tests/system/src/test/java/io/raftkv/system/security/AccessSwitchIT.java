@@ -14,6 +14,7 @@ import io.raftkv.system.harness.NodeResponse;
 import io.raftkv.system.load.AccessProbe;
 import java.io.IOException;
 import java.net.http.HttpClient;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -141,7 +142,7 @@ final class AccessSwitchIT {
     Await.until(ClusterProcesses.START, "it listens", () -> node.client().get("/").status() == 200);
     List<Integer> statuses =
         List.of(
-            node.client().get("/admin/backup").status(),
+            node.client().within(Duration.ofSeconds(40)).get("/admin/backup").status(),
             node.client().get("/admin/top").status(),
             node.client().post("/admin/debug?seconds=0", "").status());
     for (ClusterNode other : cluster.nodes()) {
