@@ -41,6 +41,7 @@ public final class ConnectionOptions {
   private static final String SERVER = "--server";
   private static final String PROTOCOL = "--protocol";
   private static final String TIMEOUT = "--timeout";
+  private static final String TIMEOUT_DEFAULT = "10s";
   private static final String TOKEN = "--token";
   private static final String API_KEY = "--api-key";
   private static final String CA_CERT = "--ca-cert";
@@ -74,7 +75,7 @@ public final class ConnectionOptions {
     config = file(environment, CONFIG);
     server = environment.get(variable(SERVER));
     protocol = environment.getOrDefault(variable(PROTOCOL), "http");
-    timeout = environment.getOrDefault(variable(TIMEOUT), "10s");
+    timeout = environment.getOrDefault(variable(TIMEOUT), TIMEOUT_DEFAULT);
     token = environment.get(variable(TOKEN));
     apiKey = environment.get(variable(API_KEY));
     caCert = file(environment, CA_CERT);
@@ -224,6 +225,11 @@ public final class ConnectionOptions {
   /** Returns HTTP access that waits at least this long for a response. */
   public HttpTransport openForSlowCalls(Duration atLeast) {
     return open(atLeast, TIMEOUT_MAX);
+  }
+
+  /** Returns HTTP access that waits this long, unless the user has changed the timeout. */
+  public HttpTransport openWithDefaultTimeout(Duration longer) {
+    return timeout.equals(TIMEOUT_DEFAULT) ? openForSlowCalls(longer) : open();
   }
 
   /** Returns access to the keys of these servers, over the protocol that the options name. */

@@ -10,6 +10,7 @@ import io.raftkv.terminal.TaskProgress;
 import java.net.http.HttpHeaders;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,6 +27,9 @@ import picocli.CommandLine.Parameters;
       "To restore the backup, use raftkv restore."
     })
 public final class BackupCommand implements Runnable {
+  /** A node without a quorum waits twice for a leader before it sends its own state. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
   private final CliContext cli;
 
   @Parameters(
@@ -45,7 +49,7 @@ public final class BackupCommand implements Runnable {
   @Override
   public void run() {
     Backup backup;
-    try (HttpTransport server = cli.connect();
+    try (HttpTransport server = cli.connection().openWithDefaultTimeout(TIMEOUT);
         TaskProgress progress = cli.progress("Backup", TaskProgress.Unit.MEBIBYTES)) {
       backup = new AtomicFile(file, force).write(out -> received(server, out, progress));
     }
