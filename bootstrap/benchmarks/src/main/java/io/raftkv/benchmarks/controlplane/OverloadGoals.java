@@ -32,9 +32,9 @@ public final class OverloadGoals {
   private enum Case {
     NONE("no greedy client", ""),
     SMALL_PUTS("5,000 small puts at once", "puts"),
-    TENFOLD("ten times the capacity", "transactions"),
     LOGINS("wrong logins", "checked guesses"),
     NARROW_WATCHES("10,000 watches of namespaces from the past", "events"),
+    TENFOLD("ten times the capacity", "transactions"),
     LARGE_PUTS("puts of 1 MB", "puts"),
     WATCHES("10,000 watches of all keys from the past", "events"),
     LISTS("200 full lists at once", "lists"),
