@@ -124,4 +124,16 @@ final class ServerHeapTest {
             .filter(flag -> flag.matches("-Xmn.*|.*NewSize.*"))
             .toList());
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KVSTORE_OPTS, '', true",
+    "KVSTORE_OPTS, -XX:+UseG1GC -Xmx64m, false",
+    "KVSTORE_OPTS, -XX:MaxNewSize=32m, false",
+    "JAVA_TOOL_OPTIONS, -Xmn32m, false"
+  })
+  void theLeastYoungGenerationYieldsToOtherSizes(String variable, String flags, boolean isSet)
+      throws Exception {
+    assertEquals(isSet, start(variable, flags).lines().contains("-XX:NewSize=48m"));
+  }
 }
