@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,7 +42,7 @@ public final class ConnectionOptions {
   private static final String SERVER = "--server";
   private static final String PROTOCOL = "--protocol";
   private static final String TIMEOUT = "--timeout";
-  private static final String TIMEOUT_DEFAULT = "10s";
+
   private static final String TOKEN = "--token";
   private static final String API_KEY = "--api-key";
   private static final String CA_CERT = "--ca-cert";
@@ -58,7 +59,7 @@ public final class ConnectionOptions {
   private @Nullable Path config;
   private @Nullable String server;
   private String protocol;
-  private String timeout;
+  private @Nullable String timeout;
   private @Nullable String token;
   private @Nullable String apiKey;
   private boolean tls;
@@ -75,7 +76,7 @@ public final class ConnectionOptions {
     config = file(environment, CONFIG);
     server = environment.get(variable(SERVER));
     protocol = environment.getOrDefault(variable(PROTOCOL), "http");
-    timeout = environment.getOrDefault(variable(TIMEOUT), TIMEOUT_DEFAULT);
+    timeout = environment.get(variable(TIMEOUT));
     token = environment.get(variable(TOKEN));
     apiKey = environment.get(variable(API_KEY));
     caCert = file(environment, CA_CERT);
@@ -227,9 +228,9 @@ public final class ConnectionOptions {
     return open(atLeast, TIMEOUT_MAX);
   }
 
-  /** Returns HTTP access that waits this long, unless the user has changed the timeout. */
+  /** Returns HTTP access that waits this long, unless the user has set a timeout. */
   public HttpTransport openWithDefaultTimeout(Duration longer) {
-    return timeout.equals(TIMEOUT_DEFAULT) ? openForSlowCalls(longer) : open();
+    return timeout == null ? openForSlowCalls(longer) : open();
   }
 
   /** Returns access to the keys of these servers, over the protocol that the options name. */
@@ -390,7 +391,7 @@ public final class ConnectionOptions {
   }
 
   private Duration timeout() {
-    return GoDuration.parse(timeout)
+    return GoDuration.parse(Objects.requireNonNullElse(timeout, "10s"))
         .filter(Duration::isPositive)
         .map(wanted -> shorter(wanted, TIMEOUT_MAX))
         .orElseThrow(
