@@ -159,7 +159,9 @@ public final class GrpcEndpoint {
 
   /** Updates the health service with the node's current state. Called regularly. */
   public void tick() {
-    routes.refresh();
+    if (useCases.node().hasCaughtUp()) { // before that, it may not know that keys are protected
+      routes.refresh();
+    }
     NodeStatus status = useCases.node().status();
     synchronized (health) {
       reportServing(!draining && status.notReady() == null);

@@ -251,7 +251,7 @@ public final class UserAuth implements AccessControl {
     boolean fresh = action.needsQuorum();
     return switch (caller) {
       case Caller.Peer _ -> new AuthReply.Admitted(caller);
-      case Caller.Unchecked(Origin origin, long _) when action.isDiagnosis() ->
+      case Caller.Unchecked(Origin origin, long _) when action.disclosesLocalState() ->
           openAfter(CompletableFuture.completedFuture(true), origin, () -> open(origin));
       case Caller.Unchecked(Origin origin, long _) ->
           open(origin, fresh, () -> rejected(Method.NONE, origin, NO_CREDENTIAL));

@@ -92,9 +92,14 @@ public sealed interface Admission {
       return admissionControl.confirm(this, Action.READ_KEYS);
     }
 
-    /** Returns whether the caller may reach all keys. */
+    /**
+     * Returns whether the caller may reach all keys. No client does on a node that lacks a security
+     * setting.
+     */
     public boolean reachesAllKeys() {
-      return caller instanceof Caller.Peer || caller.rights().readable().isAll();
+      return caller instanceof Caller.Peer
+          || (caller.rights().readable().isAll()
+              && admissionControl.missingSetting(Action.READ_KEYS) == null);
     }
 
     /** Returns what the caller may do, in terms of the keys of its {@link #store}. */

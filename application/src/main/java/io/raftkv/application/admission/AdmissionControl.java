@@ -151,7 +151,8 @@ public final class AdmissionControl {
         action.needsQuorum()
             ? access.authenticateFresh(credentials, origin)
             : access.authenticate(credentials, origin);
-    if (action.isDiagnosis() && reply instanceof AuthReply.Admitted(Caller.Unchecked caller)) {
+    if (action.disclosesLocalState()
+        && reply instanceof AuthReply.Admitted(Caller.Unchecked caller)) {
       reply = access.confirm(caller, action); // which also looks at unapplied entries
     }
     return decide(reply, origin, action, name, true);
@@ -231,10 +232,12 @@ public final class AdmissionControl {
 
   /** Returns false for status and metrics, which show operators what is wrong with a node. */
   private static boolean isGated(Action action) {
-    return action != Action.READ_STATUS && action != Action.READ_METRICS;
+    return action != Action.READ_STATUS
+        && action != Action.READ_SHARDS
+        && action != Action.READ_METRICS;
   }
 
-  private @Nullable Problem missingSetting(Action action) {
+  @Nullable Problem missingSetting(Action action) {
     return isGated(action) ? gate.problem() : null;
   }
 

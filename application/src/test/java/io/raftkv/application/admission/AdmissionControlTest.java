@@ -1,6 +1,7 @@
 package io.raftkv.application.admission;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -256,5 +257,10 @@ final class AdmissionControlTest {
     assertEquals(new Admission.Refused(missing), waiting.next().apply(waiting.reply().join()));
     assertInstanceOf(
         Admission.Granted.class, gated.admit(Credentials.NONE, ORIGIN, Action.READ_STATUS, ""));
+    assertFalse(
+        assertInstanceOf(
+                Admission.Granted.class,
+                gated.admit(Credentials.NONE, ORIGIN, Action.READ_SHARDS, ""))
+            .reachesAllKeys());
   }
 }

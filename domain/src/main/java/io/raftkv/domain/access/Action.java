@@ -25,7 +25,9 @@ public enum Action {
   /** Download the archive for a bug report. */
   DEBUG(Role.ADMIN),
   /** Drop the history before a revision. */
-  COMPACT(Role.ADMIN);
+  COMPACT(Role.ADMIN),
+  /** List the shards, whose bounds may be keys. */
+  READ_SHARDS(Role.READ);
 
   private final Role least;
 
@@ -45,6 +47,11 @@ public enum Action {
   /** Returns whether the action shows the condition of the whole cluster, also without a quorum. */
   public boolean isDiagnosis() {
     return this == READ_LOAD || this == DEBUG;
+  }
+
+  /** Returns whether the action shows more than status, although it waits for no quorum. */
+  public boolean disclosesLocalState() {
+    return isDiagnosis() || this == READ_SHARDS;
   }
 
   /** Returns whether the audit log records each such action that is allowed. */

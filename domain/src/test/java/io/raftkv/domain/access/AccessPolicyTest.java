@@ -35,6 +35,7 @@ final class AccessPolicyTest {
     "READ_KEYS, READ",
     "WRITE_KEYS, WRITE",
     "READ_STATUS, READ",
+    "READ_SHARDS, READ",
     "READ_METRICS, READ",
     "OWN_ACCOUNT, READ",
     "READ_LOAD, ADMIN",
@@ -58,7 +59,7 @@ final class AccessPolicyTest {
   /** Fails for a new action that has no row in the table above. */
   @Test
   void theTableListsAllActions() {
-    assertEquals(12, Action.values().length);
+    assertEquals(13, Action.values().length);
   }
 
   @Test

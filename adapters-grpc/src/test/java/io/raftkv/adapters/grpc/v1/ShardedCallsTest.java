@@ -152,6 +152,16 @@ final class ShardedCallsTest {
   }
 
   @Test
+  void aNodeThatHasNotCaughtUpNamesNoKeys() throws IOException {
+    try (ServedCalls restarted = new ServedCalls()) {
+      restarted.hasCaughtUp = false;
+      restarted.shards.views = served.shards.views;
+      restarted.endpoint.tick();
+      assertEquals(List.of(), routes(KVGrpc.newBlockingStub(restarted.channel)));
+    }
+  }
+
+  @Test
   void knownRoutesAreNotSentAgain() {
     long version = admin().getRoutes(GetRoutesRequest.getDefaultInstance()).getVersion();
     GetRoutesRequest again = GetRoutesRequest.newBuilder().setKnownVersion(version).build();

@@ -20,7 +20,8 @@ public enum Rule {
   COPY_STATE(Action.COPY_STATE),
   READ_CHANGES(Action.READ_CHANGES),
   DEBUG(Action.DEBUG),
-  COMPACT(Action.COMPACT);
+  COMPACT(Action.COMPACT),
+  READ_SHARDS(Action.READ_SHARDS);
 
   private final @Nullable Action action;
 

@@ -133,7 +133,7 @@ final class AccessSwitchIT {
     return node.client().with("Authorization", "Bearer " + token);
   }
 
-  /** Restarts one node alone, and returns what it answers to anonymous requests for admins. */
+  /** Restarts one node alone, and returns what it answers to anonymous requests for its state. */
   private static List<Integer> statusesWithoutAQuorum(ClusterNode node) throws IOException {
     for (ClusterNode one : cluster.nodes()) {
       one.kill();
@@ -144,6 +144,7 @@ final class AccessSwitchIT {
         List.of(
             node.client().within(Duration.ofSeconds(40)).get("/admin/backup").status(),
             node.client().get("/admin/top").status(),
+            node.client().get("/cluster/shards").status(),
             node.client().post("/admin/debug?seconds=0", "").status());
     for (ClusterNode other : cluster.nodes()) {
       if (!other.equals(node)) {
@@ -167,9 +168,9 @@ final class AccessSwitchIT {
         done(etcd(node, "auth/authenticate", "{\"name\":\"root\",\"password\":\"r\"}"))
             .json()
             .text("token");
-    assertEquals(List.of(503, 503, 503), statusesWithoutAQuorum(node));
+    assertEquals(List.of(503, 503, 503, 503), statusesWithoutAQuorum(node));
     var _ = done(etcd(node, "auth/disable", "{}", "Authorization", token));
     var _ = done(node.client().get("/keys"));
-    assertEquals(List.of(200, 200, 200), statusesWithoutAQuorum(node));
+    assertEquals(List.of(200, 200, 200, 200), statusesWithoutAQuorum(node));
   }
 }

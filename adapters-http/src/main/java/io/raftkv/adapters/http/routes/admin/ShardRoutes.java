@@ -38,7 +38,7 @@ public final class ShardRoutes {
   public void addTo(Routes routes) {
     routes.add(
         Route.at("/cluster/shards")
-            .on(Methods.GET, Rule.READ_STATUS, "list the shards", this::list)
+            .on(Methods.GET, Rule.READ_SHARDS, "list the shards", this::list)
             .on(
                 Methods.POST,
                 Rule.MANAGE_CLUSTER,
