@@ -5,7 +5,6 @@ import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.OrderedTransaction.Operation;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.Transaction;
-import io.raftkv.application.load.Cost;
 import io.raftkv.application.load.Subject;
 import io.raftkv.application.namespace.Namespace;
 import io.raftkv.domain.command.Command;
@@ -24,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class Demand {
   /** The objects of one parsed operation, in the API's message and in the store's request. */
   private static final int OPERATION_BYTES = 320;
+
+  /** The objects of a gRPC call, as a histogram of the heap shows them. */
+  private static final int CALL_BYTES = 3_600;
 
   private final @Nullable Key root;
   private final Fairness fairness;
@@ -44,7 +46,7 @@ final class Demand {
 
   /** Estimates the memory of the request while it waits. */
   long heapBytes() {
-    return Cost.REQUEST_BYTES + bytes + keys * OPERATION_BYTES;
+    return CALL_BYTES + bytes + keys * OPERATION_BYTES;
   }
 
   /** Returns the most keys that the call visits. */

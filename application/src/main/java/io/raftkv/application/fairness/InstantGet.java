@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * whose CPU time a turn would add several percent.
  *
  * @param hasPermit whether the get must return a permit for instant gets
+ * @param result the caller's future. Cancelling a dependent one would skip the end of the get
  */
-record InstantGet(Turns turns, Key key, boolean hasPermit)
+record InstantGet(Turns turns, Key key, boolean hasPermit, CompletableFuture<ReadReply> result)
     implements BiConsumer<ReadReply, Throwable>, IntSupplier {
 
   /** Starts the get. Returns null if it must take a turn. */
@@ -35,7 +36,9 @@ record InstantGet(Turns turns, Key key, boolean hasPermit)
     } catch (RuntimeException error) {
       reply = CompletableFuture.failedFuture(error);
     }
-    return reply.whenComplete(new InstantGet(turns, get.key(), needsPermit));
+    InstantGet started = new InstantGet(turns, get.key(), needsPermit, new CompletableFuture<>());
+    var _ = reply.whenComplete(started);
+    return started.result;
   }
 
   @Override
@@ -45,7 +48,11 @@ record InstantGet(Turns turns, Key key, boolean hasPermit)
     }
     turns.request().timer().callEnded();
     long valueBytes = reply instanceof ReadReply.Found found ? found.versioned().value().size() : 0;
-    turns.fairness().account().addGet(turns.caller(), this, key, valueBytes);
+    try {
+      turns.fairness().account().addGet(turns.caller(), this, key, valueBytes);
+    } finally {
+      var _ = error == null ? result.complete(reply) : result.completeExceptionally(error);
+    }
   }
 
   /** Returns the port of the connection. */

@@ -209,10 +209,10 @@ final class FairStoreTest {
   }
 
   @Test
-  void onlyAFewGetsPassWithoutATurnEvenAfterFailures() {
+  void onlyAFewGetsPassWithoutATurnEvenAfterFailuresAndCancellations() {
     for (int round = 0; round < 2; round++) {
       for (int i = 0; i < 20; i++) {
-        var _ = store(request()).get(Key.of("key"), ReadConsistency.LINEARIZABLE);
+        store(request()).get(Key.of("key"), ReadConsistency.LINEARIZABLE).cancel(false);
       }
       assertStarted(2 + 5 + 1); // instant, within the limit, and in the reserve
       var _ = store(request()).get(Key.of("key"), ReadConsistency.STALE);
@@ -222,5 +222,12 @@ final class FairStoreTest {
         time.advance(0);
       }
     }
+  }
+
+  @Test
+  void aWaitingRequestCountsTheObjectsOfItsCall() {
+    var _ = put();
+    var _ = put();
+    assertTrue(fairness.waitingBytes(WorkClass.WRITE) >= LARGE.size() + 3_900);
   }
 }
