@@ -293,7 +293,10 @@ func overload(nodes int) {
 		token = enableAuth()
 		defer func() { must(pb.NewAuthClient(conns[0]).AuthDisable(ctx, &pb.AuthDisableRequest{})) }()
 	case "tenfold":
+		beside := &quietClient{nodes: nodes} // its work takes CPU time during the overload, too
+		beside.start()
 		peak = max(1, peakRate())
+		beside.isOver.Store(true)
 	}
 	q := &quietClient{nodes: nodes}
 	term := q.start()
